@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
-# Upgrades etcd, one member after the other, while the cluster serves.
+# Upgrades etcd, one member after the other and the leader last, while the cluster serves.
 #
 #   runbook plan  runbooks/upgrade-etcd.yml -i inventory/prod.yml -e version=3.5.30
 #   runbook apply runbooks/upgrade-etcd.yml -i inventory/prod.yml -e version=3.5.30 -e programs=etcd-v3.5.30-linux-amd64
@@ -11,6 +11,7 @@
 #   * Any failure before the commit puts the old release back on every member, on the same data.
 #   * Once all members run the new MINOR, the cluster's version follows within seconds, and the old release does not start any more. A
 #     rollback asks for that first, and leaves all members on the new release then.
+#   * After the commit, `runbook rollback RUN` leads back by runbooks/downgrade-etcd.yml.
 #   * kubeadm writes the image of its own release at its next upgrade: for its clusters, upgrade Kubernetes instead where that brings
 #     the etcd that you want.
 name: Upgrade etcd
@@ -29,6 +30,10 @@ inputs:
     type: string
     default: ''
     description: Image for static pods, if it is not the present one's repository with the tag VERSION-0
+  retained_by:
+    type: string
+    default: ''
+    description: Instead of programs, the run that replaced them, and retains them on each host
   allow:
     type: list
     default: []
@@ -48,6 +53,7 @@ steps:
     stage-etcd:
       version: ${{ inputs.version }}
       programs: ${{ inputs.programs }}
+      retained_by: ${{ inputs.retained_by }}
       image: ${{ inputs.image }}
 
   - name: Upgrade the members
@@ -55,7 +61,7 @@ steps:
       version: ${{ inputs.version }}
       image: ${{ inputs.image }}
 
-  # At once, because nothing leads back from here on.
+  # At once, because only a new run leads back from here on.
   - name: Commit
     commit:
 

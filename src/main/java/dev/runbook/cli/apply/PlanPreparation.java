@@ -36,6 +36,7 @@ import dev.runbook.step.RunIdentity;
 import dev.runbook.steps.StepTypes;
 import dev.runbook.survey.ClusterSurvey;
 import dev.runbook.survey.GivenData;
+import dev.runbook.survey.GivenFolders;
 import dev.runbook.survey.LocalFileReader;
 import dev.runbook.survey.SnapshotLibrary;
 import dev.runbook.survey.UnreachableMembers;
@@ -85,7 +86,7 @@ public final class PlanPreparation {
     private final ReportCollector reporting;
     private final Clock clock;
     private final HostNodes.Opener opener;
-    private final LocalFiles files = new LocalFileReader();
+    private LocalFiles files = new LocalFileReader();
     private final boolean strict;
     private SnapshotLibrary snapshots = new SnapshotLibrary();
     private ConnectionOptions connections = new ConnectionOptions();
@@ -109,6 +110,7 @@ public final class PlanPreparation {
         connections = options;
         var remote = request.surroundings().remote();
         snapshots = new SnapshotLibrary(remote::fetch, remote::plain, remote::storedAt);
+        files = new LocalFileReader(remote::archivesBeside);
         SnapshotAhead.read(request, snapshots, reporting.terminal());
         return switch (new Loader(StepTypes.ALL)
                 .load(request.with(Passwords.given(connections)).with(new VaultFiles(connections)))) {
@@ -194,7 +196,8 @@ public final class PlanPreparation {
             ClusterFacts facts,
             List<Problem> leftOut)
             throws UsageError {
-        var all = GivenData.addTo(facts, fleet, InputFiles.memberData(loaded));
+        var all = GivenFolders.addTo(
+                GivenData.addTo(facts, fleet, InputFiles.memberData(loaded)), fleet, InputFiles.folders(loaded, facts));
         return switch (Planner.plan(loaded, all, run, snapshots, files, leftOut)) {
             case Planner.Result.Refused(var problems) -> stopped(fleet, problems);
             case Planner.Result.Planned(var plan) -> {

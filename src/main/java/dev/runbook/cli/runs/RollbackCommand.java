@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
         description = {
             "Rolls a run back.",
             "Before its commit: returns every host to its state before the run, from the run's journal.",
-            "After the commit: restores the data that the cluster had before the run. Everything written since is lost."
+            "After the commit: restores the data that the cluster had before the run. Everything written since is"
+                    + " lost.",
+            "After the commit of an upgrade of etcd: downgrades it, member by member. Nothing is lost."
         })
 public final class RollbackCommand extends EarlierRunCommand {
     @Override

@@ -11,15 +11,17 @@ import dev.runbook.execute.InDoubtAction;
 import dev.runbook.execute.RunOutcome;
 import dev.runbook.execute.UnfinishedHosts;
 import dev.runbook.journal.RunEvent;
+import dev.runbook.journal.RunPlan;
 import dev.runbook.journal.RunState;
 import dev.runbook.report.line.RunLineMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Rollback of an earlier run: from its journal before the commit, by a new restore after it. */
+/** Rollback of an earlier run: from its journal before the commit, by a new run after it. */
 record RollbackRun(EarlierRunCommand.Session session) {
     ExitCode rollBack(EarlierRun earlier, List<InDoubtAction.Decision> decisions) throws UsageError, IOException {
         if (earlier.committed()) {
@@ -27,7 +29,8 @@ record RollbackRun(EarlierRunCommand.Session session) {
                 // It keeps nothing from being restored once more, whether that is refused, declined or done.
                 earlier.releaseLocks(session.hosts(earlier), session.clock());
             }
-            return restoreAgain(earlier);
+            var release = EarlierRelease.of(steps(earlier));
+            return release.isPresent() ? returnTo(release.get(), earlier) : restoreAgain(earlier);
         }
         var terminal = session.terminal();
         var run = earlier.run();
@@ -79,26 +82,60 @@ record RollbackRun(EarlierRunCommand.Session session) {
         return ExitCode.DONE;
     }
 
+    private static List<RunPlan.Step> steps(EarlierRun earlier) {
+        return earlier.state().plan().map(RunPlan::steps).orElse(List.of());
+    }
+
+    private static boolean performed(EarlierRun earlier, String type) {
+        return steps(earlier).stream()
+                .filter(step -> step.type().equals(type))
+                .flatMap(step -> step.actions().values().stream())
+                .anyMatch(actions -> !actions.isEmpty());
+    }
+
+    private static Path safetySnapshot(EarlierRun earlier) throws UsageError {
+        return Path.of(earlier.began().call().artifacts()).resolve("snapshot.db");
+    }
+
+    /** The way that loses writes is only named: members that do not serve may only need to be started. */
+    private ExitCode returnTo(EarlierRelease release, EarlierRun earlier) throws UsageError, IOException {
+        var terminal = session.terminal();
+        var inputs = release.inputs(earlier.run());
+        terminal.line("Run " + earlier.run()
+                + " is committed, so this is a new run: one member after the other returns to etcd " + release.version()
+                + ", and no write is lost.");
+        var code = apply(release.runbook(), inputs, earlier);
+        if (code == ExitCode.PREFLIGHT && Files.exists(safetySnapshot(earlier))) {
+            terminal.note(
+                    "If that cannot be mended, the snapshot from before the run leads back, and everything written"
+                            + " since is lost:");
+            terminal.note("  " + restoreWithRelease(earlier, inputs));
+        }
+        return code;
+    }
+
+    private static String restoreWithRelease(EarlierRun earlier, List<String> inputs) throws UsageError {
+        return "runbook apply runbooks/restore-before-upgrade.yml -i INVENTORY -e snapshot=" + safetySnapshot(earlier)
+                + " -e " + String.join(" -e ", inputs);
+    }
+
     /** After the commit clients have seen the restored data, so a rollback is a new restore, and is announced as one. */
     private ExitCode restoreAgain(EarlierRun earlier) throws UsageError, IOException {
         var terminal = session.terminal();
         var run = earlier.run();
         var began = earlier.began();
-        var before = Path.of(began.call().artifacts()).resolve("snapshot.db");
+        var before = safetySnapshot(earlier);
         if (session.store().isCleaned(run)) {
             throw new UsageError(
                     "run " + run + " is committed, and `runbook runs clean` removed the snapshot that it took"
                             + " before it began; restore a backup of that time instead");
         }
-        boolean restored = earlier.state().plan().stream()
-                .flatMap(plan -> plan.steps().stream())
-                .anyMatch(step -> step.type().equals("restore"));
-        if (!restored) {
+        if (!performed(earlier, "restore")) {
             throw new UsageError(
                     "run " + run + " is committed, and it restored no snapshot that a rollback could replace; undo"
                             + " what it did by another run: runbooks/remove-member.yml for a member that joined,"
-                            + " runbooks/rejoin.yml for one that left, `etcdctl downgrade` for a release of etcd"
-                            + " from 3.6 on");
+                            + " runbooks/rejoin.yml for one that left, runbooks/downgrade-etcd.yml for a release"
+                            + " of etcd");
         }
         if (!Files.exists(before)) {
             throw new UsageError(
@@ -106,19 +143,31 @@ record RollbackRun(EarlierRunCommand.Session session) {
                             + " answered then. The old data is still on each member as <data-dir>.runbook-" + run
                             + "/old: restore a copy of its member/snap/db with -e skip_hash_check=true");
         }
+        var inputs = new ArrayList<String>();
+        if (performed(earlier, "switch-manifests")) {
+            inputs.add("manifests=" + run);
+        } else if (steps(earlier).stream().anyMatch(step -> step.type().equals("switch-manifests"))) {
+            inputs.add("manifests=present");
+        }
+        if (performed(earlier, "upgrade-etcd")) {
+            inputs.addAll(List.of("retained_by=" + run, "version=RELEASE"));
+            throw new UsageError(
+                    "run " + run + " is committed, and changed the release of etcd too; name the one from before it: "
+                            + restoreWithRelease(earlier, inputs));
+        }
+        inputs.add("snapshot=" + before);
         terminal.line("Run " + run
                 + " is committed, so this is a new restore, of the snapshot that it took before it began:");
         terminal.line("  everything written since then is lost, and every client has to list again.");
-        if (NewRun.isSimulated(run)) {
+        return apply(Path.of(began.call().runbookFile()), inputs, earlier);
+    }
+
+    private ExitCode apply(Path runbook, List<String> inputs, EarlierRun earlier) throws UsageError, IOException {
+        if (NewRun.isSimulated(earlier.run())) {
             session.connections().simulate(true);
         }
-        var request = TargetOptions.request(
-                Path.of(began.call().runbookFile()),
-                earlier.usedInventories(),
-                List.of("snapshot=" + before),
-                Optional.empty(),
-                List.of());
-        return new ApplyRun(ReportCollector.none(terminal, session.clock()), session.clock(), session.store())
+        var request = TargetOptions.request(runbook, earlier.usedInventories(), inputs, Optional.empty(), List.of());
+        return new ApplyRun(ReportCollector.none(session.terminal(), session.clock()), session.clock(), session.store())
                 .apply(request, session.connections(), new ApplyRun.Settings(session.yes(), false, true));
     }
 }

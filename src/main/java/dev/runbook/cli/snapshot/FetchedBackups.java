@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.backup.catalogue.Backup;
 import dev.runbook.backup.catalogue.BackupFailure;
 import dev.runbook.backup.catalogue.BackupFetch;
 import dev.runbook.backup.catalogue.BackupFinder;
@@ -9,11 +10,13 @@ import dev.runbook.cli.terminal.ScratchFolder;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.load.source.RemoteFiles;
+import dev.runbook.model.BackupTarget;
 import dev.runbook.model.Problem;
 import dev.runbook.model.StoredFile;
 import dev.runbook.seal.SealFailure;
 import dev.runbook.seal.SealedInput;
 import dev.runbook.store.StoreFailure;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +25,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Snapshots of backups in stores, and compressed ones: each is fetched or decompressed when it is first read, and that copy removed when this is closed. */
 public final class FetchedBackups implements RemoteFiles, AutoCloseable {
@@ -32,6 +38,9 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
     private final Map<Path, String> places = new LinkedHashMap<>();
     /** Of those that hosts can fetch themselves. */
     private final Map<Path, StoredFile> origins = new HashMap<>();
+    /** As they were found: another one may be the latest by now. */
+    private final Map<Path, Backup> backups = new HashMap<>();
+
     /** Decompressed copies by their files. */
     private final Map<Path, Path> unpacked = new HashMap<>();
 
@@ -74,6 +83,7 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
             createFolder();
             var manifest =
                     access.fetch(store, new FetchProgress(terminal)).toFile(found.backup(), location.part(), local);
+            backups.put(local, found.backup());
             var object = BackupFetch.objectOf(found.backup(), manifest);
             if (manifest.stored().recipients().isEmpty()
                     && store.address(object).isPresent()) {
@@ -84,6 +94,39 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
             return Optional.of(
                     Problem.ofCall("no-backup", "the backup " + text + " cannot be used: " + e.getMessage(), next(e)));
         }
+    }
+
+    @Override
+    public synchronized SortedMap<String, byte[]> archivesBeside(Path local) throws IOException {
+        var archives = new TreeMap<String, byte[]>();
+        var backup = backups.get(local);
+        if (backup == null) {
+            return archives;
+        }
+        try (var store = access.open(
+                BackupLocation.parse(Objects.requireNonNull(places.get(local))).store())) {
+            var fetch = access.fetch(store, new FetchProgress(terminal));
+            for (var part : backup.parts()) {
+                if (!part.name().equals(BackupTarget.SNAPSHOT) && part.problem().isEmpty()) {
+                    var tar = new ByteArrayOutputStream();
+                    fetch.toStream(backup, part.name(), tar);
+                    archives.put(part.name(), tar.toByteArray());
+                }
+            }
+        } catch (UsageError e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return archives;
+    }
+
+    @Override
+    public synchronized Path writePrivately(String name, String text) throws IOException {
+        createFolder();
+        var file = Files.createTempDirectory(folder, "file").resolve(name);
+        return Files.writeString(
+                Files.createFile(
+                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
+                text);
     }
 
     private static String next(Exception cause) {

@@ -15,9 +15,19 @@ import java.util.stream.Stream;
  *
  * @param groups hosts by group, from the inventory
  * @param unreachable hosts that are declared to be down, and have no facts
+ * @param folders that steps name, and that exist
  */
 public record ClusterFacts(
-        SequencedMap<String, HostFacts> hosts, Map<String, List<String>> groups, Set<String> unreachable) {
+        SequencedMap<String, HostFacts> hosts,
+        Map<String, List<String>> groups,
+        Set<String> unreachable,
+        List<FolderFacts> folders) {
+    /** Facts before steps have named folders. */
+    public ClusterFacts(
+            SequencedMap<String, HostFacts> hosts, Map<String, List<String>> groups, Set<String> unreachable) {
+        this(hosts, groups, unreachable, List.of());
+    }
+
     /** Facts of a play without unreachable hosts. */
     public ClusterFacts(SequencedMap<String, HostFacts> hosts, Map<String, List<String>> groups) {
         this(hosts, groups, Set.of());
@@ -26,6 +36,7 @@ public record ClusterFacts(
     public ClusterFacts {
         hosts = java.util.Collections.unmodifiableSequencedMap(new LinkedHashMap<>(hosts));
         groups = Map.copyOf(groups);
+        folders = List.copyOf(folders);
         unreachable = java.util.Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
     }
 
@@ -46,6 +57,13 @@ public record ClusterFacts(
     public HostFacts of(String host) {
         return Optional.ofNullable(hosts.get(host))
                 .orElseThrow(() -> new IllegalArgumentException(host + " is in no step of this play"));
+    }
+
+    /** A folder that a step has named, if it exists. */
+    public Optional<FolderFacts> folder(String host, String path) {
+        return folders.stream()
+                .filter(folder -> folder.asked().equals(host + ":" + path))
+                .findFirst();
     }
 
     /** Every configured member, in the order of the inventory. */

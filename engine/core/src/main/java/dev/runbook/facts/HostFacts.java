@@ -134,6 +134,12 @@ public record HostFacts(
                 .map(LiveMember.Answers.class::cast);
     }
 
+    /** Whether its member is the leader. */
+    public boolean leads() {
+        return answer().filter(own -> own.leaderId().equals(Optional.of(own.memberId())))
+                .isPresent();
+    }
+
     public boolean runsContainer(String name) {
         return containers.stream().anyMatch(container -> container.name().equals(name));
     }

@@ -128,6 +128,14 @@ public sealed interface Probe {
         }
     }
 
+    /** What a member of etcd 3.6 reads of its log at a start is of 3.6, by these folders of raft snapshots and of the log. */
+    record RaftSnapshotSaved(String snapshots, String log) implements OnNode {
+        @Override
+        public String describe() {
+            return "the member is ready for etcd 3.7";
+        }
+    }
+
     /** A member answers for itself, and is who and what it should be. */
     record MemberIs(EtcdAccess access, ExpectedMember expected) implements Tunnelled {
         @Override

@@ -1,5 +1,6 @@
 package dev.runbook.node;
 
+import dev.runbook.etcd.config.start.EtcdRelease;
 import dev.runbook.etcd.metrics.MetricsPage;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.ExpectedMember;
@@ -193,7 +194,10 @@ public final class MemberProbes {
             if (status.leaderId().isEmpty()) {
                 throw new MemberUnreachable(access.url() + " knows no leader");
             }
-            return !status.version().startsWith(version + ".");
+            int minor = EtcdRelease.find(version).orElseThrow().minor();
+            return EtcdRelease.find(status.version())
+                    .filter(running -> running.minor() <= minor)
+                    .isEmpty();
         }
     }
 

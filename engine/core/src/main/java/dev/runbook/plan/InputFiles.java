@@ -1,5 +1,6 @@
 package dev.runbook.plan;
 
+import dev.runbook.facts.ClusterFacts;
 import dev.runbook.load.Loaded;
 import dev.runbook.load.Step;
 import dev.runbook.load.bind.StepCall;
@@ -12,6 +13,7 @@ import dev.runbook.step.StepType;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Files that steps name, known before any host is asked. */
@@ -22,7 +24,7 @@ public final class InputFiles {
     public static List<Problem> problems(Loaded.Ok loaded, Snapshots snapshots, LocalFiles files) {
         return onEach(loaded, new Question<>() {
             @Override
-            public <P extends Record> List<Problem> of(StepType<P> type, P parameters) {
+            public <P extends Record> List<Problem> of(StepType<P> type, P parameters, String host) {
                 return type.fileProblems(parameters, snapshots, files);
             }
         });
@@ -30,12 +32,31 @@ public final class InputFiles {
 
     /** Copies of members' data on hosts that steps name, as {@code host:/folder}. */
     public static List<String> memberData(Loaded.Ok loaded) {
-        return onEach(loaded, StepType::memberData);
+        return onEach(loaded, new Question<>() {
+            @Override
+            public <P extends Record> List<String> of(StepType<P> type, P parameters, String host) {
+                return type.memberData(parameters);
+            }
+        });
+    }
+
+    /** Other folders of hosts that steps name, in the same form. */
+    public static List<String> folders(Loaded.Ok loaded, ClusterFacts facts) {
+        return onEach(loaded, new Question<>() {
+            @Override
+            public <P extends Record> List<String> of(StepType<P> type, P parameters, String host) {
+                return Optional.ofNullable(facts.hosts().get(host))
+                        .flatMap(found -> type.folder(parameters, found))
+                        .map(path -> host + ":" + path)
+                        .stream()
+                        .toList();
+            }
+        });
     }
 
     /** What a step type says of its parameters. */
     private interface Question<T> {
-        <P extends Record> List<T> of(StepType<P> type, P parameters);
+        <P extends Record> List<T> of(StepType<P> type, P parameters, String host);
     }
 
     private static <T> List<T> onEach(Loaded.Ok loaded, Question<T> question) {
@@ -58,6 +79,8 @@ public final class InputFiles {
     }
 
     private static <P extends Record, T> List<T> of(StepCall<P> call, Scope scope, Question<T> question) {
-        return call.bind(scope) instanceof Bound.Ok<P>(P parameters) ? question.of(call.type(), parameters) : List.of();
+        return call.bind(scope) instanceof Bound.Ok<P>(P parameters)
+                ? question.of(call.type(), parameters, scope.host().name())
+                : List.of();
     }
 }

@@ -1,9 +1,11 @@
 package dev.runbook.plan;
 
+import dev.runbook.facts.ClusterFacts;
 import dev.runbook.model.Question;
 import dev.runbook.model.action.Action;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -56,10 +58,11 @@ public record PlannedStep(
         return new PlannedStep(index, name, type, hosts, commits, rollsBack, question, Optional.of(last));
     }
 
-    /** A step for each host that has actions, in order; the first one has all that have none too. */
-    List<PlannedStep> inTurn() {
+    /** A step for each host that has actions, in order, but the leader's last; the first one has all that have none too. */
+    List<PlannedStep> inTurn(ClusterFacts facts) {
         var acting = hosts.keySet().stream()
                 .filter(host -> !actionsOn(host).isEmpty())
+                .sorted(Comparator.comparing(host -> facts.of(host).leads()))
                 .toList();
         if (acting.size() < 2) {
             return List.of(this);

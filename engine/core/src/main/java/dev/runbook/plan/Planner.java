@@ -117,7 +117,7 @@ public final class Planner {
                 planned = planned.behind(before.get());
             }
             mayFollow = free;
-            steps.addAll(step.call().type().inTurn() ? planned.inTurn() : List.of(planned));
+            steps.addAll(step.call().type().inTurn() ? planned.inTurn(facts) : List.of(planned));
             // The state after a refused step is unknown, so problems of later steps would only follow from it.
             if (refused && !step.call().type().isReadOnly()) {
                 break;

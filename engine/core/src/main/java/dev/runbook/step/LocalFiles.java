@@ -1,5 +1,6 @@
 package dev.runbook.step;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -17,6 +18,15 @@ public interface LocalFiles {
     /** Bytes that a new file of this path may have. */
     default long freeAt(Path path) {
         return Long.MAX_VALUE;
+    }
+
+    /**
+     * A file of a host in the backup that a snapshot is of; empty where there is none.
+     *
+     * @throws IOException when the files of the backup cannot be fetched
+     */
+    default Optional<String> inBackup(Path snapshot, String host, String path) throws IOException {
+        return Optional.empty();
     }
 
     /** Paths in a tar archive of a host's files. */

@@ -15,4 +15,9 @@ public record RunIdentity(String id, String token, Instant planned, Path artifac
     public String folderIn(String parent) {
         return (parent.equals("/") ? "" : parent) + "/runbook-" + id;
     }
+
+    /** Whether a text has the form of a run's ID. */
+    public static boolean isId(String text) {
+        return text.matches("\\d{8}-[0-9a-z-]+");
+    }
 }

@@ -51,6 +51,10 @@ public sealed interface StepPlan {
             return new Planned(actions, Map.of(), List.of(), List.of(), List.of(), false);
         }
 
+        public static Planned of(List<Action> actions, List<String> notes) {
+            return new Planned(actions, Map.of(), notes, List.of(), List.of(), false);
+        }
+
         public static Planned nothing(String note) {
             return new Planned(List.of(), Map.of(), List.of(note), List.of(), List.of(), false);
         }

@@ -1,7 +1,9 @@
 package dev.runbook.step;
 
+import dev.runbook.facts.HostFacts;
 import dev.runbook.model.Problem;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One type of step, such as {@code stop-apiserver}. It is pure: the same parameters and facts give the same plan.
@@ -44,7 +46,7 @@ public interface StepType<P extends Record> {
 
     /**
      * Whether hosts perform it one after the other, each once the one before has finished: for what restarts a service that the
-     * others provide meanwhile. Each host with actions is a step of the plan.
+     * others provide meanwhile. Each host with actions is a step of the plan, that of etcd's leader last.
      */
     default boolean inTurn() {
         return false;
@@ -86,6 +88,11 @@ public interface StepType<P extends Record> {
     /** Copies of members' data that the plan needs facts of, as {@code host:/folder}. */
     default List<String> memberData(P parameters) {
         return List.of();
+    }
+
+    /** A folder of this host that the plan needs facts of; with {@code *} at its end, the last of such names. */
+    default Optional<String> folder(P parameters, HostFacts host) {
+        return Optional.empty();
     }
 
     /** Plans the step on one host. Called once per host, in the order of the inventory. */

@@ -9,6 +9,7 @@ import dev.runbook.steps.commit.Commit;
 import dev.runbook.steps.confirm.Confirm;
 import dev.runbook.steps.copy.Copy;
 import dev.runbook.steps.drill.Drill;
+import dev.runbook.steps.enabledowngrade.EnableDowngrade;
 import dev.runbook.steps.fetch.Fetch;
 import dev.runbook.steps.moveleader.MoveLeader;
 import dev.runbook.steps.patchmanifest.PatchManifest;
@@ -22,11 +23,13 @@ import dev.runbook.steps.salvage.Salvage;
 import dev.runbook.steps.service.Service;
 import dev.runbook.steps.snapshot.Snapshot;
 import dev.runbook.steps.stageetcd.StageEtcd;
+import dev.runbook.steps.stagemanifests.StageManifests;
 import dev.runbook.steps.startapiserver.StartApiserver;
 import dev.runbook.steps.startetcd.StartEtcd;
 import dev.runbook.steps.stopapiserver.StopApiserver;
 import dev.runbook.steps.stopetcd.StopEtcd;
 import dev.runbook.steps.switchdata.SwitchData;
+import dev.runbook.steps.switchmanifests.SwitchManifests;
 import dev.runbook.steps.updateetcdservers.UpdateEtcdServers;
 import dev.runbook.steps.upgradeetcd.UpgradeEtcd;
 import dev.runbook.steps.verify.Verify;
@@ -52,7 +55,10 @@ public final class StepTypes {
             new RemoveMember(),
             new UpdateEtcdServers(),
             new StageEtcd(),
+            new EnableDowngrade(),
             new UpgradeEtcd(),
+            new StageManifests(),
+            new SwitchManifests(),
             new Verify(),
             new Commit(),
             new StartApiserver(),

@@ -4,6 +4,7 @@ import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.node.LargeFile;
 import dev.runbook.step.HostFiles;
 import dev.runbook.step.LocalFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -12,14 +13,40 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads size and hash of files on this machine, each once, in constant memory. */
 public final class LocalFileReader implements LocalFiles {
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
+    private final Map<Path, SortedMap<String, byte[]>> backups = new HashMap<>();
+    private final BackupArchives archives;
+
+    public LocalFileReader() {
+        this(_ -> new TreeMap<>());
+    }
+
+    public LocalFileReader(BackupArchives archives) {
+        this.archives = archives;
+    }
+
+    @Override
+    public synchronized Optional<String> inBackup(Path snapshot, String host, String path) throws IOException {
+        var tars = backups.get(snapshot);
+        if (tars == null) {
+            tars = archives.beside(snapshot);
+            backups.put(snapshot, tars);
+        }
+        var tar = tars.get(host);
+        return tar == null
+                ? Optional.empty()
+                : HostArchive.read(new ByteArrayInputStream(tar)).text(path);
+    }
 
     @Override
     public Optional<LocalFile> read(Path path) {

@@ -2,8 +2,11 @@ package dev.runbook.load.source;
 
 import dev.runbook.model.Problem;
 import dev.runbook.model.StoredFile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Files of other places, such as backups in a store, that a runbook may name where it takes a path. */
 public interface RemoteFiles {
@@ -35,4 +38,14 @@ public interface RemoteFiles {
 
     /** Fetches the file of such a path, once; what is wrong, if anything. Any other path needs nothing. */
     Optional<Problem> fetch(Path local);
+
+    /** The tar archives of the hosts in the backup that a fetched snapshot is of, by host; none for any other file. */
+    default SortedMap<String, byte[]> archivesBeside(Path local) throws IOException {
+        return new TreeMap<>();
+    }
+
+    /** Writes a file of another place beside the fetched ones: as private as they are, and removed with them. */
+    default Path writePrivately(String name, String text) throws IOException {
+        throw new IOException("this command fetches no files; try `runbook plan`");
+    }
 }

@@ -22,6 +22,7 @@ public sealed interface Action
                 ContainerAction,
                 EtcdDataAction,
                 MembershipAction,
+                MaintenanceAction,
                 ScratchAction,
                 RunProgram,
                 Await {

@@ -33,7 +33,11 @@ public final class Preflight extends NamedStepType<Preflight.Parameters> {
             Duration minCertificateLife,
 
             @Doc("Codes of problems to accept, as a refused run lists them; they are still shown.")
-            List<String> allow) {}
+            List<String> allow,
+
+            @Doc("The run restores with another release than the members have, so restore compares the versions.")
+            @Default("false")
+            boolean otherRelease) {}
 
     public Preflight() {
         super(
@@ -82,7 +86,7 @@ public final class Preflight extends NamedStepType<Preflight.Parameters> {
                     }
                 }
                 case Snapshots.Read.Good(var facts) -> {
-                    found.addAll(SnapshotChecks.check(context, facts));
+                    found.addAll(SnapshotChecks.check(context, facts, parameters.otherRelease()));
                     EncryptionChecks.check(context, path).ifPresent(found::add);
                 }
             }

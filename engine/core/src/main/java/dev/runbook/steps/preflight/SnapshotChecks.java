@@ -18,7 +18,7 @@ import java.util.TreeSet;
 final class SnapshotChecks {
     private SnapshotChecks() {}
 
-    static List<Problem> check(StepContext context, SnapshotFacts snapshot) {
+    static List<Problem> check(StepContext context, SnapshotFacts snapshot, boolean otherRelease) {
         var problems = new ArrayList<Problem>();
         var facts = context.facts();
         var member = facts.member();
@@ -39,11 +39,10 @@ final class SnapshotChecks {
                     "free space there (`runbook runs clean` removes what finished runs retain, and asks first), or"
                             + " grow the file system"));
         }
-        var tool = RestoreTool.find(facts, member.get());
-        if (tool.isEmpty()) {
-            problems.add(RestoreProblems.noTool(context.host()));
-        } else {
-            RestoreProblems.otherVersion(context.host(), snapshot, tool.get().version())
+        if (!otherRelease) {
+            RestoreTool.find(facts, member.get())
+                    .map(tool -> RestoreProblems.otherVersion(context.host(), snapshot, tool.version()))
+                    .orElseGet(() -> Optional.of(RestoreProblems.noTool(context.host())))
                     .ifPresent(problems::add);
         }
         SnapshotLeftovers.quota(context, member.get(), snapshot).ifPresent(problems::add);
@@ -57,7 +56,7 @@ final class SnapshotChecks {
     private static List<Problem> ofTheFile(StepContext context, SnapshotFacts snapshot) {
         var problems = new ArrayList<Problem>();
         RestoreProblems.alarms(context, snapshot).ifPresent(problems::add);
-        problems.addAll(SnapshotLeftovers.ofTheFile(snapshot));
+        problems.addAll(SnapshotLeftovers.ofTheFile(context, snapshot));
         var configured = new TreeSet<String>();
         context.cluster().members().forEach(member -> configured.addAll(PeerUrls.normalized(member.peerUrls())));
         var inSnapshot = new TreeSet<>(PeerUrls.normalized(snapshot.peerUrls()));

@@ -4,6 +4,8 @@ import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.Problem;
 import dev.runbook.step.SnapshotFacts;
 import dev.runbook.step.StepContext;
+import dev.runbook.steps.shared.EtcdVersion;
+import dev.runbook.steps.shared.ServerProgram;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,11 +38,16 @@ final class SnapshotLeftovers {
     }
 
     /** Of the file, so the same for every host. */
-    static List<Problem> ofTheFile(SnapshotFacts snapshot) {
+    static List<Problem> ofTheFile(StepContext context, SnapshotFacts snapshot) {
         var problems = new ArrayList<Problem>();
         var leftovers = snapshot.leftovers();
+        // Members of the version that it leads to end it themselves.
         leftovers
                 .downgradeTo()
+                .filter(target -> EtcdVersion.find(target)
+                        .flatMap(version ->
+                                ServerProgram.version(context.facts()).filter(version::sameMinor))
+                        .isEmpty())
                 .ifPresent(target -> problems.add(Problem.ofCall(
                         "snapshot-has-downgrade",
                         "the snapshot was saved during a downgrade to etcd " + target

@@ -16,8 +16,10 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
 import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.Bump;
+import dev.runbook.steps.shared.rolling.NextRelease;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Prepares every member's new data beside the old data, while the old cluster may still serve. */
 public final class Restore extends NamedStepType<Restore.Parameters> {
@@ -40,9 +42,18 @@ public final class Restore extends NamedStepType<Restore.Parameters> {
                     + " port that it opens for them. What does not reach that port is sent the snapshot, too. From an"
                     + " unencrypted backup in S3 each host fetches it itself, if it can.")
             @Default("true")
-            boolean share) {
+            boolean share,
+
+            @Doc("The release that will start on the data, where stage-etcd or stage-manifests brought another one: its"
+                    + " tool restores.")
+            Optional<String> version,
+
+            @Doc("Static pods: the image of that release, as in that step.")
+            Optional<String> image) {
         public Parameters {
             Bump.parse(bump);
+            version = version.filter(text -> !text.isEmpty());
+            version.ifPresent(text -> NextRelease.of(text, image, Optional.empty()));
         }
     }
 

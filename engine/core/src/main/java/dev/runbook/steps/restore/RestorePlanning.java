@@ -23,6 +23,7 @@ import dev.runbook.steps.shared.RestoreProblems;
 import dev.runbook.steps.shared.RestoreTool;
 import dev.runbook.steps.shared.RunFolder;
 import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.rolling.NextRelease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +60,10 @@ final class RestorePlanning {
                             + " every API server all the same"));
             return new StepPlan.Refused(problems);
         }
-        var tool = RestoreTool.find(context.facts(), member.get());
+        var tool = parameters.version().isEmpty()
+                ? RestoreTool.find(context.facts(), member.get())
+                : NextRelease.of(parameters.version().get(), parameters.image(), Optional.empty())
+                        .restoreTool(context, member.get());
         if (tool.isEmpty()) {
             problems.add(RestoreProblems.noTool(context.host()));
             return new StepPlan.Refused(problems);

@@ -1,5 +1,6 @@
 package dev.runbook.steps.shared;
 
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -27,6 +28,19 @@ public record EtcdVersion(int major, int minor, int patch) {
     /** Whether an upgrade leads from this release to the other one: etcd goes one MINOR at a time. */
     public boolean isMinorBefore(EtcdVersion other) {
         return major == other.major && minor + 1 == other.minor;
+    }
+
+    /** MAJOR.MINOR, as the version of a cluster. */
+    public String ofCluster() {
+        return major + "." + minor;
+    }
+
+    public boolean isBefore(EtcdVersion other) {
+        return Comparator.comparingInt(EtcdVersion::major)
+                        .thenComparingInt(EtcdVersion::minor)
+                        .thenComparingInt(EtcdVersion::patch)
+                        .compare(this, other)
+                < 0;
     }
 
     /** Whether a restore can add to the revision: from 3.4.27 and 3.5.10 on (etcd's changelogs). */

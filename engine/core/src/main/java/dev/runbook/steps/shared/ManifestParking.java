@@ -60,6 +60,11 @@ public final class ManifestParking {
         return parkingFolder() + "/" + folder.fileName(pod);
     }
 
+    /** Where a manifest waits that is to replace the pod's. */
+    public String staged(String pod) {
+        return runFolder() + "/" + folder.fileName(pod) + ".staged";
+    }
+
     private String runFolder() {
         return context.run().folderIn(RunFolder.parent(folder.path()));
     }

@@ -23,14 +23,18 @@ public record RestoreTool(EtcdTool.Plain tool, EtcdVersion version) {
      * A program of the server's own MAJOR.MINOR: on the host, else in the member's own image. Empty when there is none.
      */
     public static Optional<RestoreTool> find(HostFacts facts, MemberFacts member) {
-        var version = serverVersion(facts, member);
+        return serverVersion(facts, member).flatMap(server -> find(facts, member.image(), server));
+    }
+
+    /** The same for a server of any release and image. */
+    public static Optional<RestoreTool> find(HostFacts facts, Optional<String> image, EtcdVersion server) {
         var client = client(facts);
+        var program = server.restoreProgram();
         return client.isEmpty()
-                ? version.flatMap(server -> find(facts, member.image(), server.restoreProgram(), server))
-                : version.flatMap(server -> find(facts, Optional.empty(), server.restoreProgram(), server)
-                        .or(() -> member.image()
-                                .map(image -> new RestoreTool(
-                                        new EtcdTool.ByClient(server.restoreProgram(), image, client.get()), server))));
+                ? find(facts, image, program, server)
+                : find(facts, Optional.empty(), program, server)
+                        .or(() -> image.map(
+                                name -> new RestoreTool(new EtcdTool.ByClient(program, name, client.get()), server)));
     }
 
     /** The program that has the kubelet's images where containerd does not: docker with cri-dockerd, podman with CRI-O. */

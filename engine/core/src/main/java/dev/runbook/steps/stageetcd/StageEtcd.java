@@ -1,39 +1,46 @@
 package dev.runbook.steps.stageetcd;
 
+import dev.runbook.etcd.config.start.FlagChanges;
+import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.Need;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
+import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
-import dev.runbook.model.action.RunProgram;
+import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.TransferAction;
+import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
-import dev.runbook.step.Effects;
-import dev.runbook.step.Effects.Nature;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.NamedStepType;
+import dev.runbook.step.RunIdentity;
 import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
-import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ControlPlaneComponent;
-import dev.runbook.steps.shared.NextRelease;
 import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.rolling.Images;
+import dev.runbook.steps.shared.rolling.NextRelease;
+import dev.runbook.steps.shared.rolling.ServingMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
-/** Brings a release of etcd to a host whose member runs another one, and checks that the member can be upgraded to it. */
+/** Brings a release of etcd to a host whose member runs another one, and checks that the member can get there. */
 public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
-    /** Starts the pull of an image only where it is not there: a registry may be out of reach. */
-    private static final String PULL = "crictl --timeout 20s inspecti \"$0\" >/dev/null 2>&1 || crictl pull \"$0\"";
+    /** How the members get to the release. */
+    public enum Purpose {
+        UPGRADE,
+        DOWNGRADE,
+        RESTORE
+    }
 
     /** Fields of the step. */
     public record Parameters(
@@ -44,9 +51,22 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
 
             @Doc("Members under systemd: folder on this machine with etcd, etcdctl and etcdutl of the release, as its"
                     + " archive has them.")
-            Optional<Path> programs) {
+            Optional<Path> programs,
+
+            @Doc("Members under systemd, instead of programs: the run that replaced them, and retains them on each"
+                    + " host.")
+            Optional<String> retainedBy,
+
+            @Doc("upgrade and downgrade keep the data, so every member must serve; for a restore none has to.")
+            @Default("upgrade")
+            Purpose purpose) {
         public Parameters {
             NextRelease.of(version, image, programs);
+            retainedBy = retainedBy.filter(run -> !run.isEmpty());
+            if (retainedBy.filter(run -> !RunIdentity.isId(run)).isPresent()) {
+                throw new IllegalArgumentException(
+                        "retained_by is a run as `runbook runs` lists it, not " + retainedBy.get());
+            }
         }
 
         NextRelease next() {
@@ -58,13 +78,8 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
         super(
                 "stage-etcd",
                 Parameters.class,
-                "Checks that the member can be upgraded to a release of etcd, and brings that to the host: pulls the"
+                "Checks that the member can change to a release of etcd, and brings that to the host: pulls the"
                         + " image, or sends the programs beside those that run. The member continues as it is.");
-    }
-
-    @Override
-    public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Nature.CHANGES);
     }
 
     @Override
@@ -79,82 +94,100 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
     }
 
     @Override
+    public Optional<String> folder(Parameters parameters, HostFacts host) {
+        return parameters
+                .retainedBy()
+                .flatMap(run -> NextRelease.folder(host).map(folder -> NextRelease.staging(run, folder)));
+    }
+
+    @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
+        var actions = new Actions(context.state());
         var member = context.facts().member();
-        if (member.isEmpty()) {
-            return StepPlan.Planned.nothing("no etcd member is configured here");
+        if (parameters.purpose() == Purpose.RESTORE && member.isPresent()) {
+            return stage(parameters, context, member.get(), actions);
         }
+        return ServingMember.plan(context, serving -> {
+            var path = new UpgradePath(serving, parameters.next().version());
+            var problem = path.problem(parameters.purpose() == Purpose.DOWNGRADE);
+            if (problem.isPresent()) {
+                return StepPlan.Refused.because(problem.get());
+            }
+            path.readiness().ifPresent(actions::add);
+            return stage(parameters, context, serving.member(), actions);
+        });
+    }
+
+    private StepPlan stage(Parameters parameters, StepContext context, MemberFacts member, Actions actions) {
         var next = parameters.next();
-        var path = new UpgradePath(context, member.get(), next);
-        var problems = path.problems();
-        if (!problems.isEmpty()) {
-            return new StepPlan.Refused(problems);
+        var lost = FlagChanges.lost(member.flags(), next.release()).stream()
+                .map(why ->
+                        Problem.on(context.host(), "flag-lost", why, "remove it from the member's configuration first"))
+                .toList();
+        if (!lost.isEmpty()) {
+            return new StepPlan.Refused(lost);
         }
-        if (member.get().liveVersion().filter(next.version().toString()::equals).isPresent()) {
+        if (member.liveVersion().filter(parameters.version()::equals).isPresent()) {
             return StepPlan.Planned.nothing("the member runs " + next.version() + " already");
         }
-        return switch (member.get().source()) {
-            case MemberSource.StaticPod _ ->
-                pull(next.imageFor(member.get().image().orElse("")), path.warnings(), context);
-            case MemberSource.Unit _ -> send(next, member.get(), path.warnings(), context);
+        return switch (member.source()) {
+            case MemberSource.StaticPod _ -> {
+                var image = next.imageFor(member.image().orElse(""));
+                Images.pull(context, actions, List.of(new Need.Image(ControlPlaneComponent.ETCD, image, false)));
+                yield StepPlan.Planned.of(actions.list());
+            }
+            case MemberSource.Unit _ -> programs(parameters, context, actions);
         };
     }
 
-    private static StepPlan pull(String image, List<Problem> warnings, StepContext context) {
-        var actions = new Actions(context.state());
-        var deadline = context.timeoutOr(Duration.ofMinutes(10));
-        if (context.facts().tools().containsKey("crictl")) {
-            actions.add(new RunProgram(
-                    List.of("sh", "-c", PULL, image),
-                    Optional.empty(),
-                    deadline,
-                    new RunProgram.ProgramEffect.ReadOnly()));
-        }
-        actions.add(new Await(
-                new Probe.CanStart(List.of(new Need.Image(ControlPlaneComponent.ETCD, image, false))),
-                Duration.ofSeconds(10),
-                Direction.FORWARD));
-        return new StepPlan.Planned(actions.list(), Map.of(), List.of(), List.of(), warnings, false);
-    }
-
-    private static StepPlan send(NextRelease next, MemberFacts member, List<Problem> warnings, StepContext context) {
-        var folder = NextRelease.folder(context, member);
-        if (folder.isEmpty() || next.programs().isEmpty()) {
+    private StepPlan programs(Parameters parameters, StepContext context, Actions actions) {
+        var folder = NextRelease.folder(context.facts());
+        if (folder.isEmpty()) {
             return StepPlan.Refused.because(Problem.on(
                     context.host(),
                     "no-programs",
-                    folder.isEmpty()
-                            ? "it is not known which program its unit starts"
-                            : "its member runs under systemd, and no programs of " + next.version() + " are given",
-                    folder.isEmpty()
-                            ? "upgrade it by hand"
-                            : "unpack the release's archive on this machine, and add -e programs=FOLDER"));
+                    "it is not known which program its unit starts",
+                    "upgrade it by hand"));
         }
-        var actions = new Actions(context.state());
-        var staging = NextRelease.staging(context, folder.get());
+        var staging = NextRelease.staging(context.run().id(), folder.get());
         RunFolder.ensure(actions, staging);
-        var sent = new ArrayList<String>();
+        var staged = new ArrayList<String>();
         for (var program : NextRelease.PROGRAMS) {
-            var source = next.programs().get().resolve(program);
-            context.files().read(source).ifPresent(file -> {
-                actions.add(new TransferAction.SendFile(
-                        source, staging + "/" + program, file.size(), file.sha256(), new Attributes("0755", 0, 0)));
-                sent.add(program);
+            bring(parameters, context, program, staging + "/" + program).ifPresent(action -> {
+                actions.add(action);
+                staged.add(program);
             });
         }
+        if (!staged.contains(ControlPlaneComponent.ETCD)) {
+            return StepPlan.Refused.because(Problem.on(
+                    context.host(),
+                    "no-programs",
+                    "its member runs under systemd, and no programs of " + parameters.version() + " are "
+                            + folder(parameters, context.facts())
+                                    .map(path -> "in " + path)
+                                    .orElse("given"),
+                    "unpack the release's archive on this machine, and add -e programs=FOLDER"));
+        }
         actions.add(new Await(
-                new Probe.ProgramVersion(
-                        staging + "/" + ControlPlaneComponent.ETCD,
-                        next.version().toString()),
+                new Probe.ProgramVersion(staging + "/" + ControlPlaneComponent.ETCD, parameters.version()),
                 Duration.ofSeconds(20),
                 Direction.FORWARD));
-        return new StepPlan.Planned(
+        return StepPlan.Planned.of(
                 actions.list(),
-                Map.of(),
-                List.of("they replace those in " + folder.get() + " when the member is upgraded: "
-                        + String.join(", ", sent)),
-                List.of(),
-                warnings,
-                false);
+                List.of("they will replace those in " + folder.get() + ": " + String.join(", ", staged)));
+    }
+
+    private Optional<Action> bring(Parameters parameters, StepContext context, String program, String to) {
+        if (parameters.programs().isPresent()) {
+            var source = parameters.programs().get().resolve(program);
+            return context.files()
+                    .read(source)
+                    .map(file -> new TransferAction.SendFile(
+                            source, to, file.size(), file.sha256(), new Attributes("0755", 0, 0)));
+        }
+        return folder(parameters, context.facts())
+                .flatMap(path -> context.cluster().folder(context.host(), path))
+                .filter(retained -> retained.names().contains(program + ".before"))
+                .map(retained -> new FileAction.MovePath(retained.path() + "/" + program + ".before", to));
     }
 }

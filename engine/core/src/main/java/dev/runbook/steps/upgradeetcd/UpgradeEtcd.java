@@ -1,14 +1,19 @@
 package dev.runbook.steps.upgradeetcd;
 
-import dev.runbook.model.Problem;
+import dev.runbook.facts.MemberFacts;
+import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
+import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.NextRelease;
+import dev.runbook.steps.shared.rolling.MemberChange;
+import dev.runbook.steps.shared.rolling.MemberRestart;
+import dev.runbook.steps.shared.rolling.NextRelease;
+import dev.runbook.steps.shared.rolling.ServingMember;
 import java.util.Optional;
 
 /** Restarts one member after the other with another release of etcd. */
@@ -19,7 +24,10 @@ public final class UpgradeEtcd extends NamedStepType<UpgradeEtcd.Parameters> {
             String version,
 
             @Doc("Static pods: the image, as in the step stage-etcd before.")
-            Optional<String> image) {
+            Optional<String> image,
+
+            @Doc("For members that stop-etcd has stopped: start-etcd starts the release.") @Default("false")
+            boolean stopped) {
         public Parameters {
             NextRelease.of(version, image, Optional.empty());
         }
@@ -29,9 +37,9 @@ public final class UpgradeEtcd extends NamedStepType<UpgradeEtcd.Parameters> {
         super(
                 "upgrade-etcd",
                 Parameters.class,
-                "Restarts the members with the release that stage-etcd brought, one after the other, each once all"
-                        + " members serve and have the same data. Flags that the release has under another name are"
-                        + " translated.");
+                "Restarts the members with the release that stage-etcd brought, a later or an earlier one: one after"
+                    + " the other, the leader last, each once all members serve and have the same data. Flags that the"
+                    + " release has under another name are translated.");
     }
 
     @Override
@@ -41,26 +49,25 @@ public final class UpgradeEtcd extends NamedStepType<UpgradeEtcd.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Nature.CHANGES);
+        return Effects.of(Nature.CHANGES)
+                .needing(
+                        parameters.field("stopped").is(true)
+                                ? Effects.Need.here(Effect.MEMBER_STOPPED)
+                                : Effects.Need.not(Effect.MEMBER_STOPPED));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var next = NextRelease.of(parameters.version(), parameters.image(), Optional.empty());
         var member = context.facts().member();
-        if (member.isEmpty()) {
-            return StepPlan.Planned.nothing("no etcd member is configured here");
+        if (member.flatMap(MemberFacts::liveVersion).equals(Optional.of(parameters.version()))) {
+            return StepPlan.Planned.nothing("the member runs " + next.version() + " already");
         }
-        var running = member.get().liveVersion();
-        if (running.isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
-                    context.host(),
-                    "member-silent",
-                    "its member does not answer",
-                    "every member must serve before an upgrade"));
+        if (parameters.stopped() && member.isPresent()) {
+            return MemberChange.to(next, context, member.get()).plan((_, change) -> change.add());
         }
-        return running.get().equals(parameters.version())
-                ? StepPlan.Planned.nothing("the member runs " + next.version() + " already")
-                : new UpgradePlanning(context, member.get(), next).plan();
+        return ServingMember.plan(
+                context,
+                serving -> new MemberRestart(serving).around(MemberChange.to(next, context, serving.member())));
     }
 }

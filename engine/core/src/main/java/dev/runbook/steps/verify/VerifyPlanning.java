@@ -51,9 +51,7 @@ final class VerifyPlanning {
         parameters
                 .version()
                 .ifPresent(version -> member.ifPresent(found -> await(new Probe.MemberRuns(
-                        found.access(),
-                        version,
-                        EtcdVersion.find(version).map(release -> release.major() + "." + release.minor())))));
+                        found.access(), version, EtcdVersion.find(version).map(EtcdVersion::ofCluster)))));
         var reader = member.or(() -> context.cluster().members().stream().findFirst());
         boolean checksKeys =
                 !parameters.present().isEmpty() || !parameters.absent().isEmpty();

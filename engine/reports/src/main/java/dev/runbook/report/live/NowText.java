@@ -9,6 +9,7 @@ import dev.runbook.model.action.ContainerAction;
 import dev.runbook.model.action.ContainerAction.EndContainers.Patience;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
@@ -45,6 +46,12 @@ final class NowText {
             case MembershipAction.RemoveAdded remove -> "removing " + remove.name() + " from the member list";
             case MembershipAction.RemoveMember remove -> "removing " + remove.name() + " from the member list";
             case MembershipAction.MoveLeader move -> "moving the leadership to " + move.to();
+            case MaintenanceAction.EnableDowngrade enable -> "enabling the downgrade to " + enable.version();
+            case MaintenanceAction.CancelDowngrade _ -> "cancelling the downgrade";
+            case MaintenanceAction.Compact _ -> "compacting";
+            case MaintenanceAction.Defragment _ -> "defragmenting";
+            case MaintenanceAction.DisarmNoSpace _ -> "disarming the alarm";
+            case MaintenanceAction.TryWrite _ -> "trying a write";
             case ScratchAction.MakeScratch make -> "making " + make.folder();
             case ScratchAction.CopyMember copy -> "copying " + copy.files().folder();
             case ScratchAction.CopyDatabase copy -> "copying " + copy.files().database();
@@ -76,6 +83,7 @@ final class NowText {
             case Probe.ProgramSucceeds program -> "waiting until `" + String.join(" ", program.argv()) + "` succeeds";
             case Probe.MemberIs member ->
                 "waiting for the member at " + member.access().url() + " to be as predicted";
+            case Probe.RaftSnapshotSaved _ -> "looking at the member's raft snapshot";
             case Probe.ProgramVersion program -> "starting " + program.path() + " to see its release";
             case Probe.MemberRuns member ->
                 "waiting for the member at " + member.access().url() + " to run etcd " + member.version();

@@ -7,6 +7,7 @@ import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
@@ -107,6 +108,7 @@ final class StepEstimate {
                     BackupAction _,
                     EtcdDataAction _,
                     MembershipAction _,
+                    MaintenanceAction _,
                     ScratchAction _,
                     Await _ -> FILE_ACTION;
         };
@@ -138,6 +140,7 @@ final class StepEstimate {
                     Probe.UnitShows _,
                     Probe.ProgramSucceeds _,
                     Probe.ProgramVersion _,
+                    Probe.RaftSnapshotSaved _,
                     Probe.CanRollBack _ -> FILE_ACTION;
         };
     }

@@ -7,6 +7,7 @@ import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
@@ -14,6 +15,7 @@ import dev.runbook.model.action.ServiceAction;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.MemberUnreachable;
 import dev.runbook.node.sim.member.MemberLists;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /** What actions do to a simulated node, family by family. */
@@ -42,6 +44,7 @@ final class SimActions {
             case BackupAction backup -> backUp(backup);
             case EtcdDataAction data -> etcdData.apply(data, node.run() + "/" + number, half);
             case MembershipAction change -> changeMembers(change);
+            case MaintenanceAction care -> maintain(care);
             case ScratchAction scratch -> node.cluster().scratch().apply(node, scratch, half);
             case ServiceAction service -> node.services.apply(service, node::passes);
             case ContainerAction.StopContainers stop -> node.services.kubelet().stop(stop, half, node::passes);
@@ -90,6 +93,39 @@ final class SimActions {
         }
         cluster.endRemovedMembers();
         return result;
+    }
+
+    private ActionResult maintain(MaintenanceAction action) {
+        var cluster = node.cluster();
+        try (var member = node.reader(action.through().members().getFirst())) {
+            var alarms = member.alarms();
+            var id = member.status().clusterId();
+            return switch (action) {
+                case MaintenanceAction.EnableDowngrade enable ->
+                    cluster.versions().enableDowngrade(id, enable.version());
+                case MaintenanceAction.CancelDowngrade _ ->
+                    cluster.versions().cancelDowngrade(id, cluster.members().keySet());
+                // A simulated store has no pages.
+                case MaintenanceAction.Compact _, MaintenanceAction.Defragment _ -> SimTree.done();
+                case MaintenanceAction.DisarmNoSpace _ -> disarm(alarms);
+                case MaintenanceAction.TryWrite _ ->
+                    alarms.isEmpty() ? SimTree.done() : SimTree.failed("the write is refused: " + alarms.getFirst());
+            };
+        } catch (MemberUnreachable e) {
+            return SimTree.failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ActionResult disarm(List<String> alarms) {
+        if (!alarms.stream().allMatch(alarm -> alarm.startsWith("NOSPACE"))) {
+            return SimTree.refused("the alarm CORRUPT is raised, and would be disarmed too");
+        }
+        var cluster = node.cluster();
+        cluster.members()
+                .values()
+                .forEach(member ->
+                        cluster.keep(member.id(), cluster.store(member).disarmed()));
+        return alarms.isEmpty() ? SimTree.already() : SimTree.done();
     }
 
     /** A backup of simulated data would be one that no one can use, so none is written to a real store. */

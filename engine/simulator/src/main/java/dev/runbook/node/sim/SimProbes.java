@@ -53,6 +53,10 @@ final class SimProbes {
                 unless(
                         shows(unit, property).contains(" " + text + " "),
                         property + " of " + unit + " is another one: a later drop-in overrides it");
+            case Probe.RaftSnapshotSaved _ -> {
+                node.programs().assume("a simulated member has no log: it is assumed that " + probe.describe());
+                yield Optional.empty();
+            }
             case Probe.ProgramSucceeds(var argv) -> node.programs().fails(argv);
             case Probe.ProgramVersion(var path, var version) -> release(path, version);
         };
@@ -168,6 +172,7 @@ final class SimProbes {
                     Probe.UnitInactive _,
                     Probe.UnitShows _,
                     Probe.ProgramSucceeds _,
+                    Probe.RaftSnapshotSaved _,
                     Probe.ProgramVersion _ -> Duration.ZERO;
         };
     }

@@ -53,6 +53,10 @@ record SimStore(
         return writes.isEmpty() ? origin.revision() : writes.getLast().revision();
     }
 
+    SimStore disarmed() {
+        return new SimStore(version, members, List.of(), origin, writes);
+    }
+
     SimStore put(String key, String value) {
         var next = new ArrayList<>(writes);
         next.add(new Write(revision() + 1, key, value));

@@ -7,6 +7,7 @@ import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
@@ -33,7 +34,8 @@ public final class ActionScript {
             case BackupAction _ ->
                 throw new IllegalArgumentException("the controller streams a backup, and no sh does");
             case EtcdDataAction data -> EtcdScript.render(data, "runbook-" + run + "-" + number);
-            case MembershipAction change -> MembershipScript.render(change, "runbook-" + run + "-" + number);
+            case MembershipAction change -> EtcdctlScript.render(change, "runbook-" + run + "-" + number);
+            case MaintenanceAction care -> EtcdctlScript.render(care, "runbook-" + run + "-" + number);
             case ScratchAction scratch -> ScratchScript.render(scratch);
             case ServiceAction service -> service(service);
             case ContainerAction container -> container(container);

@@ -7,6 +7,7 @@ import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
@@ -41,6 +42,7 @@ public sealed interface ActionWorker {
             case FileAction _,
                     EtcdDataAction _,
                     MembershipAction _,
+                    MaintenanceAction _,
                     ScratchAction _,
                     ServiceAction _,
                     ContainerAction _,

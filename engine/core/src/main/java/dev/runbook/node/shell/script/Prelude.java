@@ -20,6 +20,7 @@ public final class Prelude {
                     "share",
                     "etcd",
                     "membership",
+                    "maintenance",
                     "scratch",
                     "services",
                     "containers",

@@ -23,6 +23,8 @@ public final class ProbeScript {
                 needs.forEach(need -> words.addAll(NeedScript.render(need)));
                 yield words;
             }
+            case Probe.RaftSnapshotSaved(var snapshots, var log) ->
+                List.of("rb_is_raft_snapshot_saved", ScriptArguments.path(snapshots), ScriptArguments.path(log));
             case Probe.ProgramVersion(var path, var version) ->
                 List.of("rb_is_version", ScriptArguments.path(path), version);
             case Probe.ProgramSucceeds(var argv) -> {

@@ -53,7 +53,7 @@ rb_change_again() {
     rb_said=${rb_said#Error: }
     case $rb_code:$rb_out in
         125:* | 126:* | 127:*) rb_fail "etcdctl cannot be run: $rb_said" ;;
-        *"too many learner"* | *"permission denied"* | *"user name is empty"*) rb_fail "$rb_said" ;;
+        *"too many learner"* | *"permission denied"* | *"user name is empty"* | *"unknown command"*) rb_fail "$rb_said" ;;
         124:* | 137:*) rb_said="etcdctl did not end within 20 s" ;;
         *"in sync with leader"*) rb_said="it has not caught up with the leader yet" ;;
     esac

@@ -156,3 +156,15 @@ rb_is_version() { # program version
         return 2
     }
 }
+
+# A raft snapshot names its cluster's version. Where the last one does not, the log tells whether etcd 3.5 has ever written to it.
+rb_is_raft_snapshot_saved() { # snapshots log
+    rb_last=$(find "$1/" -name '*.snap' | sort | tail -n 1)
+    rb_said=$(LC_ALL=C grep -ao '"/0/version"[^}]*"Value":"3\.[0-9]*' "${rb_last:-/dev/null}") || :
+    case $rb_said in
+        *3.6) return 0 ;;
+        '') [ -n "$(LC_ALL=C find "$2/" -name '*.wal' -exec grep -la '/0/members/[0-9a-f]*/attributes' {} +)" ] || return 0 ;;
+    esac
+    printf '%s' "it has saved no raft snapshot since its cluster's version became 3.6; it does every 10,000 writes (--snapshot-count): try again then"
+    return 2
+}

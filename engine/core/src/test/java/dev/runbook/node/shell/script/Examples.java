@@ -18,6 +18,7 @@ import dev.runbook.model.action.ContainerAction.EndContainers.Patience;
 import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.RunProgram.ProgramEffect;
@@ -92,6 +93,12 @@ final class Examples {
                 new MembershipAction.RemoveAdded(through(HOST), "etcd4", List.of("https://10.0.0.4:2380")),
                 new MembershipAction.RemoveMember(through(HOST), "8211f1d0f64f3269", "etcd2"),
                 new MembershipAction.MoveLeader(through(HOST), "8211f1d0f64f3269", "cdf818194e3a8c32"),
+                new MaintenanceAction.EnableDowngrade(through(HOST), "3.6"),
+                new MaintenanceAction.CancelDowngrade(through(HOST)),
+                new MaintenanceAction.Compact(through(HOST), 1234, MINUTE),
+                new MaintenanceAction.Defragment(through(IMAGE), MINUTE),
+                new MaintenanceAction.DisarmNoSpace(through(HOST)),
+                new MaintenanceAction.TryWrite(through(HOST), Duration.ofSeconds(1)),
                 new ScratchAction.MakeScratch(
                         SCRATCH, 1L << 30, 1L << 30, List.of(20_000, 20_001), Optional.of(Instant.EPOCH)),
                 new EtcdDataAction.RestoreData(
@@ -177,6 +184,7 @@ final class Examples {
                 new Probe.UnitActive("etcd.service"),
                 new Probe.UnitInactive("etcd.service"),
                 new Probe.UnitShows("etcd.service", "ExecStart", "argv[]=/usr/bin/etcd --name=it's ;"),
+                new Probe.RaftSnapshotSaved("/var/lib/etcd/member/snap", "/var/lib/etcd/member/wal"),
                 new Probe.ProgramVersion("/usr/bin/.runbook-1/etcd", "3.5.30"),
                 new Probe.ProgramSucceeds(List.of("test", "-f", "/a b")));
     }

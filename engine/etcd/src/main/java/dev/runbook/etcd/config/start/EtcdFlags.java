@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** The flags of etcd's server, release by release. A flag that a release does not have ends it at its start. */
 public final class EtcdFlags {
     private static final int FIRST_MINOR = 4;
-    private static final int LAST_MINOR = 7;
+    private static final int LAST_MINOR = 8;
     private static final Set<String> TRUE = Set.of("1", "t", "T", "TRUE", "true", "True");
     private static final Set<String> FALSE = Set.of("0", "f", "F", "FALSE", "false", "False");
     private static final Map<String, Flag> FLAGS = read();

@@ -32,9 +32,17 @@ public final class ExclusiveFlags {
         return Optional.ofNullable(GATE_OF.get(flag));
     }
 
-    /** The name that an experimental flag has since 3.6. */
-    static Optional<String> withoutPrefix(String flag) {
-        return flag.startsWith(EXPERIMENTAL) ? Optional.of(flag.substring(EXPERIMENTAL.length())) : Optional.empty();
+    /** The flag whose place a feature gate took. */
+    static Optional<String> flagOf(String gate) {
+        return GATE_OF.entrySet().stream()
+                .filter(each -> each.getValue().equals(gate))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** The name that a flag has on the other side of 3.6, where experimental ones lost their prefix. */
+    static String otherName(String flag) {
+        return flag.startsWith(EXPERIMENTAL) ? flag.substring(EXPERIMENTAL.length()) : EXPERIMENTAL + flag;
     }
 
     /** Flags that have to go where these are set: with the whole list of members, discovery is not needed. */

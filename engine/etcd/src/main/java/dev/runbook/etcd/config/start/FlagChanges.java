@@ -25,7 +25,7 @@ public record FlagChanges(Map<String, String> set, List<String> removed) {
     }
 
     /**
-     * What makes a member's flags those of another release: a flag that it lacks becomes the one that took its place, with the same
+     * What makes a member's flags those of another release: a flag that it lacks becomes the one that it has instead, with the same
      * value (etcd: server/embed/config.go). One without a successor stays, and {@link EtcdFlags#missing} tells of it.
      */
     public static FlagChanges translating(Map<String, String> flags, EtcdRelease release) {
@@ -35,8 +35,10 @@ public record FlagChanges(Map<String, String> set, List<String> removed) {
             if (EtcdFlags.missing(flag.getKey(), release).isEmpty()) {
                 continue;
             }
-            var gate = ExclusiveFlags.gateOf(flag.getKey());
-            var name = ExclusiveFlags.withoutPrefix(flag.getKey())
+            var gate = ExclusiveFlags.gateOf(flag.getKey())
+                    .filter(_ ->
+                            EtcdFlags.missing(ExclusiveFlags.GATES, release).isEmpty());
+            var name = Optional.of(ExclusiveFlags.otherName(flag.getKey()))
                     .filter(next -> EtcdFlags.missing(next, release).isEmpty());
             if (gate.isPresent()) {
                 var gates = Optional.ofNullable(set.get(ExclusiveFlags.GATES))
@@ -47,12 +49,32 @@ public record FlagChanges(Map<String, String> set, List<String> removed) {
                         ExclusiveFlags.GATES,
                         gates.map(text -> text + "," + value).orElse(value));
                 removed.add(flag.getKey());
+            } else if (flag.getKey().equals(ExclusiveFlags.GATES)) {
+                asFlags(flag.getValue(), release).ifPresent(earlier -> {
+                    set.putAll(earlier);
+                    removed.add(flag.getKey());
+                });
             } else if (name.isPresent()) {
                 set.put(name.get(), flag.getValue());
                 removed.add(flag.getKey());
             }
         }
         return new FlagChanges(set, removed);
+    }
+
+    /** Feature gates for a release from before them; empty where it lacks one. */
+    private static Optional<Map<String, String>> asFlags(String gates, EtcdRelease release) {
+        var flags = new TreeMap<String, String>();
+        for (var gate : gates.split(",", -1)) {
+            var parts = gate.strip().split("=", 2);
+            var flag = ExclusiveFlags.flagOf(parts[0])
+                    .filter(name -> EtcdFlags.missing(name, release).isEmpty());
+            if (flag.isEmpty() || parts.length < 2) {
+                return Optional.empty();
+            }
+            flags.put(flag.get(), parts[1]);
+        }
+        return Optional.of(flags);
     }
 
     /** Flags of which a release has neither the name nor a successor, each with the reason why it does not start with them. */

@@ -6,6 +6,7 @@ import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
@@ -95,7 +96,7 @@ public record SimDelays(
             case TransferAction.FetchFile _ -> fileAct;
             case TransferAction.StreamSnapshot _, EtcdDataAction.SaveSnapshot _ -> save;
             case BackupAction _ -> save;
-            case MembershipAction _ -> fileAct;
+            case MembershipAction _, MaintenanceAction _ -> fileAct;
             case EtcdDataAction.RestoreData _ -> restore;
             case EtcdDataAction.RemoveRestored _ -> fileAct;
             case ScratchAction.AwaitScratchMembers _ -> unitStarts;

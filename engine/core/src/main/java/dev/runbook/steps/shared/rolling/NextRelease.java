@@ -1,15 +1,20 @@
-package dev.runbook.steps.shared;
+package dev.runbook.steps.shared.rolling;
 
 import dev.runbook.etcd.config.start.EtcdRelease;
+import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.MemberFacts;
-import dev.runbook.facts.MemberSource;
+import dev.runbook.model.EtcdTool;
 import dev.runbook.step.StepContext;
+import dev.runbook.steps.shared.EtcdVersion;
+import dev.runbook.steps.shared.RestoreTool;
+import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.ServerProgram;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The release that a member is upgraded to, and where a host has it before the member runs it.
+ * The release that a member runs next, and where a host has it before the member runs it.
  *
  * @param version such as {@code 3.5.30}
  * @param image of static pods, if it is not that of the present one with another tag
@@ -45,14 +50,22 @@ public record NextRelease(EtcdVersion version, Optional<String> image, Optional<
     }
 
     /** The folder of the programs that a unit starts; empty for a pod, and where it is not known. */
-    public static Optional<String> folder(StepContext context, MemberFacts member) {
-        return member.source() instanceof MemberSource.Unit
-                ? ServerProgram.ofUnit(context.facts()).map(RunFolder::parent)
-                : Optional.empty();
+    public static Optional<String> folder(HostFacts host) {
+        return ServerProgram.ofUnit(host).map(RunFolder::parent);
     }
 
     /** Where programs wait beside those that they replace. */
-    public static String staging(StepContext context, String folder) {
-        return folder + "/.runbook-" + context.run().id();
+    public static String staging(String run, String folder) {
+        return folder + "/.runbook-" + run;
+    }
+
+    /** Its tool that restores, as an earlier step has brought it to the host. */
+    public Optional<RestoreTool> restoreTool(StepContext context, MemberFacts member) {
+        var program = version.restoreProgram();
+        return folder(context.facts())
+                .map(folder -> staging(context.run().id(), folder) + "/" + program)
+                .filter(context.state()::present)
+                .map(path -> new RestoreTool(new EtcdTool.OnHost(program, path), version))
+                .or(() -> RestoreTool.find(context.facts(), member.image().map(this::imageFor), version));
     }
 }

@@ -1,15 +1,17 @@
 package dev.runbook.node.shell.script;
 
 import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Changes of the member list as calls of {@code membership.sh}. */
-final class MembershipScript {
-    private MembershipScript() {}
+/** What etcdctl does to a cluster, as calls of {@code membership.sh} and {@code maintenance.sh}. */
+final class EtcdctlScript {
+    private EtcdctlScript() {}
 
     static List<String> render(MembershipAction action, String container) {
         return switch (action) {
@@ -30,17 +32,36 @@ final class MembershipScript {
         };
     }
 
+    static List<String> render(MaintenanceAction action, String container) {
+        var call = switch (action) {
+            case MaintenanceAction.EnableDowngrade enable -> List.of("rb_enable_downgrade", enable.version());
+            case MaintenanceAction.CancelDowngrade _ -> List.of("rb_cancel_downgrade");
+            case MaintenanceAction.Compact compact -> List.of("rb_compact", Long.toString(compact.revision()));
+            case MaintenanceAction.Defragment _ -> List.of("rb_defragment");
+            case MaintenanceAction.DisarmNoSpace _ -> List.of("rb_disarm_no_space");
+            case MaintenanceAction.TryWrite write ->
+                List.of("rb_try_write", Long.toString(write.within().toMillis()));
+        };
+        return call(call.getFirst(), action.through(), action.deadline(), container, call.subList(1, call.size()));
+    }
+
     private static String urls(List<String> peerUrls) {
         return String.join(",", peerUrls);
     }
 
     private static List<String> call(String function, MembershipAction action, String container, String... arguments) {
-        var through = action.through();
+        return call(function, action.through(), action.deadline(), container, List.of(arguments));
+    }
+
+    private static List<String> call(
+            String function,
+            MembershipAction.Through through,
+            Duration deadline,
+            String container,
+            List<String> arguments) {
         var words = new ArrayList<>(List.of(
-                function,
-                EtcdScript.inImage(through.etcdctl()) ? container : "",
-                ScriptArguments.seconds(action.deadline())));
-        words.addAll(List.of(arguments));
+                function, EtcdScript.inImage(through.etcdctl()) ? container : "", ScriptArguments.seconds(deadline)));
+        words.addAll(arguments);
         var tls = through.members().getFirst().tls();
         words.addAll(EtcdScript.program(
                 through.etcdctl(), container, tls.map(EtcdScript::folders).orElseGet(LinkedHashSet::new), true));

@@ -1,0 +1,150 @@
+package dev.runbook.steps.shared.rolling;
+
+import dev.runbook.facts.LiveMember;
+import dev.runbook.facts.MemberFacts;
+import dev.runbook.model.ExpectedMember;
+import dev.runbook.model.Probe;
+import dev.runbook.model.Problem;
+import dev.runbook.model.action.Action;
+import dev.runbook.model.action.Await;
+import dev.runbook.model.action.Direction;
+import dev.runbook.model.action.MaintenanceAction;
+import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.MembershipAction.Through;
+import dev.runbook.step.StepContext;
+import dev.runbook.step.StepPlan;
+import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.EtcdVersion;
+import dev.runbook.steps.shared.Etcdctl;
+import dev.runbook.steps.shared.MemberSilence;
+import dev.runbook.steps.shared.ServingCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A host's member in a cluster that can do without it for a while, because all members serve. */
+public record ServingMember(
+        StepContext context, MemberFacts member, LiveMember.Answers answer, ServingCluster cluster) {
+    /** After this long etcdctl and API servers give a request up. */
+    public static final Duration SLOWEST_WRITE = Duration.ofSeconds(5);
+
+    private static final String NO_SPACE = "NOSPACE ";
+
+    /** Plans with the host's member, or refuses. */
+    public static StepPlan plan(StepContext context, Function<ServingMember, StepPlan> plan) {
+        var member = context.facts().member();
+        if (member.isEmpty()) {
+            return StepPlan.Planned.nothing("no etcd member is configured here");
+        }
+        var answer = context.facts().answer();
+        if (answer.isEmpty()) {
+            return StepPlan.Refused.because(Problem.on(
+                    context.host(),
+                    "member-silent",
+                    "its member does not answer"
+                            + MemberSilence.reason(context.facts())
+                                    .map(why -> ": " + why)
+                                    .orElse(""),
+                    "every member must serve: start it, or bring it home with runbooks/rejoin.yml"));
+        }
+        return switch (ServingCluster.without(context, "")) {
+            case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
+            case ServingCluster.Found.Serves(ServingCluster cluster) -> {
+                var serving = new ServingMember(context, member.get(), answer.get(), cluster);
+                var problems = serving.problems();
+                yield problems.isEmpty() ? plan.apply(serving) : new StepPlan.Refused(problems);
+            }
+        };
+    }
+
+    /** The same for what one host does for the whole cluster. */
+    public static StepPlan planOnce(StepContext context, Function<ServingMember, StepPlan> plan) {
+        var first = context.stepHosts().stream()
+                .filter(host -> context.cluster().of(host).member().isPresent())
+                .findFirst()
+                .orElse(context.host());
+        return first.equals(context.host()) ? plan(context, plan) : StepPlan.Planned.nothing("left to " + first);
+    }
+
+    private List<Problem> problems() {
+        var problems = new ArrayList<Problem>();
+        for (var peer : cluster.members()) {
+            var name = "member " + ServingCluster.name(peer);
+            if (peer.learner()) {
+                problems.add(Problem.ofCall(
+                        "learner",
+                        name + " is a learner",
+                        "promote it first: `etcdctl member promote " + peer.id() + "`"));
+            } else if (!cluster.serves(peer)) {
+                problems.add(Problem.ofCall(
+                        "member-away",
+                        name + " does not serve, or its host is not in this run",
+                        "every member must serve: start it; one that is gone for good is removed by"
+                                + " runbooks/remove-member.yml"));
+            }
+        }
+        answer.alarms().stream()
+                .filter(alarm -> !alarm.startsWith(NO_SPACE))
+                .map(alarm -> Problem.ofCall(
+                        "alarm", "alarm " + alarm + " is raised", "remove its cause, then `etcdctl alarm disarm`"))
+                .forEach(problems::add);
+        return problems;
+    }
+
+    /** Whether the cluster refuses writes, because a database is at its quota. */
+    public boolean isFull() {
+        return !answer.alarms().isEmpty();
+    }
+
+    public EtcdVersion version() {
+        return EtcdVersion.find(answer.version()).orElseThrow();
+    }
+
+    /** Plans with the way to this member alone, or refuses. */
+    public StepPlan withEtcdctl(Function<Through, StepPlan> plan) {
+        return own().map(plan)
+                .orElseGet(() -> StepPlan.Refused.because(Problem.on(
+                        context.host(),
+                        "no-etcdctl",
+                        "the host has no etcdctl, and no image with it",
+                        "install the etcdctl of the member's release there")));
+    }
+
+    private Optional<Through> own() {
+        return Etcdctl.find(context.facts(), member).map(etcdctl -> new Through(etcdctl, List.of(member.access())));
+    }
+
+    /** Hands the leadership over, should the member have it by then. */
+    public Optional<Action> handOver() {
+        return own().flatMap(through -> cluster.members().stream()
+                .map(LiveMember.Peer::id)
+                .filter(id -> !id.equals(answer.memberId()))
+                .findFirst()
+                .map(next -> new MembershipAction.MoveLeader(through, answer.memberId(), next)));
+    }
+
+    /** Empty where none can pass, or no etcdctl is there to try it. */
+    public Optional<Action> tryWrite(Duration within) {
+        return own().filter(_ -> !isFull()).map(through -> new MaintenanceAction.TryWrite(through, within));
+    }
+
+    /** Waits until all members serve. While it computes its HashKV, a member takes no writes: large ones are not asked for it. */
+    public void awaitAll(Actions actions, Duration deadline) {
+        var all = context.cluster().members().stream()
+                .map(MemberFacts::fromOthers)
+                .toList();
+        if (context.cluster().largestDatabase() <= Probe.MembersCompared.HASHED) {
+            actions.add(new Await(new Probe.MembersAgree(all), deadline, Direction.FORWARD));
+            return;
+        }
+        // Each member that is asked for a write raises its own.
+        var alarms = cluster.members().stream()
+                .filter(_ -> isFull())
+                .map(peer -> NO_SPACE + peer.id())
+                .toList();
+        all.forEach(access -> actions.add(new Await(
+                new Probe.MemberIs(access, ExpectedMember.anyone().tolerating(alarms)), deadline, Direction.FORWARD)));
+    }
+}

@@ -1,0 +1,112 @@
+package dev.runbook.steps.stagemanifests;
+
+import dev.runbook.facts.FileFacts;
+import dev.runbook.facts.FolderFacts;
+import dev.runbook.facts.HostFacts;
+import dev.runbook.model.Problem;
+import dev.runbook.step.Doc;
+import dev.runbook.step.NamedStepType;
+import dev.runbook.step.Output;
+import dev.runbook.step.RunIdentity;
+import dev.runbook.step.StepContext;
+import dev.runbook.step.StepPlan;
+import dev.runbook.step.ValueType;
+import dev.runbook.steps.shared.RunFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+
+/** Brings earlier manifests of the control plane's static pods to a host, and makes sure that they can start there. */
+public final class StageManifests extends NamedStepType<StageManifests.Parameters> {
+    private static final String BACKUP = "backup";
+    private static final String KUBEADM = "kubeadm";
+    private static final String PRESENT = "present";
+
+    /** Fields of the step. */
+    public record Parameters(
+            @Doc("backup: those of the backup; kubeadm: those that its last upgrade kept on each host; the ID of a run:"
+                    + " those that it replaced; present: none.")
+            String from,
+
+            @Doc("A backup in a store, with the files of its hosts.")
+            Optional<Path> backup) {
+        public Parameters {
+            if (!List.of(BACKUP, KUBEADM, PRESENT).contains(from) && !RunIdentity.isId(from)) {
+                throw new IllegalArgumentException(
+                        "manifests are from backup, kubeadm, present or the ID of a run, not from " + from);
+            }
+        }
+    }
+
+    public StageManifests() {
+        super(
+                "stage-manifests",
+                Parameters.class,
+                "Puts earlier manifests of the control plane beside the present ones, pulls their images, and looks for"
+                        + " the files that they name. What runs continues as it is.");
+    }
+
+    @Override
+    public List<Output> outputs() {
+        return List.of(
+                new Output("etcd_image", ValueType.STRING, "Image of etcd in them; empty where it is the present one."),
+                new Output("etcd_version", ValueType.STRING, "Its release; empty likewise."));
+    }
+
+    @Override
+    public Optional<String> folder(Parameters parameters, HostFacts host) {
+        var from = parameters.from();
+        return host.manifests()
+                .filter(_ -> !from.equals(BACKUP) && !from.equals(PRESENT))
+                .map(folder -> RunFolder.parent(folder.path())
+                        + (from.equals(KUBEADM) ? "/tmp/kubeadm-backup-manifests-*" : "/runbook-" + from));
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        var folder =
+                context.facts().manifests().filter(found -> !found.manifests().isEmpty());
+        if (folder.isEmpty() || parameters.from().equals(PRESENT)) {
+            return ManifestStaging.nothing(folder.isEmpty() ? "no static pods are here" : "the manifests stay");
+        }
+        var asked = folder(parameters, context.facts());
+        var kept = asked.flatMap(path -> context.cluster().folder(context.host(), path));
+        var earlier = new LinkedHashMap<String, String>();
+        try {
+            for (var present : folder.get().byComponent().entrySet()) {
+                var text = asked.isEmpty() && parameters.backup().isPresent()
+                        ? context.files()
+                                .inBackup(
+                                        parameters.backup().get(),
+                                        context.host(),
+                                        present.getValue().path())
+                        : kept.flatMap(found -> text(found, present.getValue()));
+                text.ifPresent(found -> earlier.put(present.getKey(), found));
+            }
+        } catch (IOException e) {
+            return StepPlan.Refused.because(Problem.ofCall(
+                    "bad-archive", "the files of the backup cannot be read: " + e.getMessage(), "use another backup"));
+        }
+        var source = kept.map(FolderFacts::path).or(() -> asked).orElse("the backup");
+        // A run retains only what it has changed.
+        if (earlier.isEmpty() && (kept.isEmpty() || parameters.from().equals(KUBEADM))) {
+            return StepPlan.Refused.because(Problem.on(
+                    context.host(),
+                    "no-earlier-manifests",
+                    "no manifest of this host is in " + source,
+                    "name a backup that runbooks/backup-offsite.yml wrote, or add -e manifests=kubeadm after `kubeadm"
+                            + " upgrade`; for etcd alone add -e version=RELEASE"));
+        }
+        return new ManifestStaging(context, folder.get()).plan(earlier, source);
+    }
+
+    private static Optional<String> text(FolderFacts folder, FileFacts present) {
+        var path = folder.path() + "/" + RunFolder.name(present.path());
+        return folder.manifests().stream()
+                .filter(file -> file.path().equals(path) || file.path().equals(path + ".before"))
+                .map(FileFacts::text)
+                .findFirst();
+    }
+}

@@ -1,0 +1,87 @@
+# Care of a cluster that serves, with the means of membership.sh. Every function takes etcdctl with its flags last.
+
+rb_enable_downgrade() { # container seconds version program...
+    rb_begin_change "$1" "$2"
+    rb_target=$3
+    shift 3
+    while :; do
+        rb_etcdctl "$@" endpoint status -w fields
+        case $rb_code:$rb_out in
+            0:*'"DowngradeEnabled" : true'*)
+                printf '%s\n' "$rb_out" | grep '^"StorageVersion"' | grep -qvF "\"$rb_target." || rb_end_change
+                rb_out="not every member's storage has version $rb_target yet"
+                ;;
+            0:*)
+                rb_tried=yes
+                rb_etcdctl "$@" downgrade enable "$rb_target"
+                ;;
+        esac
+        rb_change_again
+    done
+}
+
+rb_cancel_downgrade() { # container seconds program...
+    rb_begin_change "$1" "$2"
+    shift 2
+    while :; do
+        rb_etcdctl "$@" endpoint status -w fields
+        case $rb_code:$rb_out in
+            *'"DowngradeEnabled" : true'*)
+                rb_tried=yes
+                rb_etcdctl "$@" downgrade cancel
+                ;;
+            0:*) rb_end_change ;;
+        esac
+        rb_change_again
+    done
+}
+
+# The revision before it can be read until it is done, by this action or by an API server.
+rb_compact() { # container seconds revision program...
+    rb_container=$1
+    rb_patience=$2
+    rb_revision=$3
+    shift 3
+    if ! rb_tool_is_ours; then
+        rb_etcdctl "$@" get / --keys-only --rev="$((rb_revision - 1))"
+        case $rb_out in *"has been compacted"*) rb_already ;; esac
+    fi
+    rb_run_tool "$rb_container" "$rb_patience" "$@" --command-timeout="${rb_patience}s" compact --physical "$rb_revision"
+}
+
+rb_defragment() { # container seconds program...
+    rb_run_tool "$@" --command-timeout="${2}s" defrag
+}
+
+rb_disarm_no_space() { # container seconds program...
+    rb_begin_change "$1" "$2"
+    shift 2
+    while :; do
+        rb_etcdctl "$@" alarm list
+        case $rb_code:$rb_out in
+            0:*CORRUPT*) rb_refuse "the alarm CORRUPT is raised, and would be disarmed too" ;;
+            0:*NOSPACE*)
+                rb_tried=yes
+                rb_etcdctl "$@" alarm disarm
+                [ "$rb_code" != 0 ] || rb_end_change
+                ;;
+            0:*) rb_end_change ;;
+        esac
+        rb_change_again
+    done
+}
+
+rb_try_write() { # container seconds milliseconds program...
+    rb_begin_change "$1" "$2"
+    rb_within=$3
+    shift 3
+    while :; do
+        rb_etcdctl "$@" --command-timeout="${rb_within}ms" lease grant 5
+        case $rb_code:$rb_out in
+            0:*) exit 0 ;;
+            *"space exceeded"*) rb_fail "the write is refused, because a database is full" ;;
+            *"deadline exceeded"*) rb_out="a write takes longer than $rb_within ms" ;;
+        esac
+        rb_change_again
+    done
+}
