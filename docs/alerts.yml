@@ -52,3 +52,20 @@ groups:
           description: >-
             After a defragmentation or a large deletion this is expected. Otherwise objects may be lost: compare the last
             two backups with `runbook snapshot diff`.
+
+  # From `runbook inventory certificates --metrics FILE`.
+  - name: runbook-certificates
+    rules:
+      - alert: RunbookCertificateExpires
+        expr: min by (host) (runbook_certificate_expiry_timestamp_seconds{authority="false"}) - time() < 30 * 86400
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.host }}: a certificate of the control plane expires in {{ $value | humanizeDuration }}"
+          description: Apply runbooks/renew-certificates.yml.
+
+      - alert: RunbookAuthorityExpires
+        expr: min by (subject) (runbook_certificate_expiry_timestamp_seconds{authority="true"}) - time() < 365 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The authority {{ $labels.subject }} expires in {{ $value | humanizeDuration }}"
+          description: No renewal postpones that. A new authority has to reach every node, kubeconfig and pod before.

@@ -18,6 +18,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-etcd</artifactId>
       <version>${project.version}</version>

@@ -42,6 +42,7 @@ class ArchitectureTest {
             Map.entry("schema", new String[] {"model", "yaml", "step", "load"}),
             Map.entry("node", new String[] {"model", "etcd", "facts", "jca", "cel", "load.ssh", "seal"}),
             Map.entry("survey", new String[] {"model", "facts", "step", "etcd", "node", "needs", "backup"}),
+            Map.entry("health", new String[] {"model", "facts", "etcd", "node"}),
             Map.entry("discover", new String[] {"model", "facts", "etcd", "node", "survey"}),
             Map.entry("plan", new String[] {"model", "facts", "step", "load"}),
             Map.entry("journal", new String[] {"model", "json"}),
@@ -51,7 +52,7 @@ class ArchitectureTest {
             Map.entry("execute", new String[] {"model", "node", "plan", "journal", "facts"}),
             Map.entry("prove", new String[] {"model", "node", "plan", "journal", "execute", "facts", "step"}),
             Map.entry("report", new String[] {
-                "model", "plan", "journal", "execute", "step", "facts", "lint", "prove", "json", "text"
+                "model", "plan", "journal", "execute", "step", "facts", "lint", "prove", "json", "text", "health"
             }));
 
     static Iterable<String> packages() {

@@ -40,6 +40,8 @@ import dev.runbook.survey.GivenFolders;
 import dev.runbook.survey.LocalFileReader;
 import dev.runbook.survey.SnapshotLibrary;
 import dev.runbook.survey.UnreachableMembers;
+import dev.runbook.survey.certificates.Renewals;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -198,6 +200,17 @@ public final class PlanPreparation {
             throws UsageError {
         var all = GivenFolders.addTo(
                 GivenData.addTo(facts, fleet, InputFiles.memberData(loaded)), fleet, InputFiles.folders(loaded, facts));
+        var renewal = InputFiles.renewal(loaded);
+        if (renewal.isPresent()) {
+            try {
+                all = new Renewals(renewal.get(), run.planned()).addTo(all, fleet, SimulatedNodes.of(fleet));
+            } catch (IOException e) {
+                return stopped(
+                        fleet,
+                        List.of(Problem.ofCall(
+                                "no-authority-key", "certificates cannot be signed: " + e.getMessage(), "")));
+            }
+        }
         return switch (Planner.plan(loaded, all, run, snapshots, files, leftOut)) {
             case Planner.Result.Refused(var problems) -> stopped(fleet, problems);
             case Planner.Result.Planned(var plan) -> {

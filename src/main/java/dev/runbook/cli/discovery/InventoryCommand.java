@@ -9,8 +9,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "inventory",
         mixinStandardHelpOptions = true,
-        description = "Makes, checks and shows inventories.",
-        subcommands = {DiscoverCommand.class, CheckCommand.class, ShowCommand.class})
+        description = "Makes, checks and shows inventories, and the state of their hosts.",
+        subcommands = {
+            DiscoverCommand.class,
+            CheckCommand.class,
+            ShowCommand.class,
+            HealthCommand.class,
+            CertificatesCommand.class
+        })
 public final class InventoryCommand implements Runnable {
     @Spec
     CommandSpec spec = CommandSpec.create();

@@ -33,6 +33,18 @@ public record LiveCluster(NodeSet fleet, ClusterFacts facts) implements AutoClos
      */
     public static Optional<LiveCluster> open(Terminal terminal, List<Path> inventories, ConnectionOptions connections)
             throws UsageError {
+        return open(terminal, inventories, connections, List.of(MEMBERS));
+    }
+
+    /** The same with the hosts of API servers. */
+    public static Optional<LiveCluster> openWhole(
+            Terminal terminal, List<Path> inventories, ConnectionOptions connections) throws UsageError {
+        return open(terminal, inventories, connections, List.of(MEMBERS, "kube_control_plane"));
+    }
+
+    private static Optional<LiveCluster> open(
+            Terminal terminal, List<Path> inventories, ConnectionOptions connections, List<String> groups)
+            throws UsageError {
         if (inventories.isEmpty()) {
             throw new UsageError("no inventory given; try -i FILE");
         }
@@ -41,7 +53,10 @@ public record LiveCluster(NodeSet fleet, ClusterFacts facts) implements AutoClos
                 .with(new VaultFiles(connections)));
         var group = loaded.inventory().groups().get(MEMBERS);
         List<Host> hosts = loaded.inventory().hosts().stream()
-                .filter(host -> group == null || group.hosts().contains(host.name()))
+                .filter(host -> group == null
+                        || groups.stream()
+                                .map(loaded.inventory().groups()::get)
+                                .anyMatch(each -> each != null && each.hosts().contains(host.name())))
                 .toList();
         var problems = new ArrayList<>(loaded.problems());
         problems.addAll(Loader.connectionProblems(hosts));

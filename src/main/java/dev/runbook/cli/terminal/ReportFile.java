@@ -9,10 +9,10 @@ import java.nio.file.StandardOpenOption;
  * Report files for a CI server. A check before any change finds out whether a file can be written. If the write then fails,
  * the operator gets a note, and the exit code remains that of the run.
  */
-final class ReportFile {
+public final class ReportFile {
     private ReportFile() {}
 
-    static void check(Path file) throws UsageError {
+    public static void check(Path file) throws UsageError {
         var target = file.toAbsolutePath();
         var folder = target.getParent();
         if (folder == null || !Files.isDirectory(folder)) {

@@ -96,7 +96,7 @@ public final class Terminal {
     }
 
     /** Draws a block below all that is printed; for a number of rows at most, the rows. Does nothing in a pipe. */
-    void show(IntFunction<List<LiveRow>> block) {
+    public void show(IntFunction<List<LiveRow>> block) {
         screen.ifPresent(terminal -> terminal.show(block));
     }
 

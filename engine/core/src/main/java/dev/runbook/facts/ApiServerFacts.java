@@ -17,9 +17,10 @@ import java.util.regex.Pattern;
  */
 public record ApiServerFacts(String starter, Map<String, String> flags, List<String> hostAddresses) {
     /** Flags that are kept. */
-    public static final Set<String> FLAGS = Set.of(("advertise-address bind-address secure-port client-ca-file"
-        + " etcd-servers etcd-cafile etcd-certfile etcd-keyfile kubelet-client-certificate kubelet-client-key")
-            .split(" "));
+    public static final Set<String> FLAGS =
+            Set.of(("advertise-address bind-address secure-port client-ca-file etcd-compaction-interval etcd-servers"
+                            + " etcd-cafile etcd-certfile etcd-keyfile kubelet-client-certificate kubelet-client-key")
+                    .split(" "));
 
     /** Units that run an API server as a part of their own process, or as a pod that they alone know. */
     public static final List<String> OTHER_STARTERS = List.of(

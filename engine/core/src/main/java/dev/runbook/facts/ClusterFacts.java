@@ -15,17 +15,16 @@ import java.util.stream.Stream;
  *
  * @param groups hosts by group, from the inventory
  * @param unreachable hosts that are declared to be down, and have no facts
- * @param folders that steps name, and that exist
  */
 public record ClusterFacts(
         SequencedMap<String, HostFacts> hosts,
         Map<String, List<String>> groups,
         Set<String> unreachable,
-        List<FolderFacts> folders) {
-    /** Facts before steps have named folders. */
+        StepFacts forSteps) {
+    /** Facts before steps have asked for more. */
     public ClusterFacts(
             SequencedMap<String, HostFacts> hosts, Map<String, List<String>> groups, Set<String> unreachable) {
-        this(hosts, groups, unreachable, List.of());
+        this(hosts, groups, unreachable, StepFacts.NONE);
     }
 
     /** Facts of a play without unreachable hosts. */
@@ -36,7 +35,7 @@ public record ClusterFacts(
     public ClusterFacts {
         hosts = java.util.Collections.unmodifiableSequencedMap(new LinkedHashMap<>(hosts));
         groups = Map.copyOf(groups);
-        folders = List.copyOf(folders);
+
         unreachable = java.util.Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
     }
 
@@ -61,7 +60,7 @@ public record ClusterFacts(
 
     /** A folder that a step has named, if it exists. */
     public Optional<FolderFacts> folder(String host, String path) {
-        return folders.stream()
+        return forSteps.folders().stream()
                 .filter(folder -> folder.asked().equals(host + ":" + path))
                 .findFirst();
     }

@@ -11,6 +11,7 @@ public sealed interface LiveMember {
      * @param memberId hex as etcd prints it
      * @param leaderId empty when it knows none
      * @param apiServers addresses under /registry/masterleases/: every API server that wrote here in the last seconds
+     * @param database empty in facts recorded by an earlier version
      */
     record Answers(
             String memberId,
@@ -20,14 +21,31 @@ public sealed interface LiveMember {
             long revision,
             List<Peer> members,
             List<String> alarms,
-            List<String> apiServers)
+            List<String> apiServers,
+            Optional<Database> database)
             implements LiveMember {
+        /** One whose database is not known. */
+        public Answers(
+                String memberId,
+                String clusterId,
+                Optional<String> leaderId,
+                String version,
+                long revision,
+                List<Peer> members,
+                List<String> alarms,
+                List<String> apiServers) {
+            this(memberId, clusterId, leaderId, version, revision, members, alarms, apiServers, Optional.empty());
+        }
+
         public Answers {
             members = List.copyOf(members);
             alarms = List.copyOf(alarms);
             apiServers = List.copyOf(apiServers);
         }
     }
+
+    /** Bytes of a member's database, with its free pages and without them. */
+    record Database(long size, long inUse) {}
 
     /** One row of the member list. */
     record Peer(String id, String name, List<String> peerUrls, boolean learner) {

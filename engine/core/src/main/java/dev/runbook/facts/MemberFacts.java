@@ -71,4 +71,15 @@ public record MemberFacts(
     public Optional<String> liveVersion() {
         return live instanceof LiveMember.Answers answers ? Optional.of(answers.version()) : Optional.empty();
     }
+
+    /**
+     * Every client URL serves the page of metrics, unless the member has URLs for HTTP alone (etcd: server/embed/etcd.go, serveClients).
+     * A certificate that is good for the client URL's host is good for theirs.
+     */
+    public Optional<EtcdAccess> metricsPage() {
+
+        return Optional.ofNullable(flags.get("listen-client-http-urls"))
+                .flatMap(urls -> EtcdAccess.at(urls.split(",", 2)[0].strip(), access.tls()))
+                .map(http -> new EtcdAccess(access.host(), http.port(), http.tls()));
+    }
 }

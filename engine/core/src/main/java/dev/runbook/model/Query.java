@@ -30,6 +30,12 @@ public sealed interface Query {
      */
     record StartersOf(String program) implements Query {}
 
+    /**
+     * How long the threads of a program were ready and got no processor, in nanoseconds since their start: {@link Answer.Text}, or
+     * {@link Answer.Missing} where none runs or the kernel does not count that.
+     */
+    record ProcessorWait(String program) implements Query {}
+
     /** Space that is free to root on the file system of the nearest existing parent: {@link Answer.Bytes}. */
     record FreeSpace(String path) implements Query {}
 

@@ -65,6 +65,7 @@ public interface MemberReader extends AutoCloseable {
      * @param memberId hex, unpadded, as etcd prints it
      * @param leaderId empty when the member knows no leader
      * @param databaseSize bytes that the backend takes on disk
+     * @param databaseInUse those of them that are no free pages
      */
     record Status(
             String memberId,
@@ -74,6 +75,7 @@ public interface MemberReader extends AutoCloseable {
             long revision,
             long raftTerm,
             long databaseSize,
+            long databaseInUse,
             boolean learner) {}
 
     /** One row of the member list. */

@@ -8,6 +8,7 @@ import dev.runbook.load.expression.Bound;
 import dev.runbook.load.expression.Scope;
 import dev.runbook.model.Problem;
 import dev.runbook.step.LocalFiles;
+import dev.runbook.step.Renewal;
 import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepType;
 import java.util.LinkedHashSet;
@@ -38,6 +39,18 @@ public final class InputFiles {
                 return type.memberData(parameters);
             }
         });
+    }
+
+    /** What the first step asks for that renews certificates. */
+    public static Optional<Renewal> renewal(Loaded.Ok loaded) {
+        return onEach(loaded, new Question<Renewal>() {
+                    @Override
+                    public <P extends Record> List<Renewal> of(StepType<P> type, P parameters, String host) {
+                        return type.renewal(parameters).stream().toList();
+                    }
+                })
+                .stream()
+                .findFirst();
     }
 
     /** Other folders of hosts that steps name, in the same form. */

@@ -37,6 +37,17 @@ public interface Snapshots {
      */
     List<String> keysMissing(Path path, Optional<Secret> configuration);
 
+    /** What fills the database of a good file. */
+    Filling filling(Path path);
+
+    /**
+     * What fills a database.
+     *
+     * @param presentBytes of the keys and values that a compaction leaves
+     * @param largest resources by namespace, a line each
+     */
+    record Filling(long presentBytes, List<String> largest) {}
+
     /** Result of reading a file. */
     sealed interface Read {
         /** It can be restored. */

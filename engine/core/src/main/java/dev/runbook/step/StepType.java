@@ -95,6 +95,11 @@ public interface StepType<P extends Record> {
         return Optional.empty();
     }
 
+    /** Certificates that the plan needs renewed. */
+    default Optional<Renewal> renewal(P parameters) {
+        return Optional.empty();
+    }
+
     /** Plans the step on one host. Called once per host, in the order of the inventory. */
     StepPlan plan(P parameters, StepContext context);
 }

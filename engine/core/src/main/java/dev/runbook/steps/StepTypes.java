@@ -6,8 +6,11 @@ import dev.runbook.steps.aftercare.Aftercare;
 import dev.runbook.steps.backuppki.BackupPki;
 import dev.runbook.steps.command.Command;
 import dev.runbook.steps.commit.Commit;
+import dev.runbook.steps.compact.Compact;
 import dev.runbook.steps.confirm.Confirm;
 import dev.runbook.steps.copy.Copy;
+import dev.runbook.steps.defragment.Defragment;
+import dev.runbook.steps.disarm.Disarm;
 import dev.runbook.steps.drill.Drill;
 import dev.runbook.steps.enabledowngrade.EnableDowngrade;
 import dev.runbook.steps.fetch.Fetch;
@@ -16,6 +19,9 @@ import dev.runbook.steps.patchmanifest.PatchManifest;
 import dev.runbook.steps.preflight.Preflight;
 import dev.runbook.steps.promotemember.PromoteMember;
 import dev.runbook.steps.removemember.RemoveMember;
+import dev.runbook.steps.renewcertificates.RenewCertificates;
+import dev.runbook.steps.restartapiserver.RestartApiserver;
+import dev.runbook.steps.restartetcd.RestartEtcd;
 import dev.runbook.steps.restartkubelet.RestartKubelet;
 import dev.runbook.steps.restore.Restore;
 import dev.runbook.steps.restorepki.RestorePki;
@@ -59,6 +65,12 @@ public final class StepTypes {
             new UpgradeEtcd(),
             new StageManifests(),
             new SwitchManifests(),
+            new Compact(),
+            new Defragment(),
+            new Disarm(),
+            new RestartEtcd(),
+            new RenewCertificates(),
+            new RestartApiserver(),
             new Verify(),
             new Commit(),
             new StartApiserver(),

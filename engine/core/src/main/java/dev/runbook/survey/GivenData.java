@@ -29,7 +29,7 @@ public final class GivenData {
             var folder = place.substring(colon + 1);
             hosts.computeIfPresent(place.substring(0, colon), (_, host) -> with(host, read(fleet, host, folder)));
         }
-        return new ClusterFacts(hosts, facts.groups(), facts.unreachable(), facts.folders());
+        return new ClusterFacts(hosts, facts.groups(), facts.unreachable(), facts.forSteps());
     }
 
     private static HostFacts with(HostFacts host, SurvivingData data) {

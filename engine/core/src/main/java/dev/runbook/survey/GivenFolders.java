@@ -2,6 +2,7 @@ package dev.runbook.survey;
 
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.FolderFacts;
+import dev.runbook.facts.StepFacts;
 import dev.runbook.model.Answer;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Query;
@@ -37,7 +38,11 @@ public final class GivenFolders {
             problems.addAll(node.problems());
             hosts.put(host, facts.of(host).with(problems));
         }
-        return new ClusterFacts(hosts, facts.groups(), facts.unreachable(), folders);
+        return new ClusterFacts(
+                hosts,
+                facts.groups(),
+                facts.unreachable(),
+                new StepFacts(folders, facts.forSteps().certificates()));
     }
 
     private static Optional<FolderFacts> read(QueryingNode node, String asked, String path) throws NodeUnreachable {

@@ -10,6 +10,7 @@ import dev.runbook.node.NodeSet;
 import dev.runbook.node.NodeUnreachable;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Queries a member for its status and its member list. */
@@ -38,7 +39,8 @@ final class LiveSurvey {
                     status.revision(),
                     peers(reader),
                     quorum ? reader.alarms() : List.of(),
-                    reader.apiServers());
+                    reader.apiServers(),
+                    Optional.of(new LiveMember.Database(status.databaseSize(), status.databaseInUse())));
         } catch (MemberUnreachable e) {
             return LiveMember.Silent.because(String.valueOf(e.getMessage()), e.silence());
         } catch (NodeUnreachable e) {

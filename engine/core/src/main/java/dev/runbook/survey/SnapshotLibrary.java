@@ -6,6 +6,7 @@ import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.bbolt.Trailer;
 import dev.runbook.etcd.identity.Member;
 import dev.runbook.etcd.objects.SnapshotAge;
+import dev.runbook.etcd.objects.SpaceUse;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.snapshot.SnapshotSummary;
 import dev.runbook.etcd.snapshot.StoreView;
@@ -134,6 +135,18 @@ public final class SnapshotLibrary implements Snapshots {
         } catch (BadSnapshot unreadable) {
             // Said by read(), which comes first.
             return List.of();
+        }
+    }
+
+    @Override
+    public Filling filling(Path path) {
+        try {
+            var uses = SpaceUse.of(keys(path));
+            return new Filling(
+                    uses.stream().mapToLong(SpaceUse::presentBytes).sum(),
+                    uses.stream().limit(5).map(SpaceUse::describe).toList());
+        } catch (BadSnapshot e) {
+            throw new IllegalStateException("the file was read whole before", e);
         }
     }
 

@@ -214,6 +214,11 @@ public final class SamplePlans {
         }
 
         @Override
+        public Filling filling(Path path) {
+            return library.filling(path);
+        }
+
+        @Override
         public long largest() {
             return largest;
         }

@@ -107,7 +107,8 @@ public final class BackupMetrics {
         return text.toString();
     }
 
-    private static String escaped(String label) {
+    /** As the value of a label. */
+    public static String escaped(String label) {
         return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 }

@@ -15,6 +15,7 @@ public final class ChangedPaths {
             case FileAction.CreateFile create -> List.of(create.path(), create.aside());
             case FileAction.ReplaceFile replace -> List.of(replace.path(), replace.kept());
             case FileAction.UndoReplaceFile undo -> List.of(undo.kept(), undo.path());
+            case FileAction.CopyReplacing copy -> List.of(copy.copy());
             case FileAction.PlaceFile place -> List.of(place.staged(), place.path(), place.kept());
             case FileAction.UndoPlaceFile undo -> List.of(undo.path(), undo.kept(), undo.staged());
             case FileAction.MatchAttributes match -> List.of(match.path());

@@ -230,6 +230,24 @@ public sealed interface FileAction extends Action {
         }
     }
 
+    /** Copies a file that may hold secrets into a folder of the run, with its owner and mode, and with one part that is public replaced. */
+    record CopyReplacing(String path, String copy, String part, String replacement) implements FileAction {
+        @Override
+        public String describe() {
+            return "prepare " + copy;
+        }
+
+        @Override
+        public boolean needsSpace() {
+            return true;
+        }
+
+        @Override
+        public Compensation compensation() {
+            return Compensation.by(new RemoveSent(copy));
+        }
+    }
+
     /** Gives a tree the owner, mode (of its top) and SELinux label of another path. */
     record MatchAttributes(String path, Attributes attributes, Optional<String> labelOf) implements FileAction {
         @Override

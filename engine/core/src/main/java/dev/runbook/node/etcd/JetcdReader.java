@@ -49,6 +49,7 @@ final class JetcdReader implements MemberReader {
                 status.revision(),
                 status.raftTerm(),
                 status.dbSize(),
+                status.dbSizeInUse(),
                 status.learner());
     }
 

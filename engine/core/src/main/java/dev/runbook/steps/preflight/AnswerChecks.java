@@ -11,6 +11,9 @@ final class AnswerChecks {
     private AnswerChecks() {}
 
     static List<Problem> check(StepContext context) {
+        if (context.cluster().forSteps().renewsExpired(context.run().planned())) {
+            return List.of();
+        }
         return Stream.of(MemberSilence.cannotBeAsked(context.facts()), MemberSilence.doesNotAnswer(context.facts()))
                 .flatMap(found -> found.stream())
                 .toList();

@@ -44,7 +44,10 @@ final class HostChecks {
                     "correct the clock that is wrong (chronyc tracking, timedatectl), because certificates and"
                             + " leases depend on it"));
         }
-        problems.addAll(certificates(facts, context.run().planned(), parameters.minCertificateLife()));
+        // A step that renews them has its own checks.
+        if (context.cluster().forSteps().certificates().isEmpty()) {
+            problems.addAll(certificates(facts, context.run().planned(), parameters.minCertificateLife()));
+        }
         problems.addAll(kubelet(context));
         problems.addAll(namesakes(facts));
         ApiServerChecks.notStopped(context).ifPresent(problems::add);
@@ -88,8 +91,8 @@ final class HostChecks {
                         certificate.path()
                                 + (certificate.notAfter().isBefore(now) ? " expired at " : " expires at ")
                                 + certificate.notAfter(),
-                        "renew it first (kubeadm certs renew), because members and API servers would not start"
-                                + " with it"))
+                        "renew it first (runbooks/renew-certificates.yml), because members and API servers"
+                                + " would not start with it"))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.steps.preflight;
 
+import dev.runbook.etcd.config.start.Quota;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.Problem;
 import dev.runbook.step.SnapshotFacts;

@@ -1,6 +1,5 @@
 package dev.runbook.steps.shared;
 
-import dev.runbook.etcd.config.ConfigProblem;
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.ContainerAction;
@@ -15,24 +14,25 @@ import java.util.List;
  * to 20 s, and leave an API server up to 30 s for its open watches (measured: 31 s instead of 9 s). A rollback does the same around the
  * undone edit.
  *
- * @param component its container's name
+ * @param components names of the containers
  * @param grace from SIGTERM to SIGKILL
  * @param deadline for its start
  */
-public record PodRestart(StepContext context, String component, Duration grace, Duration deadline) {
+public record PodRestart(StepContext context, List<String> components, Duration grace, Duration deadline) {
     /** An edit that adds its actions. */
     @FunctionalInterface
-    public interface Edit {
-        void add() throws ConfigProblem;
+    public interface Edit<E extends Exception> {
+        void add() throws E;
     }
 
     /** Whether the pod runs, and a kubelet that would restart it. */
     public boolean applies(Actions actions) {
-        return context.facts().runsContainer(component) && actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT);
+        return components.stream().allMatch(context.facts()::runsContainer)
+                && actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT);
     }
 
     /** Adds the edit with the restart; whoever calls it adds what is awaited before and after, in either direction. */
-    public void around(Actions actions, Edit edit) throws ConfigProblem {
+    public <E extends Exception> void around(Actions actions, Edit<E> edit) throws E {
         running(actions, Direction.BACKWARD);
         actions.add(new ServiceAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
         edit.add();
@@ -43,11 +43,13 @@ public record PodRestart(StepContext context, String component, Duration grace, 
     }
 
     private ContainerAction.StopContainers stop(Direction direction) {
-        return new ContainerAction.StopContainers(
-                ControlPlaneComponent.KUBELET_UNIT, List.of(component), grace, direction);
+        return new ContainerAction.StopContainers(ControlPlaneComponent.KUBELET_UNIT, components, grace, direction);
     }
 
     private void running(Actions actions, Direction direction) {
-        actions.add(new Await(new Probe.ContainerRunning(component), deadline, direction));
+        components.stream()
+                .filter(component -> direction.forward() || context.facts().runsContainer(component))
+                .forEach(component ->
+                        actions.add(new Await(new Probe.ContainerRunning(component), deadline, direction)));
     }
 }

@@ -30,9 +30,9 @@ final class ApiServerRestart {
     }
 
     /** Adds the edit, with a restart where the API server runs. */
-    void around(Actions actions, PodRestart.Edit edit) throws ConfigProblem {
+    void around(Actions actions, PodRestart.Edit<ConfigProblem> edit) throws ConfigProblem {
         var deadline = context.membersTimeoutOr(READY);
-        var restart = new PodRestart(context, ControlPlaneComponent.API_SERVER, GRACE, deadline);
+        var restart = new PodRestart(context, List.of(ControlPlaneComponent.API_SERVER), GRACE, deadline);
         if (!restart.applies(actions)) {
             edit.add();
             return;

@@ -81,7 +81,11 @@ final class VerifyPlanning {
     /** What is known now: that would come out in an outage, or keep a backup from being made. */
     private Optional<StepPlan> cannotBeVerified() {
         if (parameters.members() == Verify.Members.ALL) {
-            return MemberSilence.cannotBeAsked(context.facts()).map(StepPlan.Refused::because);
+            return MemberSilence.cannotBeAsked(context.facts())
+                    .filter(_ -> !context.cluster()
+                            .forSteps()
+                            .renewsExpired(context.run().planned()))
+                    .map(StepPlan.Refused::because);
         }
         if (healthy().isEmpty()) {
             var problems = new ArrayList<Problem>();

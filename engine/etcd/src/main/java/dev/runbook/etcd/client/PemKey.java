@@ -11,7 +11,7 @@ import java.util.Optional;
  * Reads a private key in the usual encodings: kubeadm writes PKCS#1 (RSA) or SEC 1 (EC), OpenSSL PKCS#8 or SEC 1. Java reads
  * PKCS#8 only, so the others are wrapped in it.
  */
-final class PemKey {
+public final class PemKey {
     /** rsaEncryption with its NULL parameters, and id-ecPublicKey (RFC 3279), as DER. */
     private static final byte[] RSA = {
         0x06, 0x09, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 0x0d, 0x01, 0x01, 0x01, 0x05, 0x00
@@ -23,7 +23,7 @@ final class PemKey {
 
     private PemKey() {}
 
-    static PrivateKey read(byte[] pem) throws EtcdFailure {
+    public static PrivateKey read(byte[] pem) throws EtcdFailure {
         try {
             for (Pem.Block block : Pem.blocks(pem)) {
                 if (block.encrypted() || block.label().equals("ENCRYPTED PRIVATE KEY")) {

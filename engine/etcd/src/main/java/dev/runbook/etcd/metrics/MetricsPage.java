@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
 
 /** A page in Prometheus's text format, version 0.0.4. Comments and lines of another form are skipped. */
 public final class MetricsPage {
@@ -64,6 +65,35 @@ public final class MetricsPage {
                 .findFirst();
     }
 
+    /** The sum over all labels. */
+    public double sum(String name) {
+        return samples.getOrDefault(name, List.of()).stream()
+                .mapToDouble(Sample::value)
+                .sum();
+    }
+
+    /** What counters and histograms have counted since an earlier page, or since a restart between the two. */
+    public MetricsPage since(MetricsPage earlier) {
+        var start = "process_start_time_seconds";
+        if (!value(start).equals(earlier.value(start))) {
+            return this;
+        }
+        var counted = new HashMap<String, List<Sample>>();
+        samples.forEach((name, now) -> {
+            var before = new HashMap<String, Double>();
+            earlier.samples
+                    .getOrDefault(name, List.of())
+                    .forEach(sample -> before.put(sample.labels(), sample.value()));
+            counted.put(
+                    name,
+                    now.stream()
+                            .map(sample -> new Sample(
+                                    sample.labels(), sample.value() - before.getOrDefault(sample.labels(), 0.0)))
+                            .toList());
+        });
+        return new MetricsPage(counted);
+    }
+
     /** The label of the one sample that is 1, as etcd tells versions. */
     public Optional<String> labelOfOne(String name, String label) {
         var value = Pattern.compile("(?:^|,)\\s*" + Pattern.quote(label) + "=\"([^\"]*)\"");
@@ -82,6 +112,11 @@ public final class MetricsPage {
      * @param rank 0 to 1
      */
     public OptionalDouble quantile(String histogram, double rank) {
+        return quantiles(histogram, rank).max();
+    }
+
+    /** The same of each of them. */
+    public DoubleStream quantiles(String histogram, double rank) {
         var histograms = new HashMap<String, List<Bucket>>();
         for (var sample : samples.getOrDefault(histogram + "_bucket", List.of())) {
             var bound = UPPER_BOUND.matcher(sample.labels());
@@ -92,9 +127,7 @@ public final class MetricsPage {
                         .add(bucket);
             }
         }
-        return histograms.values().stream()
-                .flatMapToDouble(buckets -> quantile(buckets, rank).stream())
-                .max();
+        return histograms.values().stream().flatMapToDouble(buckets -> quantile(buckets, rank).stream());
     }
 
     private static OptionalDouble quantile(List<Bucket> buckets, double rank) {

@@ -145,6 +145,17 @@ public final class StoreView {
         });
     }
 
+    /** Passes every revision of every key that the file has to a visitor, deletions included, in the order of the file. */
+    public void forEachRevision(KeyVisitor visitor) throws BadSnapshot {
+        snapshot.<Boolean>guarded(() -> {
+            var cursor = snapshot.require("key").cursor();
+            while (cursor.step()) {
+                visitor.visit(StoredKey.read(cursor.value(), cursor::damaged));
+            }
+            return true;
+        });
+    }
+
     /** Visits keys one by one. */
     @FunctionalInterface
     public interface KeyVisitor {

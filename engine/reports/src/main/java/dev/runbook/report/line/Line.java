@@ -6,6 +6,7 @@ package dev.runbook.report.line;
  */
 public sealed interface Line
         permits BackupLine,
+                CareLine,
                 InvocationLine,
                 OutageLine,
                 PlanLine,

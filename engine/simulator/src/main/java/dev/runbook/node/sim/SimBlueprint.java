@@ -138,10 +138,10 @@ public record SimBlueprint(List<SimHost> hosts, String etcdVersion) {
                 node, "/etc/kubernetes/pki/", "ca", "apiserver", "apiserver-etcd-client", "apiserver-kubelet-client");
     }
 
-    /** One certificate for all, of no real subject; no simulated node has a key. */
+    /** Certificates of no real subject; no simulated node has a key. */
     private static void certificates(SimNode node, String folder, String... names) {
         for (var name : names) {
-            node.tree.setUp(folder + name + ".crt", SimFiles.certificate(), PUBLIC_FILE);
+            node.tree.setUp(folder + name + ".crt", SimFiles.certificate(name + ".crt"), PUBLIC_FILE);
         }
     }
 }

@@ -31,6 +31,7 @@ final class SimFileActions {
             case FileAction.CreateFile create -> tree.createFile(create);
             case FileAction.ReplaceFile replace -> tree.replaceFile(replace, half);
             case FileAction.UndoReplaceFile undo -> tree.undoReplaceFile(undo);
+            case FileAction.CopyReplacing copy -> copy(copy);
             case FileAction.PlaceFile place -> tree.placeFile(place);
             case FileAction.UndoPlaceFile undo -> tree.undoPlaceFile(undo);
             case FileAction.MatchAttributes match -> tree.matchAttributes(match);
@@ -44,6 +45,18 @@ final class SimFileActions {
             node.cluster().violation(node.name() + " moves " + move.from() + " below a running member");
         }
         return tree.move(move.from(), move.to());
+    }
+
+    private ActionResult copy(FileAction.CopyReplacing copy) {
+        if (tree.there(copy.copy())) {
+            return SimTree.already();
+        }
+        var file = tree.thing(copy.path()).filter(found -> found.content().contains(copy.part()));
+        file.ifPresent(found ->
+                tree.setUp(copy.copy(), found.content().replace(copy.part(), copy.replacement()), found.attributes()));
+        return file.isPresent()
+                ? SimTree.done()
+                : SimTree.refused(copy.path() + " has changed since the plan was made");
     }
 
     private ActionResult removeSent(String path) {

@@ -13,7 +13,8 @@ final class SimFiles {
     private static final String IMAGES = "registry.k8s.io/";
     private static final String KUBERNETES = "v1.31.4";
 
-    private static final String CERTIFICATE = readCertificate();
+    private static final String CERTIFICATE = readCertificate("certificate.pem");
+    private static final String AUTHORITY = readCertificate("authority.pem");
 
     private SimFiles() {}
 
@@ -159,13 +160,12 @@ final class SimFiles {
     }
 
     /** Self-signed, of no real subject, valid for a hundred years. */
-    static String certificate() {
-        return CERTIFICATE;
+    static String certificate(String path) {
+        return path.matches(".*ca\\.\\w+") ? AUTHORITY : CERTIFICATE;
     }
 
-    private static String readCertificate() {
-        try (InputStream in =
-                Objects.requireNonNull(SimFiles.class.getResourceAsStream("certificate.pem"), "certificate.pem")) {
+    private static String readCertificate(String name) {
+        try (InputStream in = Objects.requireNonNull(SimFiles.class.getResourceAsStream(name), name)) {
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
         } catch (IOException e) {
             throw new UncheckedIOException("a resource of this library cannot be read", e);

@@ -59,7 +59,11 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
         var nodes = new LinkedHashMap<String, SimNode>();
         facts.hosts().forEach((name, host) -> nodes.put(name, node(cluster, name, host)));
         facts.answers().forEach(live -> live.leaderId().ifPresent(leader -> cluster.leads(live.clusterId(), leader)));
-        return new SimFleet(cluster, nodes);
+        var fleet = new SimFleet(cluster, nodes);
+        facts.forSteps()
+                .certificates()
+                .forEach(file -> fleet.node(file.host()).tree.setUp(file.path(), file.written(), PUBLIC_FILE));
+        return fleet;
     }
 
     private static SimNode node(SimCluster cluster, String name, HostFacts facts) {
@@ -73,7 +77,8 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
                 .forEach(found -> node.tree.links.add(found.path(), found.place()));
         facts.manifests().ifPresent(folder -> setUp(node, folder));
         // Expiry is all that a survey reads of them, and what expires is refused before a run, not in it.
-        facts.certificates().forEach(found -> node.tree.setUp(found.path(), SimFiles.certificate(), PUBLIC_FILE));
+        facts.certificates()
+                .forEach(found -> node.tree.setUp(found.path(), SimFiles.certificate(found.path()), PUBLIC_FILE));
         facts.units().values().stream()
                 .filter(UnitFacts::dropInFolderExists)
                 .forEach(unit -> node.tree.setUp(unit.dropInFolder(), SimTree.FOLDER, new Attributes("0755", 0, 0)));

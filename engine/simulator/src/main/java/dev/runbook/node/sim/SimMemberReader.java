@@ -79,6 +79,7 @@ final class SimMemberReader implements MemberReader {
                     store.revision(),
                     2,
                     SimQueries.DATABASE,
+                    SimQueries.DATABASE,
                     learner);
         }
     }
@@ -169,10 +170,16 @@ final class SimMemberReader implements MemberReader {
                 etcd_network_peer_round_trip_time_seconds_bucket{To="1",le="0.001"} 100
                 etcd_server_leader_changes_seen_total 1
                 etcd_server_slow_apply_total 0
+                etcd_server_is_leader %3$d
+                etcd_network_active_peers %4$d
                 etcd_server_proposals_failed_total 0
                 etcd_server_proposals_pending 0
                 etcd_cluster_version{cluster_version="%2$s"} 1
-                """.formatted(SimQueries.DATABASE, clusterVersion());
+                """.formatted(
+                            SimQueries.DATABASE,
+                            clusterVersion(),
+                            leader().equals(Optional.of(running().memberId())) ? 1 : 0,
+                            cluster.members().size() - 1);
         }
     }
 

@@ -48,6 +48,7 @@ public final class QueryAnswers {
                 case Query.FreeSpace(var path) -> blocks(text.strip().split(" ", 2));
                 case Query.TreeSize(var path) ->
                     new Answer.Bytes(Long.parseLong(text.strip().split("\\s", 2)[0]));
+                case Query.ProcessorWait _ -> new Answer.Text(text.strip());
                 case Query.Digest(var path) -> new Answer.Text(text.substring(0, 64));
                 case Query.UnitProperties(var unit, var names) -> properties(text, names);
                 case Query.FindTool(var program, var arguments) -> tool(text.split("\0", 2));

@@ -43,6 +43,8 @@ final class FileScript {
                         ScriptArguments.path(kept));
             case FileAction.UndoReplaceFile(var kept, var path) ->
                 List.of("rb_undo_replace_file", ScriptArguments.path(kept), ScriptArguments.path(path));
+            case FileAction.CopyReplacing(var path, var copy, var part, var replacement) ->
+                List.of("rb_copy_replacing", ScriptArguments.path(path), ScriptArguments.path(copy), part, replacement);
             case FileAction.PlaceFile(var staged, var path, var kept) ->
                 List.of(
                         "rb_place_file",

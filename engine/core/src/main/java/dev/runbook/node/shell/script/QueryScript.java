@@ -33,6 +33,7 @@ public final class QueryScript {
             case Query.ReadBlocks(var path, var first, var count) ->
                 List.of("rb_read_blocks", ScriptArguments.path(path), Long.toString(first), Integer.toString(count));
             case Query.StartersOf(var program) -> List.of("rb_starters_of", program);
+            case Query.ProcessorWait(var program) -> List.of("rb_processor_wait", program);
             case Query.ListFolder(var path) -> List.of("rb_list_folder", ScriptArguments.path(path));
             case Query.FreeSpace(var path) -> List.of("rb_free_space", ScriptArguments.path(path));
             case Query.TreeSize(var path) ->

@@ -32,7 +32,7 @@ public record MemberChange(StepContext context, MemberFacts member, FlagChanges 
     /** Adds the actions around a change, and lets the change add its own. */
     @FunctionalInterface
     public interface Around {
-        void add(Actions actions, PodRestart.Edit change) throws ConfigProblem;
+        void add(Actions actions, PodRestart.Edit<ConfigProblem> change) throws ConfigProblem;
     }
 
     public StepPlan plan(Around around) {

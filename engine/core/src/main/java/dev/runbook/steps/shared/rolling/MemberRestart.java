@@ -39,7 +39,7 @@ public final class MemberRestart {
     }
 
     public StepPlan around(MemberChange change) {
-        var pod = new PodRestart(context, ControlPlaneComponent.ETCD, GRACE, deadline);
+        var pod = new PodRestart(context, List.of(ControlPlaneComponent.ETCD), GRACE, deadline);
         if (member.source() instanceof MemberSource.StaticPod && !pod.applies(new Actions(context.state()))) {
             return StepPlan.Refused.because(Problem.on(
                     context.host(),

@@ -1,5 +1,6 @@
 package dev.runbook.steps.shared.rolling;
 
+import dev.runbook.etcd.config.start.Quota;
 import dev.runbook.facts.LiveMember;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.ExpectedMember;
@@ -96,6 +97,14 @@ public record ServingMember(
     /** Whether the cluster refuses writes, because a database is at its quota. */
     public boolean isFull() {
         return !answer.alarms().isEmpty();
+    }
+
+    /** Bytes that its database may take; infinite without a limit. */
+    public double quota() {
+        return Quota.of(Optional.ofNullable(member.flags().get("quota-backend-bytes"))).stream()
+                .asDoubleStream()
+                .findFirst()
+                .orElse(Double.POSITIVE_INFINITY);
     }
 
     public EtcdVersion version() {

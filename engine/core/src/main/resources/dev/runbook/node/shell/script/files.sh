@@ -268,3 +268,16 @@ rb_unpack_files() { # archive into path...
     rb_rename "$rb_into.part" "$rb_into"
     sync "$rb_target"
 }
+
+# The content passes the shell alone, and no argument of a program.
+rb_copy_replacing() { # path copy part replacement
+    if rb_there "$2"; then rb_already; fi
+    [ -f "$1" ] || rb_refuse "$1 is not there, or is no plain file"
+    rb_text=$(cat -- "$1" && echo .)
+    rb_text=${rb_text%.}
+    case $rb_text in *"$3"*) ;; *) rb_refuse "$1 has changed since the plan was made" ;; esac
+    cp -a -- "$1" "$2.part"
+    printf '%s' "${rb_text%%"$3"*}$4${rb_text#*"$3"}" >"$2.part"
+    sync "$2.part"
+    rb_rename "$2.part" "$2"
+}

@@ -214,3 +214,18 @@ rb_running_containers() {
         printf '\000'
     done
 }
+
+# The second number of schedstat, which counts the time in which a control group is throttled too.
+rb_processor_wait() { # program
+    rb_total=
+    set +f
+    for rb_process in /proc/[0-9]*; do
+        { read -r rb_name <"$rb_process/comm"; } 2>/dev/null || continue
+        [ "$rb_name" = "$1" ] || continue
+        for rb_thread in "$rb_process"/task/*/schedstat; do
+            if { read -r _ rb_waited _ <"$rb_thread"; } 2>/dev/null; then rb_total=$((${rb_total:-0} + rb_waited)); fi
+        done
+    done
+    [ -n "$rb_total" ] || rb_missing
+    echo "$rb_total"
+}

@@ -1,11 +1,11 @@
-package dev.runbook.steps.preflight;
+package dev.runbook.etcd.config.start;
 
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** How large a member lets its database grow (etcd: server/storage/quota.go). */
-final class Quota {
+public final class Quota {
     private static final long USUAL = 2L << 30;
 
     private Quota() {}
@@ -15,7 +15,7 @@ final class Quota {
      *
      * @return bytes; empty where there is no limit (a negative value), or the value is no number, with which etcd does not start
      */
-    static OptionalLong of(Optional<String> flag) {
+    public static OptionalLong of(Optional<String> flag) {
         if (flag.isEmpty()) {
             return OptionalLong.of(USUAL);
         }

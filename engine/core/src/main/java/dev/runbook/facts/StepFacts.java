@@ -1,0 +1,25 @@
+package dev.runbook.facts;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * What hosts are asked for only where a step needs it.
+ *
+ * @param folders that steps name, and that exist
+ * @param certificates all that control planes use
+ */
+public record StepFacts(List<FolderFacts> folders, List<CertificateFile> certificates) {
+    public static final StepFacts NONE = new StepFacts(List.of(), List.of());
+
+    public StepFacts {
+        folders = List.copyOf(folders);
+        certificates = List.copyOf(certificates);
+    }
+
+    /** Whether the run renews certificates that have expired: members that cannot be asked now can be then. */
+    public boolean renewsExpired(Instant now) {
+        return certificates.stream()
+                .anyMatch(file -> file.renewal().isPresent() && file.notAfter().isBefore(now));
+    }
+}

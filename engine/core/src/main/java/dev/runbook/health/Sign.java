@@ -1,0 +1,58 @@
+package dev.runbook.health;
+
+import java.util.Locale;
+
+/** What is measured of a member. Each is the worse the higher it is; limits are those of etcd's FAQ and tuning guide where they have one. */
+public enum Sign {
+    FSYNC(
+            "fsync p99",
+            "ms",
+            10,
+            "its disk is slow",
+            "look for what else writes there (iostat -x 1), and for a limit of the volume"),
+    COMMIT("commit p99", "ms", 25, "its disk is slow", FSYNC.remedy),
+    /** To its nearest peer: every member is far from the one that has the slow link. */
+    ROUND_TRIP("round trip", "ms", 50, "its network is slow", "look for load and losses on its link"),
+    PEERS_LOST("peers lost", "", 0, "its link is cut", "look at the firewall and the routes to the peer port"),
+    /** Summed over its threads, so it can be more than all the time. */
+    PROCESSOR_WAIT(
+            "cpu wait",
+            "%",
+            25,
+            "it waits for a processor",
+            "look for what else runs there (top), and for a limit of its control group"),
+    CLOCK("clock off", "s", 1, "its clock is wrong", "look at its time service (chronyc tracking, timedatectl)"),
+    QUOTA_USED(
+            "quota used",
+            "%",
+            80,
+            "its database is nearly full",
+            "see runbooks/maintain.yml and runbooks/make-room.yml");
+
+    private final String label;
+    private final String unit;
+    final double limit;
+    final String cause;
+    final String remedy;
+
+    Sign(String label, String unit, double limit, String cause, String remedy) {
+        this.label = label;
+        this.unit = unit;
+        this.limit = limit;
+        this.cause = cause;
+        this.remedy = remedy;
+    }
+
+    public String label() {
+        return label;
+    }
+
+    public double limit() {
+        return limit;
+    }
+
+    public String format(double value) {
+        return (String.format(Locale.ROOT, value < 10 && unit.endsWith("s") ? "%.1f" : "%.0f", value) + " " + unit)
+                .strip();
+    }
+}

@@ -1,0 +1,66 @@
+package dev.runbook.steps.restartapiserver;
+
+import dev.runbook.model.action.Await;
+import dev.runbook.model.action.Direction;
+import dev.runbook.model.action.ServiceAction;
+import dev.runbook.step.Default;
+import dev.runbook.step.Doc;
+import dev.runbook.step.Effect;
+import dev.runbook.step.Effects;
+import dev.runbook.step.NamedStepType;
+import dev.runbook.step.StepContext;
+import dev.runbook.step.StepPlan;
+import dev.runbook.step.WrittenParameter;
+import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ApiServerAddress;
+import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.PodRestart;
+import dev.runbook.steps.shared.StartAgain;
+import java.time.Duration;
+
+/** Restarts the API side of one host after the other, whether it serves or not. */
+public final class RestartApiserver extends NamedStepType<RestartApiserver.Parameters> {
+    /** Fields of the step. */
+    public record Parameters(
+            @Doc("Static pods: time for requests under way, before they are killed.") @Default("10s")
+            Duration grace) {}
+
+    public RestartApiserver() {
+        super(
+                "restart-apiserver",
+                Parameters.class,
+                "Restarts API server, controller-manager, scheduler and kubelet on one host after the other, each once"
+                        + " the API server before is ready.");
+    }
+
+    @Override
+    public boolean inTurn() {
+        return true;
+    }
+
+    @Override
+    public Effects effects(WrittenParameter parameters) {
+        return Effects.of(Effects.Nature.CHANGES).needing(Effects.Need.not(Effect.API_STOPPED));
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        var api = ApiServerAddress.of(context.facts());
+        if (api.isEmpty()) {
+            return StepPlan.Planned.nothing("no API server is configured here");
+        }
+        var deadline = context.membersTimeoutOr(Duration.ofMinutes(5));
+        var actions = new Actions(context.state());
+        StartAgain.check(context, actions);
+        var pods = ControlPlaneComponent.podsOf(context.facts());
+        if (!pods.isEmpty()) {
+            new PodRestart(context, pods, parameters.grace(), deadline).around(actions, () -> {});
+        } else if (context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
+            actions.add(new ServiceAction.RestartUnit(ControlPlaneComponent.KUBELET_UNIT));
+        }
+        ControlPlaneComponent.unitsOf(context.facts())
+                .forEach(part -> actions.add(new ServiceAction.RestartUnit(ControlPlaneComponent.unit(part))));
+        api.get().recovery().forEach(probe -> actions.add(new Await(probe, deadline, Direction.FORWARD)));
+        return StepPlan.Planned.of(actions.list());
+    }
+}

@@ -1,0 +1,54 @@
+package dev.runbook.steps.restartetcd;
+
+import dev.runbook.etcd.config.start.FlagChanges;
+import dev.runbook.step.Doc;
+import dev.runbook.step.Effect;
+import dev.runbook.step.Effects;
+import dev.runbook.step.NamedStepType;
+import dev.runbook.step.StepContext;
+import dev.runbook.step.StepPlan;
+import dev.runbook.step.WrittenParameter;
+import dev.runbook.steps.shared.rolling.MemberChange;
+import dev.runbook.steps.shared.rolling.MemberRestart;
+import dev.runbook.steps.shared.rolling.ServingMember;
+import java.util.Map;
+import java.util.Optional;
+
+/** Restarts one member after the other, with other flags if any are given. */
+public final class RestartEtcd extends NamedStepType<RestartEtcd.Parameters> {
+    /** Fields of the step. */
+    public record Parameters(
+            @Doc("Flags without dashes, and their values. A member that has them already is not restarted.")
+            Map<String, String> flags) {}
+
+    public RestartEtcd() {
+        super(
+                "restart-etcd",
+                Parameters.class,
+                "Restarts one member after the other, the leader last after it handed over, each once all members"
+                        + " serve.");
+    }
+
+    @Override
+    public boolean inTurn() {
+        return true;
+    }
+
+    @Override
+    public Effects effects(WrittenParameter parameters) {
+        return Effects.of(Effects.Nature.CHANGES).needing(Effects.Need.not(Effect.MEMBER_STOPPED));
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        var flags = parameters.flags();
+        return ServingMember.plan(
+                context,
+                serving -> !flags.isEmpty()
+                                && serving.member().flags().entrySet().containsAll(flags.entrySet())
+                        ? StepPlan.Planned.nothing("the configuration has these values already")
+                        : new MemberRestart(serving)
+                                .around(new MemberChange(
+                                        context, serving.member(), FlagChanges.setting(flags), Optional.empty())));
+    }
+}

@@ -1,0 +1,149 @@
+package dev.runbook.cli.discovery;
+
+import dev.runbook.backup.metrics.BackupMetrics;
+import dev.runbook.cli.inventory.LiveCluster;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.InventoryOptions;
+import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.snapshot.HumanText;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.PublicFile;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.facts.CertificateFile;
+import dev.runbook.model.Problem;
+import dev.runbook.report.line.CareLine;
+import dev.runbook.step.Durations;
+import dev.runbook.survey.certificates.CertificateFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code runbook inventory certificates}. */
+@Command(
+        name = "certificates",
+        mixinStandardHelpOptions = true,
+        description = "Lists every certificate of the control plane with its expiry, those in kubeconfigs too."
+                + " Exit code 6 if one expires soon; changes nothing.")
+final class CertificatesCommand implements Callable<Integer> {
+    private static final String METRIC = "runbook_certificate_expiry_timestamp_seconds";
+
+    /** To replace an authority takes planning. */
+    private static final Duration NOTICE = Duration.ofDays(365);
+
+    @Option(names = "--within", paramLabel = "DURATION", description = "What is soon (default: 30d).")
+    String within = "30d";
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "FILE",
+            description = "Also write metrics for the textfile collector of Prometheus' node exporter.")
+    @Nullable
+    Path metrics;
+
+    @Mixin
+    InventoryOptions inventory = new InventoryOptions();
+
+    @Mixin
+    ConnectionOptions connections = new ConnectionOptions();
+
+    @Mixin
+    OutputOptions output = new OutputOptions();
+
+    @Override
+    public Integer call() throws UsageError {
+        var now = Instant.now();
+        var soon = now.plus(Durations.parse(within)
+                .orElseThrow(() -> new UsageError("--within " + within + " is not a duration; try 30d")));
+        var terminal = Terminal.ofProcess(output);
+        var opened = LiveCluster.openWhole(terminal, inventory.required(), connections);
+        if (opened.isEmpty()) {
+            return ExitCode.BAD_INPUT.number();
+        }
+        try (var cluster = opened.get()) {
+            var facts = CertificateFiles.addTo(cluster.facts(), cluster.fleet());
+            var all = facts.forSteps().certificates().stream()
+                    .sorted(Comparator.comparing(CertificateFile::notAfter))
+                    .toList();
+            show(terminal, all, now);
+            var problems = facts.hosts().values().stream()
+                    .flatMap(host -> host.problems().stream())
+                    .toList();
+            terminal.problems(problems);
+            // Metrics without a host would end its alerts.
+            if (facts.hosts().size() < cluster.fleet().nodes().size()
+                    || problems.stream().anyMatch(Problem::isError)) {
+                return ExitCode.PREFLIGHT.number();
+            }
+            if (metrics != null) {
+                PublicFile.write(metrics, metrics(all));
+            }
+            var due =
+                    all.stream().filter(file -> file.notAfter().isBefore(soon)).toList();
+            if (due.stream().anyMatch(file -> !file.authority())) {
+                terminal.note(due.size() + " of " + all.size() + " expire within " + within
+                        + "; try: runbook apply runbooks/renew-certificates.yml -i INVENTORY");
+            }
+            return (due.isEmpty() ? ExitCode.DONE : ExitCode.CHANGES).number();
+        }
+    }
+
+    private static void show(Terminal terminal, List<CertificateFile> all, Instant now) {
+        var hosts = new LinkedHashMap<List<String>, Set<String>>();
+        for (var file : all) {
+            terminal.emit(new CareLine.Certificate(
+                    file.host(), file.path(), file.subject(), file.issuer(), file.notAfter(), file.authority()));
+            var row = List.of(
+                    LocalDate.ofInstant(file.notAfter(), ZoneOffset.UTC).toString(),
+                    file.notAfter().isBefore(now)
+                            ? "expired"
+                            : Duration.between(now, file.notAfter()).toDays() + " d",
+                    file.path(),
+                    file.authority() ? "(an authority)" : file.issuer());
+            hosts.computeIfAbsent(row, _ -> new TreeSet<>()).add(file.host());
+        }
+        var rows = new ArrayList<>(List.of(List.of("EXPIRES", "LEFT", "FILE", "SIGNED BY", "HOSTS")));
+        hosts.forEach((row, names) -> rows.add(
+                Stream.concat(row.stream(), Stream.of(String.join(", ", names))).toList()));
+        if (!terminal.json()) {
+            terminal.lines(HumanText.columns(rows));
+        }
+        terminal.problems(all.stream()
+                .filter(file -> file.authority() && file.notAfter().isBefore(now.plus(NOTICE)))
+                .map(file -> file.endOfAuthority().asWarning())
+                .distinct()
+                .toList());
+    }
+
+    /** Of an authority that a file has twice, the later one counts. */
+    private static String metrics(List<CertificateFile> byExpiry) {
+        var samples = new TreeMap<String, Long>();
+        byExpiry.forEach(file -> samples.put(
+                "{host=\"%s\",path=\"%s\",subject=\"%s\",authority=\"%s\"}"
+                        .formatted(
+                                BackupMetrics.escaped(file.host()),
+                                BackupMetrics.escaped(file.path()),
+                                BackupMetrics.escaped(file.subject()),
+                                file.authority()),
+                file.notAfter().getEpochSecond()));
+        var text = new StringBuilder("# HELP %1$s When a certificate expires.\n# TYPE %1$s gauge\n".formatted(METRIC));
+        samples.forEach((labels, time) ->
+                text.append(METRIC).append(labels).append(' ').append(time).append('\n'));
+        return text.toString();
+    }
+}
