@@ -23,7 +23,7 @@ inputs:
     description: A new quota in MiB for every member, which are restarted in turn; 0 leaves it
 
 steps:
-  - name: Compact all history
+  - name: Compact all history; below is what takes most space
     compact:
       keep: 0
       always: true

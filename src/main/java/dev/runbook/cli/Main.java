@@ -1,5 +1,7 @@
 package dev.runbook.cli;
 
+import dev.runbook.cli.browse.BrowseCommand;
+import dev.runbook.cli.browse.UndeleteCommand;
 import dev.runbook.cli.apply.ApplyCommand;
 import dev.runbook.cli.apply.PlanCommand;
 import dev.runbook.cli.authoring.SchemaCommand;
@@ -68,7 +70,7 @@ public final class Main implements Runnable {
             SchemaCommand.class,
             SnapshotCommand.class,
             BackupsCommand.class,
-            DrillCommand.class,
+            BrowseCommand.class, UndeleteCommand.class, DrillCommand.class,
             ScheduleCommand.class,
             DemoCommand.class,
             CompletionCommand.class,

@@ -43,7 +43,7 @@ class ArchitectureTest {
             Map.entry("node", new String[] {"model", "etcd", "facts", "jca", "cel", "load.ssh", "seal"}),
             Map.entry("survey", new String[] {"model", "facts", "step", "etcd", "node", "needs", "backup"}),
             Map.entry("health", new String[] {"model", "facts", "etcd", "node"}),
-            Map.entry("discover", new String[] {"model", "facts", "etcd", "node", "survey"}),
+            Map.entry("browse", new String[] {"facts", "etcd", "backup", "seal"}), Map.entry("undelete", new String[] {"etcd", "browse"}), Map.entry("discover", new String[] {"model", "facts", "etcd", "node", "survey"}),
             Map.entry("plan", new String[] {"model", "facts", "step", "load"}),
             Map.entry("journal", new String[] {"model", "json"}),
             Map.entry("recorded", new String[] {"model", "facts", "etcd", "json"}),

@@ -1,5 +1,6 @@
 package dev.runbook.cli.backups;
 
+import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.Backup;
 import dev.runbook.backup.catalogue.BackupFetch;
 import dev.runbook.backup.catalogue.Catalogue;
@@ -67,31 +68,12 @@ final class HistoryCommand implements Callable<Integer> {
         try (var store = access.stores().open(url);
                 var folder = scratch.create()) {
             var fetch = access.stores().fetch(store, new FetchProgress(terminal));
-            show(terminal, fetch, backups(store), wanted, folder.path());
+            show(terminal, fetch, BackupFinder.all(store).stream().limit(last).toList(), wanted, folder.path());
         }
         return ExitCode.DONE.number();
     }
 
-    private List<Backup> backups(Store store) throws IOException, UsageError {
-        var clusters = Catalogue.read(store).clusters();
-        if (clusters.size() > 1) {
-            throw new UsageError(store.url() + " holds backups of " + clusters.size()
-                    + " clusters; add the folder of one to the URL: "
-                    + String.join(
-                            ", ",
-                            clusters.stream().map(cluster -> cluster.name()).toList()));
-        }
-        var complete = clusters.stream()
-                .flatMap(cluster -> cluster.backups().stream())
-                .filter(Backup::hasWholeSnapshot)
-                .limit(last)
-                .toList();
-        if (complete.isEmpty()) {
-            throw new UsageError(
-                    store.url() + " holds no backup with a complete snapshot; `runbook backups list STORE` shows why");
-        }
-        return complete;
-    }
+    
 
     /** Each backup is shown once the next older one is read, because only then it is known what changed. */
     private void show(Terminal terminal, BackupFetch fetch, List<Backup> backups, ObjectReference wanted, Path folder)

@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import java.util.Optional;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.etcd.atrest.CannotDecrypt;
 import dev.runbook.etcd.atrest.EncryptionConfiguration;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Keys for values that the API servers encrypted. */
-final class DecryptionOptions {
+public final class DecryptionOptions {
     @Option(
             names = "--encryption-config",
             paramLabel = "FILE",
@@ -51,7 +52,9 @@ final class DecryptionOptions {
         return configuration.open(key.nameBytes(), key.valueBytes());
     }
 
-    private static EncryptionConfiguration read(Path file) throws UsageError {
+    public Optional<EncryptionConfiguration> configuration() throws UsageError { return file == null ? Optional.empty() : Optional.of(read(file)); }
+
+private static EncryptionConfiguration read(Path file) throws UsageError {
         try {
             return EncryptionConfiguration.parse(Files.readString(file));
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.runbook.cli.terminal;
 
+import dev.runbook.undelete.UndeleteFailure;
 import dev.runbook.backup.catalogue.BackupFailure;
 import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.node.etcd.NoMember;
@@ -17,7 +18,7 @@ public record Refusal(String text, ExitCode code) {
     /** Empty for an error of the program. */
     public static Optional<Refusal> of(Exception failure) {
         return switch (failure) {
-            case UsageError _, BadSnapshot _ ->
+            case UsageError _, UndeleteFailure _, BadSnapshot _ ->
                 Optional.of(new Refusal(String.valueOf(failure.getMessage()), ExitCode.BAD_INPUT));
             case StoreFailure store ->
                 advised(

@@ -11,8 +11,9 @@ import java.util.stream.Stream;
  */
 final class NumberedWrites {
     private static final String CLIENT =
-            "curl -sS -m 10 --cacert /etc/etcd/pki/ca.crt --cert /etc/etcd/pki/healthcheck-client.crt"
-                    + " --key /etc/etcd/pki/healthcheck-client.key";
+            "curl -sS -m 10 --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key";
+
+private static final String CERTIFICATES = "cd /etc/kubernetes/pki/etcd 2>/dev/null || cd /etc/etcd/pki\n";
 
     private static String script(String members) {
         return """
@@ -43,7 +44,7 @@ final class NumberedWrites {
     static NumberedWrites on(FleetNode node, FleetNode... others) {
         var members = Stream.concat(Stream.of("127.0.0.1"), Stream.of(others).map(FleetNode::address))
                 .collect(Collectors.joining(" "));
-        var write = script(members);
+        var write = CERTIFICATES + script(members);
         node.exec("rm -f /run/numbered.*; systemd-run -q --unit numbered sh -c '" + write.replace("'", "'\\''") + "'")
                 .require("write on " + node.name());
         return new NumberedWrites(node);
@@ -51,14 +52,14 @@ final class NumberedWrites {
 
     /** Stops, and counts what was acknowledged and is there; -1 when something is missing. */
     long stop() {
-        var counted = node.exec(Duration.ofMinutes(1), """
+        var counted = node.exec(Duration.ofMinutes(1), CERTIFICATES + """
             touch /run/numbered.stop
             while systemctl -q is-active numbered; do sleep 0.1; done
-            ETCDCTL_API=3 etcdctl --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/healthcheck-client.crt \\
-                --key=/etc/etcd/pki/healthcheck-client.key get --prefix /numbered/ --keys-only >/run/numbered.there
+            %s -d '{"key":"L251bWJlcmVkLw==","range_end":"L251bWJlcmVkMA=="}' https://127.0.0.1:2379/v3/kv/range |
+                    grep -o '"key":"[^"]*' | cut -c 8- | base64 -d | fold -w 16 >/run/numbered.there
             while read -r n; do grep -qx "/numbered/$n" /run/numbered.there || { echo -1; exit; }; done </run/numbered.log
             wc -l </run/numbered.log
-            """).require("count the writes on " + node.name());
+            """.formatted(CLIENT)).require("count the writes on " + node.name());
         return Long.parseLong(counted.strip());
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster is upgraded by a MINOR while a client writes, at first in vain. */
+/** A cluster is upgraded by a MINOR while a client writes, at first in vain; then to a later patch release, and back. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 class UpgradeExternalTest {
@@ -56,7 +56,12 @@ class UpgradeExternalTest {
                     .require("accept the new release");
             var done = program.run(upgrade).expect(ExitCode.DONE);
 
-            assertThat(writes.stop()).isPositive();
+            assertThat(program.run(members.onRun("rollback", done.run())).expect(ExitCode.PREFLIGHT).stderr()).contains("[no-downgrade]", "-e version=3.4.23 -e retained_by=" + done.run());
+
+var patched = program.run(members.apply(RUNBOOK, Login.OPS, "version=" + DebianSuite.FORKY.etcdVersion(), "-e", "programs=" + EtcdPrograms.of(DebianSuite.FORKY, folder))).expect(ExitCode.DONE);
+assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.FORKY.etcdVersion()));
+program.run(members.onRun("rollback", patched.run())).expect(ExitCode.DONE);
+assertThat(writes.stop()).isPositive();
             System.out.println("longest pause of writes: " + writes.longestPause() + " s");
             assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.TRIXIE.etcdVersion()));
             assertThat(done.stdout()).contains("runs etcd 3.5.16 in a cluster of version 3.5");

@@ -32,12 +32,12 @@ class BrowserTest {
                 Files.writeString(folder.resolve("run.html"), RunPage.of(events, Optional.empty(), Optional.empty()));
 
         try (var browser = new Chromium(program.orElseThrow(), folder.resolve("profile"))) {
-            var narrow = browser.open(file, 400);
+            var narrow = browser.open(file.toUri(), 400);
             var root = "document.documentElement";
             assertThat(browser.evaluate(narrow, root + ".scrollWidth - " + root + ".clientWidth"))
                     .isEqualTo("0");
 
-            var page = browser.open(file, 1400);
+            var page = browser.open(file.toUri(), 1400);
             browser.press(page, "Tab", TAB);
             assertThat(browser.evaluate(page, "document.activeElement.getAttribute('aria-label')"))
                     .startsWith("Step ");

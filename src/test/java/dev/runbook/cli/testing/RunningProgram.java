@@ -124,7 +124,10 @@ public final class RunningProgram {
         }
     }
 
-    /** The id of the run in its output so far. */
+    /** What it has printed so far. */
+public String stdout() { return stdout.toString(); }
+
+/** The id of the run in its output so far. */
     public String run() {
         return new ProgramResult(0, stdout.toString(), stderr.toString(), Duration.ZERO).run();
     }

@@ -126,7 +126,7 @@ public sealed interface MembershipAction extends Action {
     record MoveLeader(Through through, String from, String to) implements MembershipAction {
         @Override
         public String describe() {
-            return "move the leadership from " + from + " to " + to;
+            return "move the leadership from " + from + ", if it leads, to " + to;
         }
 
         @Override

@@ -52,8 +52,7 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
         super(
                 "compact",
                 Parameters.class,
-                "Compacts the history, once for the cluster. Every key keeps its value; a rollback does not bring"
-                        + " earlier ones back.");
+                "Compacts the history, and waits until each member has freed its pages. Every key keeps its value; a" + " rollback does not bring earlier ones back.");
     }
 
     @Override
@@ -67,7 +66,7 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
         var needless = revision < 2
                 ? Optional.of("the history is no longer than what is to stay")
                 : others(context.cluster()).filter(_ -> !parameters.always());
-        var plan = ServingMember.planOnce(
+        var plan = ServingMember.plan(
                 context,
                 serving -> needless.isPresent()
                         ? StepPlan.Planned.nothing(needless.get())
@@ -110,33 +109,21 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
             return StepPlan.Refused.because(problem);
         }
         var filling = parameters.snapshot().map(context.snapshots()::filling);
-        var shown = filling
-                .map(found -> Problem.ofCall(
-                                "fills-the-database",
-                                "most space is taken by\n  " + String.join("\n  ", found.largest()),
-                                "stop what writes that much, or the database is soon full again")
-                        .asWarning())
-                .stream()
-                .toList();
+var largest = filling.map(Snapshots.Filling::largest).orElse(List.of());
         double quota = parameters.quota() > 0 ? (double) parameters.quota() : serving.quota();
         long present = filling.map(Snapshots.Filling::presentBytes).orElse(0L);
         if (present > FILL * quota) {
-            return new StepPlan.Refused(List.of(
-                    shown.getFirst(),
+            return StepPlan.Refused.because(
                     Problem.ofCall(
                             "too-full",
                             "without their history the keys take " + Metric.format((double) present)
-                                    + ", and the quota is " + Metric.format(quota),
+                                    + ", and the quota is " + Metric.format(quota) + "; the largest: " + String.join("; ", largest),
                             "raise it with -e quota_mib=" + 2 * Math.ceilDiv(present, 1 << 20)
-                                    + " (etcd recommends 8192 at most), and then delete what is not needed")));
+                                    + " (etcd recommends 8192 at most), and then delete what is not needed"));
         }
-        return serving.withEtcdctl(through -> new StepPlan.Planned(
+        return serving.withEtcdctl(through -> StepPlan.Planned.of(
                 List.of(new MaintenanceAction.Compact(
                         through, revision, context.membersTimeoutOr(Duration.ofMinutes(10)))),
-                Map.of(),
-                List.of(),
-                List.of(),
-                shown,
-                false));
+                largest));
     }
 }

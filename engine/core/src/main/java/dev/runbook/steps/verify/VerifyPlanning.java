@@ -169,7 +169,7 @@ final class VerifyPlanning {
         return Problem.ofCall(
                         "alarm",
                         "alarm " + alarm + " is raised, and a cluster restored from a snapshot of now has it too",
-                        "after NOSPACE: compact, defragment or raise the quota, then `etcdctl alarm disarm`")
+                        "after NOSPACE, runbooks/make-room.yml lets it take writes again")
                 .asWarning();
     }
 

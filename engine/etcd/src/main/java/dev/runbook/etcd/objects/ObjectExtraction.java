@@ -54,7 +54,8 @@ public final class ObjectExtraction {
         }
     }
 
-    private static void strip(ObjectTree tree) {
+    /** Removes what a new object must not have. */
+public static void strip(ObjectTree tree) {
         ObjectNode fields = tree.fields();
         fields.remove("status");
         if (fields.get("metadata") instanceof ObjectNode metadata) {

@@ -28,7 +28,7 @@ public record ObjectTree(ObjectNode fields, List<String> undecoded) {
         return switch (object) {
             case StoredObject.Json(var tree) ->
                 tree.deepCopy() instanceof ObjectNode copy
-                        ? Optional.of(new ObjectTree(copy, List.of()))
+                        ? Optional.of(new ObjectTree(ServedDefinition.of(copy), List.of()))
                         : Optional.empty();
             case StoredObject.Protobuf(var apiVersion, var kind, var raw) -> {
                 Optional<DecodedObject> decoded = BuiltInKinds.decode(apiVersion, kind, raw);

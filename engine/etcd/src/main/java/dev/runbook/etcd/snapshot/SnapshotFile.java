@@ -37,7 +37,7 @@ public final class SnapshotFile implements AutoCloseable {
     }
 
     /** As {@link #open}, for a database that is open; closing the result closes the database. */
-    static SnapshotFile of(BboltFile database) throws BadSnapshot {
+    public static SnapshotFile of(BboltFile database) throws BadSnapshot {
         SnapshotFile opened = new SnapshotFile(database);
         opened.require("key");
         opened.require("meta");

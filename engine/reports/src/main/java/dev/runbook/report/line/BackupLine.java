@@ -122,4 +122,7 @@ public sealed interface BackupLine extends Line {
             @Doc("Lines of the change as YAML; values of Secrets are hidden.")
             List<String> diff)
             implements BackupLine {}
+
+@Doc("Objects that the cluster lacked, and that were to come back.")
+record Undeleted(@Doc("Each as KIND.GROUP NAMESPACE/NAME.") List<String> objects, @Doc("Whether all are back and ready; false in a dry run.") boolean done) implements BackupLine {}
 }

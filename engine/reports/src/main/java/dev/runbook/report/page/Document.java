@@ -12,21 +12,26 @@ import java.util.Objects;
  * The frame of every page. Its policy allows this very style sheet and nothing else: no script, no image, no font, no network,
  * whatever a text on the page contains.
  */
-final class Document {
+public final class Document {
     private static final String STYLE = style();
     private static final String POLICY =
-            "default-src 'none'; style-src 'sha256-" + sha256(STYLE) + "'; base-uri 'none'; form-action 'none'";
+            "default-src 'none'; style-src 'sha256-" + sha256(STYLE) + "'; base-uri 'none'; form-action ";
 
     private Document() {}
 
-    static String of(String title, Html content) {
+    static String of(String title, Html content) { return of(title, content, "'none'"); }
+
+/** A page whose forms go to the server that it came from. */
+public static String served(String title, Html content) { return of(title, content, "'self'"); }
+
+private static String of(String title, Html content, String forms) {
         var html = new Html();
         html.element(
                 "html",
                 () -> {
                     html.element("head", () -> {
                         html.empty("meta", "charset", "utf-8");
-                        html.empty("meta", "http-equiv", "Content-Security-Policy", "content", POLICY);
+                        html.empty("meta", "http-equiv", "Content-Security-Policy", "content", POLICY + forms);
                         html.empty("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
                         html.empty("meta", "name", "color-scheme", "content", "light dark");
                         html.element("title", title);

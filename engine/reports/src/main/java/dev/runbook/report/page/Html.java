@@ -3,11 +3,11 @@ package dev.runbook.report.page;
 import java.util.stream.Collectors;
 
 /** Writes HTML that is well-formed XML, too. All text passes one function that escapes it. */
-final class Html {
+public final class Html {
     private final StringBuilder written = new StringBuilder();
 
     /** An element with a text. */
-    Html element(String name, String text, String... attributes) {
+    public Html element(String name, String text, String... attributes) {
         return element(name, () -> text(text), attributes);
     }
 
@@ -16,7 +16,7 @@ final class Html {
      *
      * @param attributes names and values in turn; one with an empty value is left out
      */
-    Html element(String name, Runnable content, String... attributes) {
+    public Html element(String name, Runnable content, String... attributes) {
         begin(name, attributes);
         written.append('>');
         content.run();
@@ -25,13 +25,13 @@ final class Html {
     }
 
     /** An element that has no content. */
-    Html empty(String name, String... attributes) {
+    public Html empty(String name, String... attributes) {
         begin(name, attributes);
         written.append("/>");
         return this;
     }
 
-    Html text(String text) {
+    public Html text(String text) {
         written.append(escaped(text));
         return this;
     }

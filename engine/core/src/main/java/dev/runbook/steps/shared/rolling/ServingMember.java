@@ -139,12 +139,15 @@ public record ServingMember(
         return own().filter(_ -> !isFull()).map(through -> new MaintenanceAction.TryWrite(through, within));
     }
 
-    /** Waits until all members serve. While it computes its HashKV, a member takes no writes: large ones are not asked for it. */
+    /**
+ * Waits until all members serve. While it computes its HashKV, a member takes no writes: large ones are not asked for it. Nor are
+ * full ones, whose hashes cannot be compared between a compaction and the next write.
+ */
     public void awaitAll(Actions actions, Duration deadline) {
         var all = context.cluster().members().stream()
                 .map(MemberFacts::fromOthers)
                 .toList();
-        if (context.cluster().largestDatabase() <= Probe.MembersCompared.HASHED) {
+        if (!isFull() && context.cluster().largestDatabase() <= Probe.MembersCompared.HASHED) {
             actions.add(new Await(new Probe.MembersAgree(all), deadline, Direction.FORWARD));
             return;
         }

@@ -36,17 +36,21 @@ rb_cancel_downgrade() { # container seconds program...
     done
 }
 
-# The revision before it can be read until it is done, by this action or by an API server.
+# A member that has begun this compaction refuses another one only when it has finished: so to ask again is to wait.
 rb_compact() { # container seconds revision program...
-    rb_container=$1
-    rb_patience=$2
+    rb_begin_change "$1" "$2"
     rb_revision=$3
     shift 3
-    if ! rb_tool_is_ours; then
-        rb_etcdctl "$@" get / --keys-only --rev="$((rb_revision - 1))"
-        case $rb_out in *"has been compacted"*) rb_already ;; esac
-    fi
-    rb_run_tool "$rb_container" "$rb_patience" "$@" --command-timeout="${rb_patience}s" compact --physical "$rb_revision"
+    while :; do
+        rb_etcdctl "$@" --command-timeout=15s compact --physical "$rb_revision"
+        case $rb_code:$rb_out in
+            0:*) exit 0 ;;
+            *"has been compacted"*) rb_end_change ;;
+            *"deadline exceeded"*) rb_out="the member is still freeing pages" ;;
+        esac
+        rb_tried=yes
+        rb_change_again
+    done
 }
 
 rb_defragment() { # container seconds program...

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.runbook.cli.care;
+
+import org.jspecify.annotations.NullMarked;
