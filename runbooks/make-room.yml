@@ -21,8 +21,18 @@ inputs:
     type: int
     default: 0
     description: A new quota in MiB for every member, which are restarted in turn; 0 leaves it
+  allow:
+    type: list
+    default: []
+    description: Codes of pre-flight problems to accept, as printed by the run that they block
 
 steps:
+  - name: Run pre-flight checks before members restart
+    hosts: etcd:kube_control_plane
+    when: inputs.quota_mib > 0
+    preflight:
+      allow: ${{ inputs.allow }}
+
   - name: Compact all history; below is what takes most space
     compact:
       keep: 0

@@ -5,7 +5,7 @@
 #   runbook apply runbooks/renew-certificates.yml -i inventory/prod.yml [-e within_days=60]
 #
 #   * Names and private keys stay. Each authority's key is read from a host that has it, or from -e authority_keys=FILE.
-#   * Any failure puts the old files back on every host, byte for byte.
+#   * Any failure puts the old files back on every host, byte for byte; in an outage only until all hosts have the new ones.
 #   * Not renewed: authorities, workers' kubelets, and copies of admin.conf, such as ~/.kube/config.
 name: Renew the certificates of the control plane
 hosts: etcd:kube_control_plane
@@ -49,6 +49,11 @@ steps:
     hosts: etcd
     when: steps.certificates.renewed && !steps.certificates.outage
     restart-etcd:
+
+  # Every host has its new files. One broken member must not bring the expired ones back to all.
+  - name: Commit
+    when: steps.certificates.outage
+    commit:
 
   # Members read their certificates for each connection, so those that run find each other again. A kubelet would wait for up to
   # five minutes before it starts one that has ended again and again.

@@ -1,7 +1,5 @@
 package dev.runbook.cli;
 
-import dev.runbook.cli.browse.BrowseCommand;
-import dev.runbook.cli.browse.UndeleteCommand;
 import dev.runbook.cli.apply.ApplyCommand;
 import dev.runbook.cli.apply.PlanCommand;
 import dev.runbook.cli.authoring.SchemaCommand;
@@ -9,6 +7,8 @@ import dev.runbook.cli.authoring.StepsCommand;
 import dev.runbook.cli.authoring.ValidateCommand;
 import dev.runbook.cli.backups.BackupsCommand;
 import dev.runbook.cli.backups.DrillCommand;
+import dev.runbook.cli.browse.BrowseCommand;
+import dev.runbook.cli.browse.UndeleteCommand;
 import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.discovery.InventoryCommand;
 import dev.runbook.cli.inventory.FactsCommand;
@@ -70,7 +70,9 @@ public final class Main implements Runnable {
             SchemaCommand.class,
             SnapshotCommand.class,
             BackupsCommand.class,
-            BrowseCommand.class, UndeleteCommand.class, DrillCommand.class,
+            BrowseCommand.class,
+            UndeleteCommand.class,
+            DrillCommand.class,
             ScheduleCommand.class,
             DemoCommand.class,
             CompletionCommand.class,

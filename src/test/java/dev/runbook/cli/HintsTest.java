@@ -42,6 +42,9 @@ class HintsTest {
     /** Options of other programs: etcd and its tools, Kubernetes, kubectl, k3s, crictl, sops and the shell's. */
     private static final Set<String> FOREIGN = Set.of(
             "--add-age",
+            "--field-manager",
+            "--server-side",
+            "--for",
             "--cluster",
             "--command-timeout",
             "--peer-urls",

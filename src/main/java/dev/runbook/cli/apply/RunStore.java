@@ -46,8 +46,10 @@ public final class RunStore {
         return new RunStore(folder.toAbsolutePath());
     }
 
-/** Where looks at Secrets are noted, and objects that a page brought back. */
-public Path browseLog() { return folder.resolve("browse.log"); }
+    /** Where looks at Secrets are noted, and objects that a page undeleted. */
+    public Path browseLog() {
+        return folder.resolve("browse.log");
+    }
 
     /** Where one invocation puts backups that it fetches from a store. */
     Path fetchedFolder(Clock clock) {

@@ -1,9 +1,8 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.Backup;
 import dev.runbook.backup.catalogue.BackupFetch;
-import dev.runbook.backup.catalogue.Catalogue;
+import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.ObjectVersion;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
@@ -14,7 +13,6 @@ import dev.runbook.etcd.objects.ObjectReference;
 import dev.runbook.plan.UnifiedDiff;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.step.StepPlan.FileDiff;
-import dev.runbook.store.Store;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,8 +70,6 @@ final class HistoryCommand implements Callable<Integer> {
         }
         return ExitCode.DONE.number();
     }
-
-    
 
     /** Each backup is shown once the next older one is read, because only then it is known what changed. */
     private void show(Terminal terminal, BackupFetch fetch, List<Backup> backups, ObjectReference wanted, Path folder)

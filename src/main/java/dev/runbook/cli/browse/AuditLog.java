@@ -1,18 +1,21 @@
 package dev.runbook.cli.browse;
 
-import java.time.temporal.ChronoUnit;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.time.Instant;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.StandardOpenOption;
 import dev.runbook.cli.terminal.Terminal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
 /** Notes each look at a Secret and each undelete, before it happens: what cannot be noted is not done. */
 record AuditLog(Path file, Terminal terminal) {
     void note(String what) throws IOException {
-        var line = Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + System.getProperty("user.name") + " " + what.replaceAll("\\p{Cntrl}", "?");
-        Files.createDirectories(file.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        var line = Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + System.getProperty("user.name") + " "
+                + what.replaceAll("\\p{Cntrl}", "?");
+        Files.createDirectories(
+                file.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Files.writeString(file, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         terminal.note(line);
     }

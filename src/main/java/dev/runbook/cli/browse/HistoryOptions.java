@@ -1,95 +1,137 @@
 package dev.runbook.cli.browse;
 
-import java.util.ArrayList;
 import dev.runbook.backup.catalogue.Backup;
 import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.BackupLocation;
-import dev.runbook.etcd.bbolt.BadSnapshot;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.browse.DatedSnapshot;
-import dev.runbook.cli.snapshot.DecryptionOptions;
-import java.time.Duration;
-import dev.runbook.step.Durations;
-import dev.runbook.cli.terminal.ExitCode;
-import java.nio.file.Files;
 import dev.runbook.browse.History;
-import java.io.IOException;
 import dev.runbook.browse.IndexFiles;
-import dev.runbook.undelete.Kubectl;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.runbook.cli.options.OutputOptions;
-import java.nio.file.Path;
-import dev.runbook.store.Store;
 import dev.runbook.cli.inventory.StoreAccess;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.StoreOptions;
-import java.util.stream.Stream;
+import dev.runbook.cli.snapshot.DecryptionOptions;
+import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
-import picocli.CommandLine.Command;
+import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.step.Durations;
+import dev.runbook.store.Store;
+import dev.runbook.undelete.Kubectl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** How backups are read, and into which cluster objects come back. */
 final class HistoryOptions {
     @Option(names = "--kubeconfig", paramLabel = "FILE", description = "For kubectl, by which the cluster is reached.")
-    @Nullable Path kubeconfig;
+    @Nullable
+    Path kubeconfig;
 
     @Option(names = "--context", paramLabel = "NAME", description = "Its context, if not the current one.")
-    @Nullable String context;
+    @Nullable
+    String context;
 
-    @Option(names = "--wait", paramLabel = "DURATION", description = "How long workloads and claims that come back may take to be ready; 0s for no wait (default: 2m).")
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description =
+                    "How long workloads and claims that come back may take to be ready; 0s for no wait (default: 2m).")
     String wait = "2m";
 
     @Option(names = "--skip-unreadable", description = "Bring objects back without those that cannot be decoded.")
     boolean partly;
 
-    @Mixin DecryptionOptions decryption = new DecryptionOptions();
+    @Option(names = "--all", description = "Also bring back objects that controllers recreate, and finished ones.")
+    boolean all;
 
-    @Mixin StoreOptions keys = new StoreOptions();
+    @Mixin
+    DecryptionOptions decryption = new DecryptionOptions();
 
-    @Mixin ConnectionOptions connections = new ConnectionOptions();
+    @Mixin
+    StoreOptions keys = new StoreOptions();
 
-    @Mixin OutputOptions output = new OutputOptions();
+    @Mixin
+    ConnectionOptions connections = new ConnectionOptions();
+
+    @Mixin
+    OutputOptions output = new OutputOptions();
 
     @FunctionalInterface
-    interface Work { ExitCode on(History history) throws IOException, BadSnapshot, UsageError, InterruptedException; }
-
-    Kubectl kubectl() {
-        return new Kubectl(Stream.of(Optional.ofNullable(kubeconfig).map(file -> "--kubeconfig=" + file), Optional.ofNullable(context).map(name -> "--context=" + name)).flatMap(Optional::stream).toList());
+    interface Work {
+        ExitCode on(History history) throws IOException, BadSnapshot, UsageError, InterruptedException;
     }
 
-    Duration patience() throws UsageError { return Durations.parse(wait).orElseThrow(() -> new UsageError("--wait " + wait + " is not a duration; try 5m")); }
+    Kubectl kubectl() {
+        return new Kubectl(Stream.of(
+                        Optional.ofNullable(kubeconfig).map(file -> "--kubeconfig=" + file),
+                        Optional.ofNullable(context).map(name -> "--context=" + name))
+                .flatMap(Optional::stream)
+                .toList());
+    }
+
+    Duration patience() throws UsageError {
+        return Durations.parse(wait).orElseThrow(() -> new UsageError("--wait " + wait + " is not a duration; try 5m"));
+    }
 
     /** @param places snapshot files, stores, or single backups in them */
-    int with(List<String> places, Terminal terminal, Work work) throws IOException, BadSnapshot, UsageError, InterruptedException {
+    int with(List<String> places, Terminal terminal, Work work)
+            throws IOException, BadSnapshot, UsageError, InterruptedException {
         var access = new StoreAccess(keys, connections);
         var stores = new ArrayList<Store>();
         try {
             var snapshots = new ArrayList<DatedSnapshot>();
             for (var place : places) {
-                if (BackupLocation.find(place).isEmpty() && Files.isRegularFile(Path.of(place))) { snapshots.add(DatedSnapshot.of(Path.of(place))); continue; }
+                if (BackupLocation.find(place).isEmpty() && Files.isRegularFile(Path.of(place))) {
+                    snapshots.add(DatedSnapshot.of(Path.of(place)));
+                    continue;
+                }
                 var location = BackupLocation.parse(place);
                 var store = access.open(location.store());
                 stores.add(store);
                 var fetch = access.fetch(store, (_, _, _) -> {});
-                var backups = location.choice().equals(new BackupLocation.Choice.Newest(false)) ? BackupFinder.all(store) : List.of(BackupFinder.find(store, location.choice()).backup());
-                backups.stream().filter(Backup::hasWholeSnapshot).forEach(backup -> snapshots.add(DatedSnapshot.of(backup, fetch)));
+                var backups = location.choice().equals(new BackupLocation.Choice.Newest(false))
+                        ? BackupFinder.all(store)
+                        : List.of(BackupFinder.find(store, location.choice()).backup());
+                backups.stream()
+                        .filter(Backup::hasWholeSnapshot)
+                        .forEach(backup -> snapshots.add(DatedSnapshot.of(backup, fetch)));
             }
-            if (snapshots.isEmpty()) { throw new UsageError("that backup has no complete snapshot; `runbook backups list STORE` shows why"); }
-            try (var history = new History(snapshots, new IndexFiles(cache().resolve("index"), access.identities()), decryption.configuration(), terminal::note)) {
+            if (snapshots.isEmpty()) {
+                throw new UsageError("that backup has no complete snapshot; `runbook backups list STORE` shows why");
+            }
+            try (var history = new History(
+                    snapshots,
+                    new IndexFiles(cache().resolve("index"), access.identities()),
+                    decryption.configuration(),
+                    terminal::note)) {
                 return work.on(history).number();
             }
         } finally {
-            for (var store : stores) { store.close(); }
+            for (var store : stores) {
+                store.close();
+            }
         }
     }
 
     private static Path cache() {
-        return variable("RUNBOOK_CACHE").orElseGet(() -> variable("XDG_CACHE_HOME").orElse(Path.of(System.getProperty("user.home"), ".cache")).resolve("runbook"));
+        return variable("RUNBOOK_CACHE")
+                .orElseGet(() -> variable("XDG_CACHE_HOME")
+                        .orElse(Path.of(System.getProperty("user.home"), ".cache"))
+                        .resolve("runbook"));
     }
 
-    private static Optional<Path> variable(String name) { return Optional.ofNullable(System.getenv(name)).filter(text -> !text.isEmpty()).map(Path::of); }
+    private static Optional<Path> variable(String name) {
+        return Optional.ofNullable(System.getenv(name))
+                .filter(text -> !text.isEmpty())
+                .map(Path::of);
+    }
 }

@@ -1,16 +1,16 @@
 package dev.runbook.cli.browse;
 
-import java.util.stream.Collectors;
-import java.util.HashMap;
 import dev.runbook.browse.History;
-import java.util.stream.IntStream;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
-import java.net.URLDecoder;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The fields of an address. */
 record PageRequest(Map<String, String> fields) {
@@ -18,21 +18,34 @@ record PageRequest(Map<String, String> fields) {
         var fields = new HashMap<String, String>();
         for (var field : Objects.requireNonNullElse(query, "").split("&", -1)) {
             var parts = field.split("=", 2);
-            fields.put(parts[0], parts.length < 2 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8).strip());
+            fields.put(
+                    parts[0],
+                    parts.length < 2
+                            ? ""
+                            : URLDecoder.decode(parts[1], StandardCharsets.UTF_8)
+                                    .strip());
         }
         return new PageRequest(fields);
     }
 
     /** @param fields names and values in turn */
     static String address(String page, Object... fields) {
-        return "./" + page + IntStream.range(0, fields.length / 2)
-                .mapToObj(pair -> fields[2 * pair] + "=" + URLEncoder.encode(fields[2 * pair + 1].toString(), StandardCharsets.UTF_8)).collect(Collectors.joining("&", "?", ""));
+        return "./" + page
+                + IntStream.range(0, fields.length / 2)
+                        .mapToObj(pair -> fields[2 * pair] + "="
+                                + URLEncoder.encode(fields[2 * pair + 1].toString(), StandardCharsets.UTF_8))
+                        .collect(Collectors.joining("&", "?", ""));
     }
 
-    String text(String name) { return fields.getOrDefault(name, ""); }
+    String text(String name) {
+        return fields.getOrDefault(name, "");
+    }
 
     /** Of a snapshot; empty where the field names none. */
     Optional<Integer> place(String name, History history) {
-        return Optional.of(text(name)).filter(text -> text.matches("\\d{1,6}")).map(Integer::valueOf).filter(place -> place < history.size());
+        return Optional.of(text(name))
+                .filter(text -> text.matches("\\d{1,6}"))
+                .map(Integer::valueOf)
+                .filter(place -> place < history.size());
     }
 }

@@ -1,56 +1,76 @@
 package dev.runbook.cli.browse;
 
-import java.util.ArrayList;
-import dev.runbook.report.line.BackupLine;
-import dev.runbook.etcd.bbolt.BadSnapshot;
-import dev.runbook.undelete.Belongings;
-import java.util.concurrent.Callable;
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.terminal.ExitCode;
-import java.io.IOException;
-import java.util.List;
-import dev.runbook.etcd.objects.ObjectReference;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.Touched;
-import dev.runbook.undelete.Undeletion;
 import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.objects.ObjectReference;
+import dev.runbook.report.line.BackupLine;
+import dev.runbook.undelete.Belongings;
+import dev.runbook.undelete.Undeletion;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code runbook undelete}. */
-@Command(name = "undelete", mixinStandardHelpOptions = true, description = {
-  "Brings a deleted object or namespace back from the last backup that has it, through kubectl.",
-  "Shows what comes back and what belongs to it, and asks. Objects that exist stay as they are."})
+@Command(
+        name = "undelete",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Brings a deleted object or namespace back from the last backup that has it, through kubectl.",
+            "Shows what comes back and what belongs to it, and asks. Objects that exist stay as they are."
+        })
 public final class UndeleteCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "OBJECT", description = "NAMESPACE, KIND/NAMESPACE/NAME, KIND/NAME for cluster-scoped objects, or an etcd key.")
+    @Parameters(
+            paramLabel = "OBJECT",
+            description = "NAMESPACE, KIND/NAMESPACE/NAME, KIND/NAME for cluster-scoped objects, or an etcd key.")
     String object = "";
 
-    @Option(names = "--from", required = true, paramLabel = "BACKUPS", description = "A store, one backup in it, or a snapshot file; may be repeated.")
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "BACKUPS",
+            description = "A store, one backup in it, or a snapshot file; may be repeated.")
     List<String> places = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Show what would come back, and change nothing.")
     boolean dryRun;
 
-    @Mixin ConfirmOptions confirm = new ConfirmOptions();
+    @Mixin
+    ConfirmOptions confirm = new ConfirmOptions();
 
-    @Mixin HistoryOptions options = new HistoryOptions();
+    @Mixin
+    HistoryOptions options = new HistoryOptions();
 
     @Override
     public Integer call() throws IOException, BadSnapshot, UsageError, InterruptedException {
         var terminal = Terminal.ofProcess(options.output);
         var patience = options.patience();
-        var wanted = ObjectReference.parse(object.contains("/") ? object : "namespaces/" + object).orElseThrow();
+        var wanted = ObjectReference.parse(object.contains("/") ? object : "namespaces/" + object)
+                .orElseThrow();
         return options.with(places, terminal, history -> {
-            var plan = Undeletion.plan(Belongings.last(history, wanted), options.kubectl(), options.partly);
+            var plan =
+                    Undeletion.plan(Belongings.last(history, wanted), options.kubectl(), options.partly, options.all);
             terminal.lines(plan.lines());
             if (plan.missing().isEmpty() || dryRun) {
-                terminal.line(plan.missing().isEmpty() ? "Nothing of it is missing. What was deleted before this backup is in an earlier one: name that, or the object." : "Nothing was changed.");
+                terminal.line(
+                        plan.missing().isEmpty()
+                                ? "Nothing of it is missing. What was deleted before this backup is in an earlier one:"
+                                        + " name that, or the object."
+                                : "Nothing was changed.");
                 terminal.emit(new BackupLine.Undeleted(plan.missing(), !dryRun));
                 return ExitCode.DONE;
             }
-            if (!confirm.yes() && !terminal.confirm("Bring back what has a +?")) { return ExitCode.BAD_INPUT; }
+            if (!confirm.yes() && !terminal.confirm("Bring back what has a +?")) {
+                return ExitCode.BAD_INPUT;
+            }
             Touched.mark();
             boolean done = plan.perform(patience, terminal::line);
             terminal.emit(new BackupLine.Undeleted(plan.missing(), done));

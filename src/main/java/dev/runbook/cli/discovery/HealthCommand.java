@@ -1,12 +1,12 @@
 package dev.runbook.cli.discovery;
 
-import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.inventory.LiveCluster;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.PublicFile;
+import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.health.Look;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
         name = "health",
         mixinStandardHelpOptions = true,
         description = "Watches the members for some seconds, and names the one that is slow, with the evidence."
-                + " Exit code 6 if there is one; changes nothing.")
+                + " Exit code 6 if there is one, or several are beyond a limit; changes nothing.")
 final class HealthCommand implements Callable<Integer> {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
@@ -112,7 +112,10 @@ final class HealthCommand implements Callable<Integer> {
                                 clock.instant()));
             }
             if (!watch) {
-                return Suspect.among(members).isEmpty() ? ExitCode.DONE : ExitCode.CHANGES;
+                return Suspect.among(members).isEmpty()
+                                && Suspect.ofAll(members).isEmpty()
+                        ? ExitCode.DONE
+                        : ExitCode.CHANGES;
             }
             if (looks.size() > pauses) {
                 looks.removeFirst();

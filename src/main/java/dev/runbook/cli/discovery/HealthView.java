@@ -53,9 +53,7 @@ record HealthView(List<MemberHealth> members) {
             lines.add("No member stands out.");
         }
         lines.addAll(Suspect.ofAll(members));
-        if (members.stream().allMatch(member -> member.of(Sign.FSYNC).isEmpty())) {
-            lines.add("No client wrote meanwhile, so disks are not measured.");
-        }
+
         return lines;
     }
 
@@ -81,6 +79,7 @@ record HealthView(List<MemberHealth> members) {
                 whole.apply(Sign.PEERS_LOST),
                 whole.apply(Sign.PROCESSOR_WAIT),
                 whole.apply(Sign.CLOCK),
+                whole.apply(Sign.ALARMS),
                 whole.apply(Sign.QUOTA_USED));
     }
 }

@@ -39,6 +39,7 @@ final class PlaceholderInputs {
                 case "encrypt_to" -> RECIPIENT;
                 // What is encrypted goes into a store.
                 case "to" -> awaited.contains("encrypt_to") ? path.toUri().toString() : path.toString();
+                case "version" -> request.runbook().toString().contains("downgrade") ? "3.5.12" : "3.5.30";
                 case "gone" -> JoiningMember.NAME_OF_GONE;
                 default -> path.toString();
             };

@@ -1,6 +1,5 @@
 package dev.runbook.cli.snapshot;
 
-import java.util.Optional;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.etcd.atrest.CannotDecrypt;
 import dev.runbook.etcd.atrest.EncryptionConfiguration;
@@ -8,6 +7,7 @@ import dev.runbook.etcd.store.StoredKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -52,9 +52,11 @@ public final class DecryptionOptions {
         return configuration.open(key.nameBytes(), key.valueBytes());
     }
 
-    public Optional<EncryptionConfiguration> configuration() throws UsageError { return file == null ? Optional.empty() : Optional.of(read(file)); }
+    public Optional<EncryptionConfiguration> configuration() throws UsageError {
+        return file == null ? Optional.empty() : Optional.of(read(file));
+    }
 
-private static EncryptionConfiguration read(Path file) throws UsageError {
+    private static EncryptionConfiguration read(Path file) throws UsageError {
         try {
             return EncryptionConfiguration.parse(Files.readString(file));
         } catch (IOException e) {

@@ -1,11 +1,11 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.undelete.UndeleteFailure;
 import dev.runbook.backup.catalogue.BackupFailure;
 import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.node.etcd.NoMember;
 import dev.runbook.seal.SealFailure;
 import dev.runbook.store.StoreFailure;
+import dev.runbook.undelete.UndeleteFailure;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,51 +1,53 @@
 package dev.runbook.cli.care;
 
-import dev.runbook.cli.testing.ControlPlane;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.runbook.cli.terminal.ExitCode;
-import org.junit.jupiter.api.extension.ExtendWith;
-import dev.runbook.fleet.Fleet;
+import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
-import java.io.IOException;
-import dev.runbook.fleet.Login;
-import java.util.Map;
-import java.nio.file.Path;
 import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.cli.testing.SecretScan;
+import dev.runbook.fleet.Fleet;
+import dev.runbook.fleet.Login;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
 /** A control plane that was left alone for a year: its certificates have expired, and its database fills up. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 class NeglectStackedTest {
     /** All but the authorities; then the processes restart, as after a reboot. */
     private static final String EXPIRE = """
-            set -eu
-            cd /etc/kubernetes/pki
-            expired() { openssl x509 -CA "$1.crt" -CAkey "$1.key" -set_serial 7 -days 0; }
-            for file in *.crt etcd/*.crt; do
-                case $file in *ca.crt) continue ;; *etcd*) ca=etcd/ca ;; front*) ca=front-proxy-ca ;; *) ca=ca ;; esac
-                text=$(expired $ca <"$file")
-                echo "$text" >"$file"
-            done
-            for file in ../*.conf; do
-                text=$(sed -n 's/.*client-certificate-data: //p' "$file" | base64 -d | expired ca | base64 -w0)
-                sed -i "s#client-certificate-data: .*#client-certificate-data: $text#" "$file"
-            done
-            sed -i 's/^\\( *- \\)etcd$/&\\n\\1--quota-backend-bytes=16777216/' ../manifests/etcd.yaml
-            pkill -KILL '^(etcd|kube-)'
-            """;
+        set -eu
+        cd /etc/kubernetes/pki
+        expired() { openssl x509 -CA "$1.crt" -CAkey "$1.key" -set_serial 7 -days 0; }
+        for file in *.crt etcd/*.crt; do
+            case $file in *ca.crt) continue ;; *etcd*) ca=etcd/ca ;; front*) ca=front-proxy-ca ;; *) ca=ca ;; esac
+            text=$(expired $ca <"$file")
+            echo "$text" >"$file"
+        done
+        for file in ../*.conf; do
+            text=$(sed -n 's/.*client-certificate-data: //p' "$file" | base64 -d | expired ca | base64 -w0)
+            sed -i "s#client-certificate-data: .*#client-certificate-data: $text#" "$file"
+        done
+        sed -i 's/^\\( *- \\)etcd$/&\\n\\1--quota-backend-bytes=16777216/' ../manifests/etcd.yaml
+        pkill -KILL '^(etcd|kube-)'
+        """;
 
     private static final String FILL = """
-            cd /etc/kubernetes/pki/etcd
-            printf '{"key":"%s","value":"%s"}' "$(printf /registry/events/shop/noisy | base64)" "$(head -c 900000 /dev/zero | base64 -w0)" >/run/event
-            for _ in $(seq 60); do
-                curl -sS --cacert ca.crt --cert peer.crt --key peer.key -d @/run/event https://127.0.0.1:2379/v3/kv/put | grep 'space exceeded' && exit
-            done
-            """;
+        cd /etc/kubernetes/pki/etcd
+        printf '{"key":"%s","value":"%s"}' "$(printf /registry/events/shop/noisy | base64)" "$(head -c 900000 /dev/zero | base64 -w0)" >/run/event
+        for _ in $(seq 60); do
+            curl -sS --cacert ca.crt --cert peer.crt --key peer.key -d @/run/event https://127.0.0.1:2379/v3/kv/put | grep 'space exceeded' && exit
+        done
+        """;
 
     @Test
     void oneCommandMendsEach(@TempDir Path folder) throws IOException {
@@ -58,8 +60,11 @@ class NeglectStackedTest {
 
             var first = fleet.nodes().getFirst();
             first.exec(FILL).require("fill the database");
-            assertThat(fleet.api(first, "PUT", "/api/v1/namespaces/default/configmaps/refused", "{}").succeeded()).isFalse();
-            var room = program.run(members.apply(Program.shipped("make-room.yml"), Login.OPS, "quota_mib=0")).expect(ExitCode.DONE);
+            assertThat(fleet.api(first, "PUT", "/api/v1/namespaces/default/configmaps/refused", "{}")
+                            .succeeded())
+                    .isFalse();
+            var room = program.run(members.apply(Program.shipped("make-room.yml"), Login.OPS, "quota_mib=0"))
+                    .expect(ExitCode.DONE);
             System.out.println("room after " + room.took());
 
             assertThat(room.stdout()).containsPattern("MiB events in shop: \\d+ revisions, of which 1 ");
@@ -69,20 +74,30 @@ class NeglectStackedTest {
     }
 
     private static void renews(ControlPlane members, Program program, Path folder) throws IOException {
-        var list = Stream.concat(Stream.of("inventory", "certificates", "--within", "1d"), members.target(Login.OPS).stream()).toList();
-        assertThat(program.run(list).expect(ExitCode.CHANGES).stdout()).containsPattern("expired +/etc/kubernetes/admin.conf");
+        var list = Stream.concat(
+                        Stream.of("inventory", "certificates", "--within", "1d"), members.target(Login.OPS).stream())
+                .toList();
+        assertThat(program.run(list).expect(ExitCode.CHANGES).stdout())
+                .containsPattern("expired +/etc/kubernetes/admin.conf");
 
         var expired = files(members);
-        var fails = RunbookText.shipped("renew-certificates.yml").before("Restart the members", """
-                - name: Fail on one host
-                  command: {argv: [sh, -c, 'test "$(hostname)" != cp2'], read_only: true}
-                """).writeTo(folder);
+        var fails = RunbookText.shipped("renew-certificates.yml")
+                .before("Restart the members", """
+                    - name: Fail on one host
+                      command: {argv: [sh, -c, 'test "$(hostname)" != cp2'], read_only: true}
+                    """)
+                .writeTo(folder);
         program.run(members.apply(fails, Login.OPS, "days=20")).expect(ExitCode.ROLLED_BACK);
         assertThat(files(members)).isEqualTo(expired);
 
         var first = members.fleet().nodes().getFirst();
-        var keys = first.exec("cd /etc/kubernetes; sed -n 3p pki/ca.key; sed -n 's/.*client-key-data: //p' admin.conf").require("read keys").lines().toList();
-        var renewed = program.run(members.apply(Program.shipped("renew-certificates.yml"), Login.OPS, "days=20", "--details")).expect(ExitCode.DONE);
+        var keys = first.exec("cd /etc/kubernetes; sed -n 3p pki/ca.key; sed -n 's/.*client-key-data: //p' admin.conf")
+                .require("read keys")
+                .lines()
+                .toList();
+        var renewed = program.run(
+                        members.apply(Program.shipped("renew-certificates.yml"), Login.OPS, "days=20", "--details"))
+                .expect(ExitCode.DONE);
         System.out.println("certificates after " + renewed.took());
         try (var scan = new SecretScan(keys)) {
             scan.look("output", renewed.toString());
@@ -90,10 +105,15 @@ class NeglectStackedTest {
             assertThat(scan.found()).isEmpty();
         }
         assertThat(members.readiness()).isEqualTo(members.all("ok"));
-        assertThat(first.exec("kubeadm certs check-expiration --kubeconfig /none").require("ask kubeadm")).contains(" 19d ").doesNotContain("invalid");
+        assertThat(first.exec("kubeadm certs check-expiration --kubeconfig /none")
+                        .require("ask kubeadm"))
+                .contains(" 19d ")
+                .doesNotContain("invalid");
     }
 
     private static Map<String, String> files(ControlPlane members) {
-        return members.onEach(node -> node.exec("find /etc/kubernetes -type f -printf '%p %i %m\\n' -exec sha256sum {} + | sort").require("list the files"));
+        return members.onEach(
+                node -> node.exec("find /etc/kubernetes -type f -printf '%p %i %m\\n' -exec sha256sum {} + | sort")
+                        .require("list the files"));
     }
 }

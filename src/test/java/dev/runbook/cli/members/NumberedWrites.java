@@ -13,7 +13,7 @@ final class NumberedWrites {
     private static final String CLIENT =
             "curl -sS -m 10 --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key";
 
-private static final String CERTIFICATES = "cd /etc/kubernetes/pki/etcd 2>/dev/null || cd /etc/etcd/pki\n";
+    private static final String CERTIFICATES = "cd /etc/kubernetes/pki/etcd 2>/dev/null || cd /etc/etcd/pki\n";
 
     private static String script(String members) {
         return """
@@ -59,7 +59,8 @@ private static final String CERTIFICATES = "cd /etc/kubernetes/pki/etcd 2>/dev/n
                     grep -o '"key":"[^"]*' | cut -c 8- | base64 -d | fold -w 16 >/run/numbered.there
             while read -r n; do grep -qx "/numbered/$n" /run/numbered.there || { echo -1; exit; }; done </run/numbered.log
             wc -l </run/numbered.log
-            """.formatted(CLIENT)).require("count the writes on " + node.name());
+            """.formatted(CLIENT))
+                .require("count the writes on " + node.name());
         return Long.parseLong(counted.strip());
     }
 

@@ -56,12 +56,21 @@ class UpgradeExternalTest {
                     .require("accept the new release");
             var done = program.run(upgrade).expect(ExitCode.DONE);
 
-            assertThat(program.run(members.onRun("rollback", done.run())).expect(ExitCode.PREFLIGHT).stderr()).contains("[no-downgrade]", "-e version=3.4.23 -e retained_by=" + done.run());
+            assertThat(program.run(members.onRun("rollback", done.run()))
+                            .expect(ExitCode.PREFLIGHT)
+                            .stderr())
+                    .contains("[no-downgrade]", "-e version=3.4.23 -e retained_by=" + done.run());
 
-var patched = program.run(members.apply(RUNBOOK, Login.OPS, "version=" + DebianSuite.FORKY.etcdVersion(), "-e", "programs=" + EtcdPrograms.of(DebianSuite.FORKY, folder))).expect(ExitCode.DONE);
-assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.FORKY.etcdVersion()));
-program.run(members.onRun("rollback", patched.run())).expect(ExitCode.DONE);
-assertThat(writes.stop()).isPositive();
+            var patched = program.run(members.apply(
+                            RUNBOOK,
+                            Login.OPS,
+                            "version=" + DebianSuite.FORKY.etcdVersion(),
+                            "-e",
+                            "programs=" + EtcdPrograms.of(DebianSuite.FORKY, folder)))
+                    .expect(ExitCode.DONE);
+            assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.FORKY.etcdVersion()));
+            program.run(members.onRun("rollback", patched.run())).expect(ExitCode.DONE);
+            assertThat(writes.stop()).isPositive();
             System.out.println("longest pause of writes: " + writes.longestPause() + " s");
             assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.TRIXIE.etcdVersion()));
             assertThat(done.stdout()).contains("runs etcd 3.5.16 in a cluster of version 3.5");

@@ -1,6 +1,5 @@
 package dev.runbook.cli.page;
 
-import java.util.Base64;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -8,6 +7,7 @@ import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +43,9 @@ final class Chromium implements AutoCloseable {
                         program.toString(),
                         "--headless",
                         "--no-sandbox",
-                        "--disable-gpu", "--disable-background-networking", "--disable-component-update",
+                        "--disable-gpu",
+                        "--disable-background-networking",
+                        "--disable-component-update",
                         "--remote-debugging-port=0",
                         "--user-data-dir=" + profile,
                         "about:blank")
@@ -94,34 +96,50 @@ final class Chromium implements AutoCloseable {
         call(session, "Log.enable", Map.of());
         call(session, "Runtime.enable", Map.of());
         show(session, width, "light");
-navigate(session, () -> call(session, "Page.navigate", Map.of("url", page.toString())));
-return session; }
+        navigate(session, () -> call(session, "Page.navigate", Map.of("url", page.toString())));
+        return session;
+    }
 
-/** @param scheme light or dark */
-void show(String session, int width, String scheme) throws InterruptedException {
- call(session, "Emulation.setDeviceMetricsOverride", Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
- call(session, "Emulation.setEmulatedMedia", Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
-}
+    /** @param scheme light or dark */
+    void show(String session, int width, String scheme) throws InterruptedException {
+        call(
+                session,
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+        call(
+                session,
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+    }
 
-@FunctionalInterface
-interface Input { void give() throws InterruptedException; }
+    @FunctionalInterface
+    interface Input {
+        void give() throws InterruptedException;
+    }
 
-/** Gives an input that leads to another page, and waits for that. */
-void navigate(String session, Input input) throws InterruptedException {
- evaluate(session, "window.left = true");
- input.give();
- long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
- while (!evaluate(session, "document.readyState + window.left").equals("completeundefined")) {
-  if (System.nanoTime() > deadline) { throw new IllegalStateException("chromium loaded no page within " + PATIENCE_SECONDS + " s"); }
-  Thread.sleep(20);
- }
-}
+    /** Gives an input that leads to another page, and waits for that. */
+    void navigate(String session, Input input) throws InterruptedException {
+        evaluate(session, "window.left = true");
+        input.give();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (!evaluate(session, "document.readyState + window.left").equals("completeundefined")) {
+            if (System.nanoTime() > deadline) {
+                throw new IllegalStateException("chromium loaded no page within " + PATIENCE_SECONDS + " s");
+            }
+            Thread.sleep(20);
+        }
+    }
 
-void type(String session, String text) throws InterruptedException { call(session, "Input.insertText", Map.of("text", text)); }
+    void type(String session, String text) throws InterruptedException {
+        call(session, "Input.insertText", Map.of("text", text));
+    }
 
-byte[] screenshot(String session) throws InterruptedException {
- return Base64.getDecoder().decode(call(session, "Page.captureScreenshot", Map.of()).path("data").asString());
-}
+    byte[] screenshot(String session) throws InterruptedException {
+        return Base64.getDecoder()
+                .decode(call(session, "Page.captureScreenshot", Map.of())
+                        .path("data")
+                        .asString());
+    }
 
     void press(String session, String key, int code) throws InterruptedException {
         var text = key.equals("Enter") ? "\r" : "";
@@ -135,7 +153,8 @@ byte[] screenshot(String session) throws InterruptedException {
     String evaluate(String session, String expression) throws InterruptedException {
         return call(session, "Runtime.evaluate", Map.of("expression", "String(" + expression + ")"))
                 .path("result")
-                .path("value").asString("");
+                .path("value")
+                .asString("");
     }
 
     /** What the browser wrote to its console. */

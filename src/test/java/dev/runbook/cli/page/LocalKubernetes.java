@@ -1,14 +1,16 @@
 package dev.runbook.cli.page;
 
-import java.util.ArrayList;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** A real API server with its controllers and an etcd, on this machine and without nodes. */
 final class LocalKubernetes implements AutoCloseable {
     private final Path folder;
@@ -16,33 +18,45 @@ final class LocalKubernetes implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
 
     static boolean isInstalled() {
-        return Stream.of(System.getenv("PATH").split(":")).anyMatch(folder -> Files.isExecutable(Path.of(folder, "kube-apiserver")));
+        return Stream.of(System.getenv("PATH").split(":"))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, "kube-apiserver")));
     }
 
-    LocalKubernetes(Path folder) throws IOException { this.folder = Files.createDirectories(folder); }
+    LocalKubernetes(Path folder) throws IOException {
+        this.folder = Files.createDirectories(folder);
+    }
 
-    private static int freePort() throws IOException { try (var socket = new ServerSocket(0)) { return socket.getLocalPort(); } }
+    private static int freePort() throws IOException {
+        try (var socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
 
     void start() throws IOException {
         int port = freePort();
         sh("""
-                openssl ecparam -name prime256v1 -genkey -noout -out accounts.key
-                token=$(openssl rand -hex 16)
-                echo "$token,admin,1,system:masters" >tokens
-                kubectl config set-cluster test --server https://127.0.0.1:%d --certificate-authority "$PWD/apiserver.crt"
-                kubectl config set-credentials admin --token "$token"
-                kubectl config set-context test --cluster test --user admin
-                kubectl config use-context test
-                """.formatted(port));
-        serve("etcd --listen-client-urls %1$s --advertise-client-urls %1$s --listen-peer-urls http://127.0.0.1:%2$d".formatted(etcd, freePort()));
-        serve("kube-apiserver --etcd-servers " + etcd + " --secure-port " + port + " --bind-address 127.0.0.1 --cert-dir ."
+        openssl ecparam -name prime256v1 -genkey -noout -out accounts.key
+        token=$(openssl rand -hex 16)
+        echo "$token,admin,1,system:masters" >tokens
+        kubectl config set-cluster test --server https://127.0.0.1:%d --certificate-authority "$PWD/apiserver.crt"
+        kubectl config set-credentials admin --token "$token"
+        kubectl config set-context test --cluster test --user admin
+        kubectl config use-context test
+        """.formatted(port));
+        serve("etcd --listen-client-urls %1$s --advertise-client-urls %1$s --listen-peer-urls http://127.0.0.1:%2$d"
+                .formatted(etcd, freePort()));
+        serve("kube-apiserver --etcd-servers " + etcd + " --secure-port " + port
+                + " --bind-address 127.0.0.1 --cert-dir ."
                 + " --advertise-address 192.0.2.1 --token-auth-file tokens --service-account-issuer https://test"
                 + " --service-account-key-file accounts.key --service-account-signing-key-file accounts.key");
         sh("until kubectl get --raw /readyz; do sleep 1; done");
-        serve("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0 --pvclaimbinder-sync-period 1s");
+        serve("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0"
+                + " --pvclaimbinder-sync-period 1s");
     }
 
-    Path kubeconfig() { return folder.resolve("kubeconfig"); }
+    Path kubeconfig() {
+        return folder.resolve("kubeconfig");
+    }
 
     Path snapshot() throws IOException {
         sh("etcdctl --endpoints " + etcd + " snapshot save snapshot.db");
@@ -52,19 +66,29 @@ final class LocalKubernetes implements AutoCloseable {
     /** What a script prints; it must succeed within three minutes. */
     String sh(String script) throws IOException {
         var log = folder.resolve("sh.log");
-        var builder = new ProcessBuilder("timeout", "180", "sh", "-euc", script).directory(folder.toFile()).redirectError(log.toFile());
+        var builder = new ProcessBuilder("timeout", "180", "sh", "-euc", script)
+                .directory(folder.toFile())
+                .redirectError(log.toFile());
         builder.environment().put("KUBECONFIG", kubeconfig().toString());
         var process = builder.start();
         var printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.onExit().join().exitValue()).as("%s%n%s", script, Files.readString(log)).isZero();
+        assertThat(process.onExit().join().exitValue())
+                .as("%s%n%s", script, Files.readString(log))
+                .isZero();
         return printed;
     }
 
     private void serve(String command) throws IOException {
         var words = List.of(command.split(" "));
-        processes.add(new ProcessBuilder(words).directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve(words.getFirst() + ".log").toFile()).start());
+        processes.add(new ProcessBuilder(words)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve(words.getFirst() + ".log").toFile())
+                .start());
     }
 
     @Override
-    public void close() { processes.forEach(process -> process.destroyForcibly().onExit().join()); }
+    public void close() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    }
 }

@@ -31,7 +31,18 @@ class ProveByNameTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"add-member", "rejoin", "replace-member", "remove-member", "backup-offsite", "etcd-tools"})
+    @ValueSource(
+            strings = {
+                "add-member",
+                "rejoin",
+                "replace-member",
+                "remove-member",
+                "backup-offsite",
+                "etcd-tools",
+                "upgrade-etcd",
+                "downgrade-etcd",
+                "maintain"
+            })
     void aShippedRunbookIsPlanned(String name) throws Exception {
         var bare = request(name, List.of(), List.of());
         var inventories = StartingCluster.of(bare, Program.home().resolve("inventory"), folder);

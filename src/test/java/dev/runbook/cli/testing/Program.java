@@ -93,8 +93,10 @@ public record Program(Path state) {
         command.addAll(arguments);
         var builder = new ProcessBuilder(command);
         builder.environment().put("RUNBOOK_STATE", state.toString());
-        if (arguments.contains("browse") || arguments.contains("undelete")) { builder.environment().put("RUNBOOK_CACHE", state.resolve("cache").toString()); }
-builder.environment().put("RUNBOOK_HOME", home().toString());
+        if (arguments.contains("browse") || arguments.contains("undelete")) {
+            builder.environment().put("RUNBOOK_CACHE", state.resolve("cache").toString());
+        }
+        builder.environment().put("RUNBOOK_HOME", home().toString());
         builder.environment()
                 .keySet()
                 .removeAll(List.of("SSH_AUTH_SOCK", "RUNBOOK_BECOME_PASSWORD", "RUNBOOK_BECOME_PASSWORD_COMMAND"));

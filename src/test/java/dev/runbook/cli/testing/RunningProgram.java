@@ -125,9 +125,11 @@ public final class RunningProgram {
     }
 
     /** What it has printed so far. */
-public String stdout() { return stdout.toString(); }
+    public String stdout() {
+        return stdout.toString();
+    }
 
-/** The id of the run in its output so far. */
+    /** The id of the run in its output so far. */
     public String run() {
         return new ProgramResult(0, stdout.toString(), stderr.toString(), Duration.ZERO).run();
     }

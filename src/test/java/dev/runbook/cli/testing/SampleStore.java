@@ -51,11 +51,12 @@ public record SampleStore(Path folder, Path identity, String recipient) {
                 var unpacked = new GZIPInputStream(packed)) {
             Files.write(plain, unpacked.readAllBytes());
         }
-        return add(taken, plain); }
+        return add(taken, plain);
+    }
 
-/** The same of a file, which is deleted. */
-public String add(Instant taken, Path plain) throws IOException, GeneralSecurityException, BadSnapshot {
-try (var opened = SnapshotFile.open(plain)) {
+    /** The same of a file, which is deleted. */
+    public String add(Instant taken, Path plain) throws IOException, GeneralSecurityException, BadSnapshot {
+        try (var opened = SnapshotFile.open(plain)) {
             long revision = opened.summarize().revisions().latest();
             var stem = new BackupName("prod", taken, revision).stem();
             var hash = opened.hashKv(revision);

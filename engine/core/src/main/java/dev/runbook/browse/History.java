@@ -1,22 +1,23 @@
 package dev.runbook.browse;
 
-import java.util.ArrayList;
-import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.atrest.CannotDecrypt;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.function.Consumer;
 import dev.runbook.etcd.atrest.EncryptionConfiguration;
-import java.util.HashMap;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.snapshot.SnapshotFile;
-import java.nio.charset.StandardCharsets;
 import dev.runbook.etcd.snapshot.StoreView;
 import dev.runbook.etcd.store.StoredKey;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Snapshots of one cluster, the newest first, each known by its place in that order. An index is read or made when it is first needed, and
  * one snapshot at a time is open. For one thread.
@@ -38,7 +39,11 @@ public final class History implements AutoCloseable {
     private @Nullable Open open;
 
     /** @param notes gets what takes long, or does not work and need not */
-    public History(List<DatedSnapshot> snapshots, IndexFiles files, Optional<EncryptionConfiguration> encryption, Consumer<String> notes) {
+    public History(
+            List<DatedSnapshot> snapshots,
+            IndexFiles files,
+            Optional<EncryptionConfiguration> encryption,
+            Consumer<String> notes) {
         this.snapshots = new ArrayList<>(snapshots);
         this.snapshots.sort(Comparator.comparing(DatedSnapshot::taken).reversed());
         this.files = files;
@@ -46,17 +51,24 @@ public final class History implements AutoCloseable {
         this.notes = notes;
     }
 
-    public int size() { return snapshots.size(); }
+    public int size() {
+        return snapshots.size();
+    }
 
-    public DatedSnapshot snapshot(int place) { return snapshots.get(place); }
+    public DatedSnapshot snapshot(int place) {
+        return snapshots.get(place);
+    }
 
     /** Reads all indexes. A snapshot that cannot be read is left out, unless no other one is left; the reasons are returned. */
     public List<String> indexAll() throws IOException, BadSnapshot {
         var leftOut = new ArrayList<String>();
         for (int place = size() - 1; place >= 0; place--) {
-            try { index(place); }
-            catch (IOException | BadSnapshot e) {
-                if (size() == 1) { throw e; }
+            try {
+                index(place);
+            } catch (IOException | BadSnapshot e) {
+                if (size() == 1) {
+                    throw e;
+                }
                 leftOut.add(snapshots.remove(place).name() + " is left out: " + e.getMessage());
             }
         }
@@ -69,14 +81,21 @@ public final class History implements AutoCloseable {
         var index = indexes.get(snapshot);
         if (index == null) {
             var kept = files.read(snapshot);
-            index = (kept.isPresent() ? kept.get() : make(place)).stream()
-                    .map(entry -> entry.equals(seen.get(entry.key())) ? seen.getOrDefault(entry.key(), entry) : remember(entry)).toList();
+            index = (kept.isPresent() ? kept.get() : make(place))
+                    .stream()
+                            .map(entry -> entry.equals(seen.get(entry.key()))
+                                    ? seen.getOrDefault(entry.key(), entry)
+                                    : remember(entry))
+                            .toList();
             indexes.put(snapshot, index);
         }
         return index;
     }
 
-    private IndexEntry remember(IndexEntry entry) { seen.put(entry.key(), entry); return entry; }
+    private IndexEntry remember(IndexEntry entry) {
+        seen.put(entry.key(), entry);
+        return entry;
+    }
 
     private List<IndexEntry> make(int place) throws IOException, BadSnapshot {
         var entries = new ArrayList<IndexEntry>();
@@ -85,8 +104,11 @@ public final class History implements AutoCloseable {
             entries.add(IndexEntry.of(name, key, seen.get(name)));
         });
         entries.sort(BY_KEY);
-        try { files.write(snapshot(place), entries); }
-        catch (IOException e) { notes.accept("Its index is not kept in " + files.folder() + ": " + e); }
+        try {
+            files.write(snapshot(place), entries);
+        } catch (IOException e) {
+            notes.accept("Its index is not kept in " + files.folder() + ": " + e);
+        }
         return entries;
     }
 
@@ -100,8 +122,11 @@ public final class History implements AutoCloseable {
     public byte[] value(int place, String key) throws IOException, BadSnapshot {
         var name = key.getBytes(StandardCharsets.UTF_8);
         var value = keys(place).find(name).map(StoredKey::valueBytes).orElse(new byte[0]);
-        try { return encryption.isEmpty() ? value : encryption.get().open(name, value); }
-        catch (CannotDecrypt encrypted) { return value; }
+        try {
+            return encryption.isEmpty() ? value : encryption.get().open(name, value);
+        } catch (CannotDecrypt encrypted) {
+            return value;
+        }
     }
 
     private StoreView keys(int place) throws IOException, BadSnapshot {
@@ -110,14 +135,21 @@ public final class History implements AutoCloseable {
             close();
             notes.accept("Reading " + snapshot.name());
             var file = snapshot.opener().open();
-            try { open = new Open(snapshot, file, StoreView.latest(file)); }
-            catch (BadSnapshot e) { file.close(); throw e; }
+            try {
+                open = new Open(snapshot, file, StoreView.latest(file));
+            } catch (BadSnapshot e) {
+                file.close();
+                throw e;
+            }
         }
         return open.keys();
     }
 
     @Override
     public void close() {
-        if (open != null) { open.file().close(); open = null; }
+        if (open != null) {
+            open.file().close();
+            open = null;
+        }
     }
 }

@@ -1,13 +1,13 @@
 package dev.runbook.browse;
 
 import dev.runbook.etcd.bbolt.BadSnapshot;
-import java.util.Collections;
+import dev.runbook.etcd.objects.ObjectKey;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import dev.runbook.etcd.objects.ObjectKey;
-import java.nio.charset.StandardCharsets;
-import java.util.IdentityHashMap;
 
 /**
  * Objects that any snapshot has. All that is given must hold; an empty text is not asked for.
@@ -21,7 +21,9 @@ public record Search(String kind, String namespace, String name, String label, S
     /** An object, with the place of the newest snapshot in which it is as wanted. */
     public record Found(IndexEntry entry, int place) {}
 
-    public boolean isEmpty() { return (kind + namespace + name + label + text).isEmpty() && !deleted; }
+    public boolean isEmpty() {
+        return (kind + namespace + name + label + text).isEmpty() && !deleted;
+    }
 
     /** Those of newer snapshots first. */
     public List<Found> in(History history, int most) throws IOException, BadSnapshot {
@@ -29,9 +31,14 @@ public record Search(String kind, String namespace, String name, String label, S
         var tried = Collections.newSetFromMap(new IdentityHashMap<IndexEntry, Boolean>());
         for (int place = 0; place < history.size(); place++) {
             for (var entry : history.index(place)) {
-                if (found.size() < most && tried.add(entry) && !found.containsKey(entry.key()) && matches(entry)
+                if (found.size() < most
+                        && tried.add(entry)
+                        && !found.containsKey(entry.key())
+                        && matches(entry)
                         && (!deleted || history.find(0, entry.key()).isEmpty())
-                        && (text.isEmpty() || new String(history.value(place, entry.key()), StandardCharsets.UTF_8).contains(text))) {
+                        && (text.isEmpty()
+                                || new String(history.value(place, entry.key()), StandardCharsets.UTF_8)
+                                        .contains(text))) {
                     found.put(entry.key(), new Found(entry, place));
                 }
             }
@@ -41,8 +48,11 @@ public record Search(String kind, String namespace, String name, String label, S
 
     private boolean matches(IndexEntry entry) {
         var object = entry.object();
-        return object.name().contains(name) && (kind.isEmpty() || object.isKind(kind) || object.resource().equals(kind))
-                && (namespace.isEmpty() || object.namespace().equals(namespace) || object.equals(new ObjectKey("namespaces", "", namespace)))
+        return object.name().contains(name)
+                && (kind.isEmpty() || object.isKind(kind) || object.resource().equals(kind))
+                && (namespace.isEmpty()
+                        || object.namespace().equals(namespace)
+                        || object.equals(new ObjectKey("namespaces", "", namespace)))
                 && (label.isEmpty() || entry.labels().contains("," + label + (label.contains("=") ? "," : "=")))
                 && (text.isEmpty() || !object.resource().equals("secrets"));
     }

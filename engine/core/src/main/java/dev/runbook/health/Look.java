@@ -6,6 +6,7 @@ import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.Answer;
 import dev.runbook.model.Query;
+import dev.runbook.node.MemberReader;
 import dev.runbook.node.MemberUnreachable;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
@@ -20,7 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What all members and their hosts show at one moment. It costs a member its page of metrics, and reads no key. */
+/** What all members and their hosts show at one moment. It costs a member its page of metrics, and no key is read. The
+ * question for alarms passes the log, so disks are measured in an idle cluster too. */
 public final class Look {
     private static final Duration DEADLINE = Duration.ofSeconds(10);
     private static final double RANK = 0.99;
@@ -35,7 +37,14 @@ public final class Look {
      * @param waited nanoseconds without a processor
      */
     private record Shown(
-            Instant at, MetricsPage page, int peers, double skew, double doubt, Optional<Long> waited, long free)
+            Instant at,
+            MetricsPage page,
+            int peers,
+            Optional<Long> alarms,
+            double skew,
+            double doubt,
+            Optional<Long> waited,
+            long free)
             implements Seen {}
 
     private final Map<String, Seen> members;
@@ -69,6 +78,7 @@ public final class Look {
                     asked,
                     MetricsPage.parse(metrics.metrics()),
                     reader.members().size() - 1,
+                    alarms(reader),
                     answers.get(0) instanceof Answer.Identity own ? seconds(asked, own.clock()) - doubt : 0,
                     doubt,
                     answers.get(1) instanceof Answer.Text(var text)
@@ -77,6 +87,21 @@ public final class Look {
                     answers.get(2) instanceof Answer.Bytes(var free) ? free : 0);
         } catch (NodeUnreachable | MemberUnreachable e) {
             return new Silent(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Its own ones; they cannot be asked for without quorum. */
+    private static Optional<Long> alarms(MemberReader reader) throws MemberUnreachable {
+        var status = reader.status();
+        try {
+            return status.leaderId().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(reader.alarms().stream()
+                            .filter(alarm -> alarm.endsWith(" " + status.memberId()))
+                            .count());
+        } catch (MemberUnreachable tooSlow) {
+            // Shown as not measured: its other signs tell why.
+            return Optional.empty();
         }
     }
 
@@ -115,6 +140,7 @@ public final class Look {
                 .flatMap(all -> before.waited().map(then -> all - then))
                 .filter(waited -> waited >= 0 && now.at().isAfter(before.at()))
                 .ifPresent(waited -> signs.put(Sign.PROCESSOR_WAIT, waited / 1e7 / seconds(before.at(), now.at())));
+        now.alarms().ifPresent(count -> signs.put(Sign.ALARMS, (double) count));
         var middle = middleClock();
         signs.put(Sign.CLOCK, Math.max(0, Math.abs(now.skew() - middle.skew()) - now.doubt() - middle.doubt()));
         double size = page.sum(Metric.DB_SIZE.series());

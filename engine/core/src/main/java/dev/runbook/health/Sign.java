@@ -22,6 +22,12 @@ public enum Sign {
             "it waits for a processor",
             "look for what else runs there (top), and for a limit of its control group"),
     CLOCK("clock off", "s", 1, "its clock is wrong", "look at its time service (chronyc tracking, timedatectl)"),
+    ALARMS(
+            "alarms",
+            "",
+            0,
+            "it has raised an alarm",
+            "`etcdctl alarm list` names it; for NOSPACE see runbooks/make-room.yml"),
     QUOTA_USED(
             "quota used",
             "%",

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A member that is worse off than it may be, and than the others are. */
 public record Suspect(String host, String cause, String evidence, String remedy) {
@@ -32,13 +31,23 @@ public record Suspect(String host, String cause, String evidence, String remedy)
         return suspects;
     }
 
-    /** Limits that every member is beyond, a sentence each: no single one is to blame for these. */
+    /** What no single member is to blame for, a sentence each. */
     public static List<String> ofAll(List<MemberHealth> members) {
-        return Stream.of(Sign.FSYNC, Sign.COMMIT, Sign.ROUND_TRIP, Sign.PROCESSOR_WAIT)
-                .filter(sign -> members.size() > 1
-                        && members.stream().allMatch(member -> member.of(sign).orElse(0.0) > sign.limit))
-                .map(sign -> "On every member " + sign.label() + " is above " + sign.format(sign.limit) + ".")
-                .toList();
+        var sentences = new ArrayList<String>();
+        if (members.stream().noneMatch(MemberHealth::leads)) {
+            sentences.add("None of them leads.");
+        }
+        for (var sign : List.of(Sign.FSYNC, Sign.COMMIT, Sign.ROUND_TRIP, Sign.PROCESSOR_WAIT)) {
+            var beyond = members.stream()
+                    .filter(member -> member.of(sign).orElse(0.0) > sign.limit)
+                    .map(MemberHealth::host)
+                    .toList();
+            if (beyond.size() > 1) {
+                sentences.add("On " + String.join(", ", beyond) + " " + sign.label() + " is above "
+                        + sign.format(sign.limit) + ".");
+            }
+        }
+        return sentences;
     }
 
     private static boolean standsOut(Sign sign, MemberHealth member, List<MemberHealth> members) {
@@ -46,7 +55,7 @@ public record Suspect(String host, String cause, String evidence, String remedy)
         var others = others(sign, member, members);
         return value > sign.limit
                 && switch (sign) {
-                    case CLOCK, QUOTA_USED -> true;
+                    case CLOCK, ALARMS, QUOTA_USED -> true;
                     // Every member loses the one that is cut off, or silent.
                     case PEERS_LOST ->
                         others.stream().allMatch(other -> other <= value)

@@ -28,13 +28,17 @@ final class HashComparison {
             }
             var hashes = new ArrayList<MemberReader.Hash>();
             for (var reader : readers) {
-                try { hashes.add(reader.hashAt(revision)); } catch (MemberUnreachable e) {
- // etcd 3.4 has none of the very revision that it compacted.
- if (String.valueOf(e.getMessage()).contains("compacted") && reader.status().revision() == revision) {
-   return new ProbeResult.Holds(Optional.of("HashKV cannot be compared at revision " + revision + ", which is compacted, until a client writes"));
- }
- throw e;
-}
+                try {
+                    hashes.add(reader.hashAt(revision));
+                } catch (MemberUnreachable e) {
+                    // etcd 3.4 has none of the very revision that it compacted.
+                    if (String.valueOf(e.getMessage()).contains("compacted")
+                            && reader.status().revision() == revision) {
+                        return new ProbeResult.Holds(Optional.of("HashKV cannot be compared at revision " + revision
+                                + ", which is compacted, until a client writes"));
+                    }
+                    throw e;
+                }
             }
             var different = among(hashes, revision);
             if (different.isPresent()) {

@@ -11,10 +11,12 @@ public final class UnifiedDiff {
 
     private UnifiedDiff() {}
 
-    public static List<String> of(FileDiff diff) { return unmasked(diff).stream().map(Redaction::mask).toList(); }
+    public static List<String> of(FileDiff diff) {
+        return unmasked(diff).stream().map(Redaction::mask).toList();
+    }
 
-/** For texts whose secrets are hidden already, or were asked for. */
-public static List<String> unmasked(FileDiff diff) {
+    /** For texts whose secrets are hidden already, or were asked for. */
+    public static List<String> unmasked(FileDiff diff) {
         var before = diff.before().lines().toList();
         var patch = DiffUtils.diff(before, diff.after().lines().toList());
         return UnifiedDiffUtils.generateUnifiedDiff(diff.path(), diff.path(), before, patch, CONTEXT_LINES);

@@ -19,6 +19,8 @@ public record Renewal(Duration life, Duration within, List<Path> keys) {
     }
 
     public boolean isDue(CertificateFile certificate, Instant now) {
-        return !certificate.authority() && certificate.notAfter().isBefore(now.plus(within));
+        // A kubelet replaces these itself, as long as it has a valid one.
+        boolean rotated = certificate.path().matches(".*/kubelet-(client|server)-[0-9-]+\\.pem");
+        return !certificate.authority() && certificate.notAfter().isBefore(rotated ? now : now.plus(within));
     }
 }

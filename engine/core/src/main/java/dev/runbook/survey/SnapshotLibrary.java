@@ -38,7 +38,7 @@ public final class SnapshotLibrary implements Snapshots {
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
     private final Map<Path, Optional<Problem>> missing = new ConcurrentHashMap<>();
-private final Map<Path, Filling> fillings = new ConcurrentHashMap<>();
+    private final Map<Path, Filling> fillings = new ConcurrentHashMap<>();
     private final Function<Path, Optional<Problem>> fetch;
     private final UnaryOperator<Path> plain;
     private final Function<Path, Optional<StoredFile>> stored;
@@ -140,9 +140,11 @@ private final Map<Path, Filling> fillings = new ConcurrentHashMap<>();
     }
 
     @Override
-    public Filling filling(Path path) { return fillings.computeIfAbsent(path, this::sumUp); }
+    public Filling filling(Path path) {
+        return fillings.computeIfAbsent(path, this::sumUp);
+    }
 
-private Filling sumUp(Path path) {
+    private Filling sumUp(Path path) {
         try {
             var uses = SpaceUse.of(keys(path));
             return new Filling(

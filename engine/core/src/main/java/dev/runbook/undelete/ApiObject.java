@@ -1,22 +1,33 @@
 package dev.runbook.undelete;
 
-import java.util.List;
 import dev.runbook.etcd.objects.ObjectExtraction;
-import tools.jackson.databind.node.ObjectNode;
 import dev.runbook.etcd.objects.ObjectTree;
+import java.util.List;
+import tools.jackson.databind.node.ObjectNode;
+
 /** An object as an API server shows it. {@link #toString} names it, and shows no value. */
 public record ApiObject(ObjectNode fields) {
     static final String DEFINITION = "CustomResourceDefinition";
 
-    String text(String pointer) { return fields.at(pointer).asString(""); }
+    String text(String pointer) {
+        return fields.at(pointer).asString("");
+    }
 
-    String kind() { return text("/kind"); }
+    String kind() {
+        return text("/kind");
+    }
 
-    String name() { return text("/metadata/name"); }
+    String name() {
+        return text("/metadata/name");
+    }
 
-    String namespace() { return text("/metadata/namespace"); }
+    String namespace() {
+        return text("/metadata/namespace");
+    }
 
-    String uid() { return text("/metadata/uid"); }
+    String uid() {
+        return text("/metadata/uid");
+    }
 
     /** Kind and group, such as {@code Deployment.apps}, and {@code Secret} for the group without a name. */
     String type() {
@@ -24,14 +35,28 @@ public record ApiObject(ObjectNode fields) {
         return kind() + (version.contains("/") ? "." + version.substring(0, version.indexOf('/')) : "");
     }
 
-    boolean isDefinition() { return type().equals(DEFINITION + ".apiextensions.k8s.io"); }
+    boolean isDefinition() {
+        return type().equals(DEFINITION + ".apiextensions.k8s.io");
+    }
 
     /** Whether other objects exist only with it. */
-boolean hasOthers() { return isDefinition() || type().equals("Namespace"); }
+    boolean hasOthers() {
+        return isDefinition() || type().equals("Namespace");
+    }
 
-boolean defines(ApiObject other) { return isDefinition() && other.type().equals(text("/spec/names/kind") + "." + text("/spec/group")); }
+    /** Of a definition: the type of its objects. */
+    String defined() {
+        return text("/spec/names/kind") + "." + text("/spec/group");
+    }
 
-    boolean isBeingDeleted() { return !text("/metadata/deletionTimestamp").isEmpty(); }
+    /** As Kubernetes makes it in every new namespace. */
+    boolean isEmptyDefaultAccount() {
+        return type().equals("ServiceAccount") && name().equals("default") && fresh().equals(bare());
+    }
+
+    boolean isBeingDeleted() {
+        return !text("/metadata/deletionTimestamp").isEmpty();
+    }
 
     /** No more than tells it from others. */
     ApiObject bare() {
@@ -48,5 +73,7 @@ boolean defines(ApiObject other) { return isDefinition() && other.type().equals(
     }
 
     @Override
-    public String toString() { return type() + " " + (namespace().isEmpty() ? "" : namespace() + "/") + name(); }
+    public String toString() {
+        return type() + " " + (namespace().isEmpty() ? "" : namespace() + "/") + name();
+    }
 }

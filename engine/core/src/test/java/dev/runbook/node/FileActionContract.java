@@ -24,17 +24,17 @@ public abstract class FileActionContract extends NodeContract {
     }
 
     @Test
-void aCopyHasOnePartReplacedAndAllElseAsItWas() throws Exception {
- var path = folder() + "/conf";
- make(path, "key: $a\\n\ncertificate: o*d\n\n");
- refused(new FileAction.CopyReplacing(path, path + ".new", "c*e", "new"), "has changed");
- var copy = new FileAction.CopyReplacing(path, path + ".new", "o*d", "n&w");
- done(copy);
- alreadyDone(copy);
- assertThat(read(path + ".new")).isEqualTo("key: $a\\n\ncertificate: n&w\n\n");
-}
+    void aCopyHasOnePartReplacedAndAllElseAsItWas() throws Exception {
+        var path = folder() + "/conf";
+        make(path, "key: $a\\n\ncertificate: o*d\n\n");
+        refused(new FileAction.CopyReplacing(path, path + ".new", "c*e", "new"), "has changed");
+        var copy = new FileAction.CopyReplacing(path, path + ".new", "o*d", "n&w");
+        done(copy);
+        alreadyDone(copy);
+        assertThat(read(path + ".new")).isEqualTo("key: $a\\n\ncertificate: n&w\n\n");
+    }
 
-@Test
+    @Test
     void aFolderThatHoldsSomethingStays() throws Exception {
         var path = folder() + "/new";
         done(new FileAction.MakeFolder(path, file("0700")));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runbooks that change the member list keep the invariants in every scenario. */
+/** Runbooks that change members while the others serve keep the invariants in every scenario. */
 @Tag("scenarios")
 class MemberRunbooksTest {
     @TempDir
@@ -75,6 +75,11 @@ class MemberRunbooksTest {
     }
 
     @Test
+    void downgradeByAMinor() throws Exception {
+        holds(stacked("3.7.1"), "downgrade-etcd.yml", "version=3.6.14");
+    }
+
+    @Test
     void salvageOfTheDatabaseAlone() throws Exception {
         holds(LostQuorum.of(stacked()), "salvage.yml", "to=" + folder.resolve("salvaged.db"), "database_only=true");
     }
@@ -111,21 +116,27 @@ class MemberRunbooksTest {
                         new SimHost("etcd3", "192.0.2.23", true, false),
                         new SimHost("cp8", "192.0.2.18", false, true),
                         new SimHost("cp9", "192.0.2.19", false, true)),
-                Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8", "cp9")));
+                Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8", "cp9")),
+                SimBlueprint.USUAL_VERSION);
     }
 
     private static ClusterFacts stacked() {
+        return stacked(SimBlueprint.USUAL_VERSION);
+    }
+
+    private static ClusterFacts stacked(String version) {
         var names = List.of("cp1", "cp2", "cp3");
         return surveyed(
                 names.stream()
                         .map(name -> new SimHost(name, "192.0.2.1" + name.charAt(2), true, true))
                         .toList(),
-                Map.of("etcd", names, "kube_control_plane", names));
+                Map.of("etcd", names, "kube_control_plane", names),
+                version);
     }
 
     /** As a survey finds a healthy cluster, with all files. */
-    private static ClusterFacts surveyed(List<SimHost> hosts, Map<String, List<String>> groups) {
-        var nodes = new SimBlueprint(hosts, SimBlueprint.USUAL_VERSION).build(SampleFacts.NOW);
+    private static ClusterFacts surveyed(List<SimHost> hosts, Map<String, List<String>> groups, String version) {
+        var nodes = new SimBlueprint(hosts, version).build(SampleFacts.NOW);
         var time = nodes.cluster().time();
         return switch (ClusterSurvey.survey(new NodeSet(nodes.asNodes()), groups, time)) {
             case ClusterSurvey.Result.Surveyed(var facts) -> facts;

@@ -1,13 +1,11 @@
 package dev.runbook.backup.catalogue;
 
-import java.lang.foreign.Arena;
-import dev.runbook.etcd.bbolt.BadSnapshot;
-import dev.runbook.etcd.bbolt.BboltFile;
-import java.lang.foreign.MemorySegment;
-import dev.runbook.etcd.snapshot.SnapshotFile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.runbook.backup.BackupManifest;
+import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.BboltFile;
+import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.seal.AllowedSigners;
 import dev.runbook.seal.Identities;
 import dev.runbook.seal.SealFailure;
@@ -17,6 +15,8 @@ import dev.runbook.store.StoreFailure;
 import dev.runbook.store.folder.FolderStore;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -76,29 +76,36 @@ public final class BackupFetch {
     }
 
     /** Opens the snapshot in memory, so that nothing of it is written in clear. */
-public SnapshotFile toMemory(Backup backup) throws IOException, BadSnapshot {
- var manifest = manifest(backup, BackupObject.SNAPSHOT);
- var arena = Arena.ofShared();
- try {
-  var bytes = arena.allocate(manifest.stored().plainSize(), Long.BYTES);
-  stream(backup, manifest, new OutputStream() {
-    private long written;
+    public SnapshotFile toMemory(Backup backup) throws IOException, BadSnapshot {
+        var manifest = manifest(backup, BackupObject.SNAPSHOT);
+        var arena = Arena.ofShared();
+        try {
+            var bytes = arena.allocate(manifest.stored().plainSize(), Long.BYTES);
+            stream(backup, manifest, new OutputStream() {
+                private long written;
 
-    @Override
-    public void write(int one) throws IOException { write(new byte[] {(byte) one}, 0, 1); }
+                @Override
+                public void write(int one) throws IOException {
+                    write(new byte[] {(byte) one}, 0, 1);
+                }
 
-    @Override
-    public void write(byte[] some, int from, int count) throws IOException {
-      if (count > bytes.byteSize() - written) { throw damaged(objectOf(backup, manifest), "has more bytes than in its manifest"); }
-      MemorySegment.copy(MemorySegment.ofArray(some), from, bytes, written, count);
-      written += count;
+                @Override
+                public void write(byte[] some, int from, int count) throws IOException {
+                    if (count > bytes.byteSize() - written) {
+                        throw damaged(objectOf(backup, manifest), "has more bytes than in its manifest");
+                    }
+                    MemorySegment.copy(MemorySegment.ofArray(some), from, bytes, written, count);
+                    written += count;
+                }
+            });
+            return SnapshotFile.of(BboltFile.of(Path.of(backup.name().stem()), arena, bytes));
+        } catch (IOException | BadSnapshot | RuntimeException e) {
+            arena.close();
+            throw e;
+        }
     }
-  });
-  return SnapshotFile.of(BboltFile.of(Path.of(backup.name().stem()), arena, bytes));
- } catch (IOException | BadSnapshot | RuntimeException e) { arena.close(); throw e; }
-}
 
-/** Passes a part's plain bytes on. They are whole and compared only once this returns. */
+    /** Passes a part's plain bytes on. They are whole and compared only once this returns. */
     public BackupManifest toStream(Backup backup, String part, OutputStream target) throws IOException {
         var manifest = manifest(backup, part);
         stream(backup, manifest, target);

@@ -93,14 +93,25 @@ public final class BackupFinder {
         return verified && check.isEmpty() ? Optional.of("it was never verified") : Optional.empty();
     }
 
-/** All backups of one cluster that have a complete snapshot, the newest first; at least one. */
-public static List<Backup> all(Store store) throws IOException {
- var clusters = Catalogue.read(store).clusters();
- if (clusters.size() > 1) {
-  throw new BackupFailure(store.url() + " holds backups of " + clusters.size() + " clusters", "add the folder of one to the URL: " + String.join(", ", clusters.stream().map(Cluster::name).toList()));
- }
- var complete = clusters.stream().flatMap(cluster -> cluster.backups().stream()).filter(Backup::hasWholeSnapshot).toList();
- if (complete.isEmpty()) { throw new BackupFailure(store.url() + " holds no backup with a complete snapshot", "`runbook backups list STORE` shows why"); }
- return complete;
-}
+    /** All backups of one cluster that have a complete snapshot, the newest first; at least one. */
+    public static List<Backup> all(Store store) throws IOException {
+        var clusters = Catalogue.read(store).clusters();
+        if (clusters.size() > 1) {
+            throw new BackupFailure(
+                    store.url() + " holds backups of " + clusters.size() + " clusters",
+                    "add the folder of one to the URL: "
+                            + String.join(
+                                    ", ", clusters.stream().map(Cluster::name).toList()));
+        }
+        var complete = clusters.stream()
+                .flatMap(cluster -> cluster.backups().stream())
+                .filter(Backup::hasWholeSnapshot)
+                .toList();
+        if (complete.isEmpty()) {
+            throw new BackupFailure(
+                    store.url() + " holds no backup with a complete snapshot",
+                    "`runbook backups list STORE` shows why");
+        }
+        return complete;
+    }
 }

@@ -52,7 +52,8 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
         super(
                 "compact",
                 Parameters.class,
-                "Compacts the history, and waits until each member has freed its pages. Every key keeps its value; a" + " rollback does not bring earlier ones back.");
+                "Compacts the history, and waits until each member has freed its pages. Every key keeps its value; a"
+                        + " rollback does not bring earlier ones back.");
     }
 
     @Override
@@ -109,17 +110,23 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
             return StepPlan.Refused.because(problem);
         }
         var filling = parameters.snapshot().map(context.snapshots()::filling);
-var largest = filling.map(Snapshots.Filling::largest).orElse(List.of());
+        var largest = filling.map(Snapshots.Filling::largest).orElse(List.of());
         double quota = parameters.quota() > 0 ? (double) parameters.quota() : serving.quota();
+        if (quota < serving.quota()) {
+            return StepPlan.Refused.because(Problem.ofCall(
+                    "too-full",
+                    "the new quota of " + Metric.format(quota) + " is below the present one, "
+                            + Metric.format(serving.quota()),
+                    "give a larger one, or none"));
+        }
         long present = filling.map(Snapshots.Filling::presentBytes).orElse(0L);
         if (present > FILL * quota) {
-            return StepPlan.Refused.because(
-                    Problem.ofCall(
-                            "too-full",
-                            "without their history the keys take " + Metric.format((double) present)
-                                    + ", and the quota is " + Metric.format(quota) + "; the largest: " + String.join("; ", largest),
-                            "raise it with -e quota_mib=" + 2 * Math.ceilDiv(present, 1 << 20)
-                                    + " (etcd recommends 8192 at most), and then delete what is not needed"));
+            return StepPlan.Refused.because(Problem.ofCall(
+                    "too-full",
+                    "without their history the keys take " + Metric.format((double) present) + ", and the quota is "
+                            + Metric.format(quota) + "; the largest: " + String.join("; ", largest),
+                    "raise it with -e quota_mib=" + 2 * Math.ceilDiv(present, 1 << 20)
+                            + " (etcd recommends 8192 at most), and then delete what is not needed"));
         }
         return serving.withEtcdctl(through -> StepPlan.Planned.of(
                 List.of(new MaintenanceAction.Compact(

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,14 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
+        var unknown = new ArrayList<>(parameters.except());
+        context.cluster().forSteps().certificates().forEach(file -> unknown.remove(file.path()));
+        if (!unknown.isEmpty()) {
+            return StepPlan.Refused.because(Problem.ofCall(
+                    "no-such-file",
+                    "no host has a certificate in " + String.join(", ", unknown),
+                    "name it as `runbook inventory certificates` does, which follows symbolic links"));
+        }
         var now = context.run().planned();
         var all = context.cluster().forSteps().certificates().stream()
                 .filter(file -> !parameters.except().contains(file.path()))

@@ -52,6 +52,11 @@ public final class RestartApiserver extends NamedStepType<RestartApiserver.Param
         var deadline = context.membersTimeoutOr(Duration.ofMinutes(5));
         var actions = new Actions(context.state());
         StartAgain.check(context, actions);
+        // One that has an expired certificate may never have been ready.
+        if (!context.cluster().forSteps().renewsExpired(context.run().planned())
+                && context.facts().runsContainer(ControlPlaneComponent.API_SERVER)) {
+            actions.add(new Await(api.get().ready(), deadline, Direction.BACKWARD));
+        }
         var pods = ControlPlaneComponent.podsOf(context.facts());
         if (!pods.isEmpty()) {
             new PodRestart(context, pods, parameters.grace(), deadline).around(actions, () -> {});

@@ -21,7 +21,7 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
     private static final Map<Integer, Integer> LEAST_PATCH = Map.of(5, 26, 6, 11);
 
     Optional<Problem> problem(boolean downgrade) {
-        if (serving.isFull()) {
+        if (!serving.answer().alarms().isEmpty()) {
             return Optional.of(
                     Problem.ofCall("alarm", "alarm NOSPACE is raised", "first apply runbooks/make-room.yml"));
         }

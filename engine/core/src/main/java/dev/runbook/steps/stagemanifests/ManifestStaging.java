@@ -10,6 +10,7 @@ import dev.runbook.model.Attributes;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.FileAction;
+import dev.runbook.needs.FileFlags;
 import dev.runbook.needs.Needs;
 import dev.runbook.needs.PodNeeds;
 import dev.runbook.needs.StaticPod;
@@ -21,14 +22,19 @@ import dev.runbook.steps.shared.ManifestParking;
 import dev.runbook.steps.shared.RunFolder;
 import dev.runbook.steps.shared.rolling.Images;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Stages those earlier manifests that differ from the present ones. */
 record ManifestStaging(StepContext context, ManifestFolder folder) {
     private static final Map<String, Object> SAME_ETCD = Map.of("etcd_image", "", "etcd_version", "");
+
+    private static final Set<String> CHECKED =
+            Set.of("quota-backend-bytes", "encryption-provider-config", "etcd-servers");
 
     static StepPlan nothing(String why) {
         return new StepPlan.Planned(List.of(), SAME_ETCD, List.of(why), List.of(), List.of(), false);
@@ -48,7 +54,7 @@ record ManifestStaging(StepContext context, ManifestFolder folder) {
                     etcd == null ? SAME_ETCD : releaseOf(etcd),
                     List.of("from " + source + ": " + String.join(", ", other.keySet())),
                     List.of(),
-                    other.containsKey(ControlPlaneComponent.API_SERVER) ? List.of(kubelets()) : List.of(),
+                    warnings(other),
                     false);
         } catch (ConfigProblem e) {
             return StepPlan.Refused.because(Problem.on(
@@ -107,6 +113,31 @@ record ManifestStaging(StepContext context, ManifestFolder folder) {
     private static String identity(MemberConfig member) {
         return member.name() + " at " + String.join(",", member.initialAdvertisePeerUrls()) + " on " + member.dataDir()
                 + member.walDir().map(log -> " and " + log).orElse("");
+    }
+
+    private List<Problem> warnings(Map<String, String> manifests) {
+        var warnings = new ArrayList<Problem>();
+        manifests.forEach((pod, text) -> {
+            var changed = new ArrayList<>(EarlierManifests.needs(
+                            pod, folder.manifest(pod).orElseThrow().text())
+                    .flagsOf(pod));
+            changed.removeAll(EarlierManifests.needs(pod, text).flagsOf(pod));
+            changed.stream()
+                    .map(FileFlags.Flag::name)
+                    .filter(CHECKED::contains)
+                    .forEach(flag -> warnings.add(Problem.on(
+                                    context.host(),
+                                    "other-manifest",
+                                    "the earlier manifest of " + pod + " lacks the present --" + flag
+                                            + ", with which the pre-flight checks passed",
+                                    "see its difference below, and be sure that the snapshot is of that manifest's"
+                                            + " time")
+                            .asWarning()));
+        });
+        if (manifests.containsKey(ControlPlaneComponent.API_SERVER)) {
+            warnings.add(kubelets());
+        }
+        return warnings;
     }
 
     private static Problem kubelets() {

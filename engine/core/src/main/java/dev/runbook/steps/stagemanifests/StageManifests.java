@@ -3,6 +3,7 @@ package dev.runbook.steps.stagemanifests;
 import dev.runbook.facts.FileFacts;
 import dev.runbook.facts.FolderFacts;
 import dev.runbook.facts.HostFacts;
+import dev.runbook.facts.ManifestFolder;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Doc;
 import dev.runbook.step.NamedStepType;
@@ -14,9 +15,12 @@ import dev.runbook.step.ValueType;
 import dev.runbook.steps.shared.RunFolder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Brings earlier manifests of the control plane's static pods to a host, and makes sure that they can start there. */
 public final class StageManifests extends NamedStepType<StageManifests.Parameters> {
@@ -71,35 +75,69 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
         if (folder.isEmpty() || parameters.from().equals(PRESENT)) {
             return ManifestStaging.nothing(folder.isEmpty() ? "no static pods are here" : "the manifests stay");
         }
-        var asked = folder(parameters, context.facts());
-        var kept = asked.flatMap(path -> context.cluster().folder(context.host(), path));
-        var earlier = new LinkedHashMap<String, String>();
+        var all = new LinkedHashMap<String, EarlierManifests>();
         try {
-            for (var present : folder.get().byComponent().entrySet()) {
-                var text = asked.isEmpty() && parameters.backup().isPresent()
-                        ? context.files()
-                                .inBackup(
-                                        parameters.backup().get(),
-                                        context.host(),
-                                        present.getValue().path())
-                        : kept.flatMap(found -> text(found, present.getValue()));
-                text.ifPresent(found -> earlier.put(present.getKey(), found));
+            for (var host : context.stepHosts()) {
+                all.put(host, earlier(parameters, context, context.cluster().of(host)));
             }
         } catch (IOException e) {
             return StepPlan.Refused.because(Problem.ofCall(
                     "bad-archive", "the files of the backup cannot be read: " + e.getMessage(), "use another backup"));
         }
-        var source = kept.map(FolderFacts::path).or(() -> asked).orElse("the backup");
-        // A run retains only what it has changed.
-        if (earlier.isEmpty() && (kept.isEmpty() || parameters.from().equals(KUBEADM))) {
-            return StepPlan.Refused.because(Problem.on(
-                    context.host(),
-                    "no-earlier-manifests",
-                    "no manifest of this host is in " + source,
-                    "name a backup that runbooks/backup-offsite.yml wrote, or add -e manifests=kubeadm after `kubeadm"
-                            + " upgrade`; for etcd alone add -e version=RELEASE"));
+        var own = Objects.requireNonNull(all.get(context.host()));
+        if (parameters.from().equals(KUBEADM)) {
+            // An upgrade that failed has not reached all hosts: their last folders are of the upgrade before it.
+            var last = all.values().stream()
+                    .filter(each -> !each.texts().isEmpty())
+                    .max(Comparator.comparing(EarlierManifests::source))
+                    .orElse(own);
+            if (last.changesImages() && last.hasImagesOf(own.present())) {
+                return ManifestStaging.nothing("the last upgrade has not reached this host");
+            }
+            if (!last.hasImagesOf(own.result())) {
+                return refused(context, own.source() + " has other images than " + last.source() + " on another host");
+            }
         }
-        return new ManifestStaging(context, folder.get()).plan(earlier, source);
+        // A run retains only what it has changed.
+        if (own.texts().isEmpty() && !RunIdentity.isId(parameters.from())) {
+            return refused(context, "no manifest of this host is in " + own.source());
+        }
+        if (all.values().stream().allMatch(each -> each.result().equals(each.present()))) {
+            return refused(
+                    context,
+                    own.source()
+                            + " has no other manifests than the present ones, so it is not from before an upgrade");
+        }
+        return new ManifestStaging(context, folder.get()).plan(own.texts(), own.source());
+    }
+
+    private static StepPlan refused(StepContext context, String why) {
+        return StepPlan.Refused.because(Problem.on(
+                context.host(),
+                "no-earlier-manifests",
+                why,
+                "name a backup that runbooks/backup-offsite.yml wrote before the upgrade (`runbook backups"
+                        + " list STORE`); after `kubeadm upgrade` there is -e manifests=kubeadm, and for etcd"
+                        + " alone -e version=RELEASE"));
+    }
+
+    private EarlierManifests earlier(Parameters parameters, StepContext context, HostFacts host) throws IOException {
+        var asked = folder(parameters, host);
+        var kept = asked.flatMap(path -> context.cluster().folder(host.host(), path));
+        var earlier = new TreeMap<String, String>();
+        var present = new TreeMap<String, String>();
+        for (var pod : host.manifests()
+                .map(ManifestFolder::byComponent)
+                .orElseGet(LinkedHashMap::new)
+                .entrySet()) {
+            var file = pod.getValue();
+            var text = asked.isEmpty() && parameters.backup().isPresent()
+                    ? context.files().inBackup(parameters.backup().get(), host.host(), file.path())
+                    : kept.flatMap(found -> text(found, file));
+            text.ifPresent(found -> earlier.put(pod.getKey(), found));
+            present.put(pod.getKey(), file.text());
+        }
+        return new EarlierManifests(kept.map(FolderFacts::path).or(() -> asked).orElse("the backup"), earlier, present);
     }
 
     private static Optional<String> text(FolderFacts folder, FileFacts present) {

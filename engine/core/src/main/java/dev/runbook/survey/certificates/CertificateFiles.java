@@ -62,11 +62,11 @@ public final class CertificateFiles {
 
     private static List<String> paths(HostFacts host) {
         var paths = new TreeSet<String>();
-        // No other files of their folders: the certificate of a person who has left must not be renewed.
-for (var certificate : host.certificates()) {
- paths.add(certificate.path());
- paths.add(certificate.path().replaceFirst("[^/]*$", "healthcheck-client.crt"));
-}
+        // No other files of their folders: the certificate of an administrator who has left must not be renewed.
+        for (var certificate : host.certificates()) {
+            paths.add(certificate.path());
+            paths.add(certificate.path().replaceFirst("[^/]*$", "healthcheck-client.crt"));
+        }
         KUBECONFIGS.forEach(name -> paths.add("/etc/kubernetes/" + name + ".conf"));
         for (var found : host.start().orElse(List.of())) {
             if (found.need() instanceof Need.AtPath file && file.isOwnFile()) {

@@ -55,7 +55,7 @@ public final class ObjectExtraction {
     }
 
     /** Removes what a new object must not have. */
-public static void strip(ObjectTree tree) {
+    public static void strip(ObjectTree tree) {
         ObjectNode fields = tree.fields();
         fields.remove("status");
         if (fields.get("metadata") instanceof ObjectNode metadata) {
@@ -66,6 +66,8 @@ public static void strip(ObjectTree tree) {
             case "v1 Service" -> service(fields);
             case "v1 PersistentVolumeClaim" ->
                 annotations(fields, "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller");
+            // With the UID of a claim that is gone it would be released, and its disk deleted.
+            case "v1 PersistentVolume" -> remove(fields.at("/spec/claimRef"), "uid", "resourceVersion");
             case "v1 Pod" -> remove(fields.path("spec"), "nodeName");
             case "v1 Secret" -> token(fields);
             case "batch/v1 Job" -> job(fields);

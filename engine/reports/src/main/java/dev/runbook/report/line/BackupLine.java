@@ -123,6 +123,11 @@ public sealed interface BackupLine extends Line {
             List<String> diff)
             implements BackupLine {}
 
-@Doc("Objects that the cluster lacked, and that were to come back.")
-record Undeleted(@Doc("Each as KIND.GROUP NAMESPACE/NAME.") List<String> objects, @Doc("Whether all are back and ready; false in a dry run.") boolean done) implements BackupLine {}
+    @Doc("Objects that the cluster lacked, and that were to come back.")
+    record Undeleted(
+            @Doc("Each as KIND.GROUP NAMESPACE/NAME.") List<String> objects,
+
+            @Doc("Whether all are back and ready; false in a dry run.")
+            boolean done)
+            implements BackupLine {}
 }

@@ -24,6 +24,7 @@ public sealed interface CareLine extends Line {
             Optional<Long> peersLost,
             @Doc("Of the time, summed over its threads.") Optional<Long> processorWaitPercent,
             @Doc("From that of the other members.") Optional<Long> clockOffSeconds,
+            @Doc("Its own.") Optional<Long> alarms,
             Optional<Long> quotaUsedPercent)
             implements CareLine {}
 

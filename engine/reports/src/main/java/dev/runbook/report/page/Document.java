@@ -19,12 +19,16 @@ public final class Document {
 
     private Document() {}
 
-    static String of(String title, Html content) { return of(title, content, "'none'"); }
+    static String of(String title, Html content) {
+        return of(title, content, "'none'");
+    }
 
-/** A page whose forms go to the server that it came from. */
-public static String served(String title, Html content) { return of(title, content, "'self'"); }
+    /** A page whose forms go to the server that it came from. */
+    public static String served(String title, Html content) {
+        return of(title, content, "'self'");
+    }
 
-private static String of(String title, Html content, String forms) {
+    private static String of(String title, Html content, String forms) {
         var html = new Html();
         html.element(
                 "html",

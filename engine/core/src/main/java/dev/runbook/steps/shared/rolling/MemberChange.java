@@ -11,6 +11,7 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ConfigEdit;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.PodRestart;
 import dev.runbook.steps.shared.RunFolder;
 import java.util.List;
@@ -89,6 +90,12 @@ public record MemberChange(StepContext context, MemberFacts member, FlagChanges 
     }
 
     private String edited(String text) throws ConfigProblem {
+        // Such a member would pass every check, and be killed by its kubelet minutes later.
+        if (release.filter(next -> next.version().isBefore(new EtcdVersion(3, 5, 11)))
+                        .isPresent()
+                && text.contains("/livez")) {
+            throw new ConfigProblem("its probes ask for /livez, which etcd serves from 3.5.11 on");
+        }
         var manifest = ConfigEdit.manifestWith(text, flags);
         return release.isEmpty()
                 ? manifest.text()

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A host's member in a cluster that can do without it for a while, because all members serve. */
 public record ServingMember(
@@ -94,9 +95,13 @@ public record ServingMember(
         return problems;
     }
 
-    /** Whether the cluster refuses writes, because a database is at its quota. */
+    /** Whether the cluster refuses writes because a database is at its quota, or may at any moment. */
     public boolean isFull() {
-        return !answer.alarms().isEmpty();
+        return !answer.alarms().isEmpty()
+                || context.cluster()
+                        .answers()
+                        .flatMap(each -> each.database().stream())
+                        .anyMatch(database -> database.size() > 0.95 * quota());
     }
 
     /** Bytes that its database may take; infinite without a limit. */
@@ -140,9 +145,9 @@ public record ServingMember(
     }
 
     /**
- * Waits until all members serve. While it computes its HashKV, a member takes no writes: large ones are not asked for it. Nor are
- * full ones, whose hashes cannot be compared between a compaction and the next write.
- */
+     * Waits until all members serve. While it computes its HashKV, a member takes no writes: large ones are not asked for it. Nor are
+     * full ones, whose hashes cannot be compared between a compaction and the next write.
+     */
     public void awaitAll(Actions actions, Duration deadline) {
         var all = context.cluster().members().stream()
                 .map(MemberFacts::fromOthers)
@@ -152,9 +157,10 @@ public record ServingMember(
             return;
         }
         // Each member that is asked for a write raises its own.
-        var alarms = cluster.members().stream()
+        var alarms = Stream.concat(
+                        answer.alarms().stream(), cluster.members().stream().map(peer -> NO_SPACE + peer.id()))
                 .filter(_ -> isFull())
-                .map(peer -> NO_SPACE + peer.id())
+                .distinct()
                 .toList();
         all.forEach(access -> actions.add(new Await(
                 new Probe.MemberIs(access, ExpectedMember.anyone().tolerating(alarms)), deadline, Direction.FORWARD)));

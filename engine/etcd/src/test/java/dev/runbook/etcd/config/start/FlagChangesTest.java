@@ -35,6 +35,26 @@ class FlagChangesTest {
     }
 
     @Test
+    void aDowngradeTranslatesThemBack() {
+        var earlier = new EtcdRelease(5, 30);
+        assertThat(FlagChanges.translating(
+                                Map.of(
+                                        "feature-gates",
+                                        "InitialCorruptCheck=true",
+                                        "watch-progress-notify-interval",
+                                        "5s"),
+                                earlier)
+                        .set())
+                .isEqualTo(Map.of(
+                        "experimental-initial-corrupt-check",
+                        "true",
+                        "experimental-watch-progress-notify-interval",
+                        "5s"));
+        assertThat(FlagChanges.lost(Map.of("feature-gates", "SetMemberLocalAddr=true"), earlier))
+                .hasSize(1);
+    }
+
+    @Test
     void aFlagWithoutSuccessorIsLost() {
         assertThat(FlagChanges.lost(Map.of("enable-v2", "true", "name", "etcd1"), new EtcdRelease(6, 13)))
                 .singleElement()
