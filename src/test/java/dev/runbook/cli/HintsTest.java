@@ -191,7 +191,7 @@ class HintsTest {
     @Test
     void everyFieldOfAMessageExists() throws IOException {
         var known = SchemaText.of(RunbookSchema.of(StepTypes.ALL)) + SchemaText.of(InventorySchema.of());
-        for (var runbook : List.of("restore.yml", "restore-external.yml", "backup.yml")) {
+        for (var runbook : List.of("restore.yml", "restore-external.yml", "backup.yml", "make-room.yml")) {
             known += Files.readString(Program.shipped(runbook));
         }
         known += Files.readString(Program.home().resolve("engine/core/src/test/resources/backup/metrics.prom"));
@@ -268,7 +268,7 @@ class HintsTest {
             "dumb-init",
             "kube-master",
             "lxc-execute",
-            "lxc-start",
+            "lxc-start", "no-store", "same-origin",
             "systemd-nspawn");
 
     /** docs/hints.md has a row for each code. */

@@ -1,5 +1,6 @@
 package dev.runbook.cli.discovery;
 
+import java.util.OptionalLong;
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.health.MemberHealth;
@@ -65,7 +66,7 @@ record HealthView(List<MemberHealth> members) {
     }
 
     private static CareLine line(MemberHealth member) {
-        Function<Sign, Optional<Long>> whole = sign -> member.of(sign).map(Math::round);
+        Function<Sign, OptionalLong> whole = sign -> member.of(sign).stream().mapToLong(Math::round).findFirst();
         return new CareLine.Health(
                 member.host(),
                 member.silence(),

@@ -22,7 +22,7 @@ class SuspectTest {
         PEERS_LOST     | 1 0 1      | a: its link is cut, c: its link is cut
         PEERS_LOST     | 1 silent 1 | b: it does not answer
         CLOCK          | 90 0 0     | a: its clock is wrong
-        PROCESSOR_WAIT | 3 4 180    | c: it waits for a processor
+        PROCESSOR_WAIT | 80 63 171    | c: it waits for a processor
         PROCESSOR_WAIT | 106 112 89 |
         """)
     void namesTheOneThatStandsOut(Sign sign, String values, @Nullable String named) {

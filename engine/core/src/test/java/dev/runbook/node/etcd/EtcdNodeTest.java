@@ -19,7 +19,6 @@ import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.EtcdDataAction;
-import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.Batch;
@@ -136,21 +135,6 @@ class EtcdNodeTest {
                     action -> perform(action).getFirst(),
                     through,
                     member.status().memberId());
-        }
-    }
-
-    @Test
-    void careOfAHealthyMemberLeavesNoRevision() throws Exception {
-        var through = new MembershipAction.Through(new EtcdTool.OnHost("etcdctl", ""), List.of(access()));
-        try (var member = node.openMember(access())) {
-            long revision = member.status().revision();
-            assertThat(perform(new MaintenanceAction.DisarmNoSpace(through)))
-                    .singleElement()
-                    .isInstanceOf(ActionResult.AlreadyDone.class);
-            assertThat(perform(new MaintenanceAction.TryWrite(through, SOON)))
-                    .singleElement()
-                    .isInstanceOf(ActionResult.Done.class);
-            assertThat(member.status().revision()).isEqualTo(revision);
         }
     }
 

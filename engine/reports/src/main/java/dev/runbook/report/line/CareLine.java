@@ -1,5 +1,6 @@
 package dev.runbook.report.line;
 
+import java.util.OptionalLong;
 import dev.runbook.step.Doc;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,14 +19,14 @@ public sealed interface CareLine extends Line {
             long leaderChanges,
             long databaseBytes,
             @Doc("On the file system of its data.") long freeBytes,
-            @Doc("None without a write.") Optional<Long> fsyncP99Millis,
-            Optional<Long> commitP99Millis,
-            @Doc("To its nearest peer.") Optional<Long> roundTripMillis,
-            Optional<Long> peersLost,
-            @Doc("Of the time, summed over its threads.") Optional<Long> processorWaitPercent,
-            @Doc("From that of the other members.") Optional<Long> clockOffSeconds,
-            @Doc("Its own.") Optional<Long> alarms,
-            Optional<Long> quotaUsedPercent)
+            @Doc("None without a write.") OptionalLong fsyncP99Millis,
+            OptionalLong commitP99Millis,
+            @Doc("To its nearest peer.") OptionalLong roundTripMillis,
+            OptionalLong peersLost,
+            @Doc("Of the time, summed over its threads.") OptionalLong processorWaitPercent,
+            @Doc("From that of the other members.") OptionalLong clockOffSeconds,
+            @Doc("Its own.") OptionalLong alarms,
+            OptionalLong quotaUsedPercent)
             implements CareLine {}
 
     @Doc("A member that is worse off than it may be, and than the others are.")
