@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
-# Adds a member on a host that has none yet, while the others serve: from 3 to 5 in two runs.
+# Adds a member on a host that has none yet, while the others serve: from 1 to 3, or from 3 to 5, in two runs.
 #
 #   runbook apply runbooks/add-member.yml -i inventory/prod.yml -e member=etcd4
 #
 # First put the host into the inventory's group etcd, and install etcd there with its configuration and certificates; do not start it.
-# A new kubeadm node joins with `kubeadm join --control-plane` instead, which adds its member too.
+# A new host of a stacked control plane (kubeadm) is in kube_control_plane too, and needs a container runtime with the images, kubelet and
+# kubeadm alone: it gets the rest from a host that serves.
 name: Add a member to the cluster
 hosts: etcd
 
@@ -19,6 +20,12 @@ inputs:
     description: Codes of pre-flight problems to accept, as printed by the run that they block
 
 steps:
+  - name: Give a new kubeadm host certificates, configuration and manifests
+    hosts: ${{ inputs.member }}
+    make-control-plane:
+      address: '${{ has(vars.ip) ? vars.ip : "" }}'
+      allow: ${{ inputs.allow }}
+
   - name: Run pre-flight checks on every node
     hosts: etcd:kube_control_plane
     preflight:
@@ -63,6 +70,14 @@ steps:
 
   - name: Commit
     commit:
+
+  - name: Start the API server, controller-manager and scheduler of a new kubeadm host
+    hosts: ${{ inputs.member }}
+    start-apiserver:
+
+  - name: Mark its node as a control plane
+    hosts: ${{ inputs.member }}
+    mark-node:
 
   - name: Verify the API servers
     hosts: kube_control_plane

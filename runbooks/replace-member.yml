@@ -4,7 +4,7 @@
 #   runbook apply runbooks/replace-member.yml -i inventory/prod.yml -e gone=etcd2 -e member=etcd4
 #
 # First put the new host into the inventory's group etcd in place of the one that is gone, and install etcd there with its configuration
-# and certificates; do not start it. For a kubeadm node, use runbooks/remove-member.yml and then `kubeadm join --control-plane`.
+# and certificates; do not start it. For a kubeadm node, use runbooks/remove-member.yml and then runbooks/add-member.yml.
 name: Replace a member that is gone for good
 hosts: etcd
 

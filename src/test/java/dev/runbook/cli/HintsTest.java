@@ -92,6 +92,9 @@ class HintsTest {
             "--election-timeout",
             "--hostname-override",
             "--node-ip",
+            "--provider-id",
+            "--kubeconfig-dir",
+            "--config",
             "--cluster-reset",
             "--cluster-reset-restore-path",
             "--label",
@@ -256,20 +259,10 @@ class HintsTest {
                     + "|(?:CODE|MISSING|OPAQUE|NOT_KEPT) = \"([a-z-]+)\"");
 
     /** Matches of the pattern that are step types, programs, groups and attributes of HTML. */
-    private static final Set<String> NO_CODES = Set.of(
-            "action-failed",
-            "aria-hidden",
-            "aria-label",
-            "aria-labelledby",
-            "control-plane",
-            "cri-dockerd",
-            "data-name",
-            "docker-compose",
-            "dumb-init",
-            "kube-master",
-            "lxc-execute",
-            "lxc-start", "no-store", "same-origin",
-            "systemd-nspawn");
+    private static final Set<String> NO_CODES = Set.of("""
+        action-failed aria-hidden aria-label aria-labelledby control-plane cri-dockerd data-name
+        docker-compose dumb-init kube-master lxc-execute lxc-start no-store same-origin systemd-nspawn
+        """.split("\\s"));
 
     /** docs/hints.md has a row for each code. */
     @Test

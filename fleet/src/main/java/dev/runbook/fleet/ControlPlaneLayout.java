@@ -35,4 +35,9 @@ sealed interface ControlPlaneLayout permits ExternalEtcd, StackedControlPlane {
 
     /** The certificate authority of the API servers; etcd's if there are none. */
     CertificateAuthority apiAuthority();
+
+    /** Whether the nodes are left without a control plane. */
+    default boolean bare() {
+        return false;
+    }
 }

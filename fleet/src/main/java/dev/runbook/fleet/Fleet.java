@@ -63,10 +63,20 @@ public final class Fleet implements AutoCloseable {
         return stacked(DebianSuite.TRIXIE, members, line -> {}, Optional.empty());
     }
 
+    /** Starts nodes of another site: they have a container runtime with images, kubelet and kubeadm, and no configuration. */
+    public static Fleet bare(int hosts) {
+        var unused = new CertificateAuthority("unused");
+        return start(
+                new StackedControlPlane(DebianSuite.TRIXIE, unused, unused, Optional.empty(), true),
+                "new",
+                hosts,
+                line -> {});
+    }
+
     private static Fleet stacked(
             DebianSuite etcd, int members, Consumer<String> progress, Optional<Duration> watchDrain) {
         var controlPlane = new StackedControlPlane(
-                etcd, new CertificateAuthority("etcd-ca"), new CertificateAuthority("kubernetes"), watchDrain);
+                etcd, new CertificateAuthority("etcd-ca"), new CertificateAuthority("kubernetes"), watchDrain, false);
         return start(controlPlane, "cp", members, progress);
     }
 
@@ -105,8 +115,14 @@ public final class Fleet implements AutoCloseable {
             return node;
         });
         directory.write(nodes, controlPlane);
-        controlPlane.start(nodes);
-        awaitHealthy(START_LIMIT);
+        if (controlPlane.bare()) {
+            // It starts after the images are imported.
+            nodes.forEach(
+                    node -> node.exec(START_LIMIT, "systemctl start kubelet").require("boot " + node.name()));
+        } else {
+            controlPlane.start(nodes);
+            awaitHealthy(START_LIMIT);
+        }
     }
 
     /** A folder with inventories, known_hosts, the SSH key and client certificates; removed with the fleet. */

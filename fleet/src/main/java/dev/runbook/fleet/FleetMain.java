@@ -44,9 +44,11 @@ public final class FleetMain {
             case String[] words
             when words.length == 2 && words[0].equals("stacked") ->
                 Fleet.stacked(Integer.parseInt(words[1]), out::println);
+            case String[] words
+            when words.length == 2 && words[0].equals("bare") -> Fleet.bare(Integer.parseInt(words[1]));
             case String[] words ->
                 throw new IllegalArgumentException(
-                        "usage: external bookworm|trixie|forky MEMBERS, or stacked MEMBERS; found "
+                        "usage: external bookworm|trixie|forky MEMBERS, or stacked|bare MEMBERS; found "
                                 + Arrays.toString(words));
         };
     }

@@ -15,17 +15,25 @@ import java.util.stream.Stream;
  *
  * @param etcd the release that the members' etcd is of
  * @param watchDrain how long open watches keep an API server alive after SIGTERM; empty as real ones: until SIGKILL, 30 s
+ * @param bare whether nodes get nothing but their programs and images
  */
 record StackedControlPlane(
         DebianSuite etcd,
         CertificateAuthority etcdAuthority,
         CertificateAuthority apiAuthority,
-        Optional<Duration> watchDrain)
+        Optional<Duration> watchDrain,
+        boolean bare)
         implements ControlPlaneLayout {
     private static final String PKI = "/etc/kubernetes/pki";
     private static final String PARKED = "/root/manifests";
     private static final String MANIFESTS = "/etc/kubernetes/manifests";
     private static final Duration MEMBER_LIMIT = Duration.ofMinutes(1);
+
+    /** As after the installation of its package, the kubelet fails every 10 s. */
+    private static final String UNCONFIGURE = """
+        rm /var/lib/kubelet/config.yaml
+        sed -i s/RestartSec=2/RestartSec=10/ /etc/systemd/system/kubelet.service
+        """;
 
     @Override
     public String image(Consumer<String> progress) {
@@ -39,6 +47,9 @@ record StackedControlPlane(
 
     @Override
     public List<NodePlan> prepare(List<NodePlan> plans, String fleetId) {
+        if (bare) {
+            return plans.stream().map(plan -> plan.with(Map.of(), UNCONFIGURE)).toList();
+        }
         List<NodePlan> prepared = new ArrayList<>();
         for (int index = 0; index < plans.size(); index++) {
             NodePlan plan = plans.get(index);

@@ -66,6 +66,11 @@ public final class ApplyCommand implements Callable<Integer> {
         // A run that can be resumed may have to send them once more.
         if (code != ExitCode.INTERRUPTED && code != ExitCode.STUCK) {
             backups.close();
+        } else if (backups.isUsed()) {
+            reporting
+                    .terminal()
+                    .note("What was fetched stays in " + backups.folder()
+                            + ", not encrypted: remove it once the run has ended.");
         }
         return code.number();
     }

@@ -38,6 +38,7 @@ import dev.runbook.survey.ClusterSurvey;
 import dev.runbook.survey.GivenData;
 import dev.runbook.survey.GivenFolders;
 import dev.runbook.survey.LocalFileReader;
+import dev.runbook.survey.SiteSurvey;
 import dev.runbook.survey.SnapshotLibrary;
 import dev.runbook.survey.UnreachableMembers;
 import dev.runbook.survey.certificates.Renewals;
@@ -211,7 +212,11 @@ public final class PlanPreparation {
                                 "no-authority-key", "certificates cannot be signed: " + e.getMessage(), "")));
             }
         }
-        return switch (Planner.plan(loaded, all, run, snapshots, files, leftOut)) {
+
+        var remote = request.surroundings().remote();
+        var site = new SiteSurvey(fleet, all, snapshots, remote::archivesBeside, remote::writePrivately)
+                .survey(InputFiles.wantedHosts(loaded));
+        return switch (Planner.plan(loaded, all, site, run, snapshots, files, leftOut)) {
             case Planner.Result.Refused(var problems) -> stopped(fleet, problems);
             case Planner.Result.Planned(var plan) -> {
                 var stores = SimulatedNodes.of(fleet) ? List.<Problem>of() : BackupPlaces.problems(plan, connections);

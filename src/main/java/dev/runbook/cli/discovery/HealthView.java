@@ -1,6 +1,5 @@
 package dev.runbook.cli.discovery;
 
-import java.util.OptionalLong;
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.health.MemberHealth;
@@ -10,7 +9,7 @@ import dev.runbook.report.line.CareLine;
 import dev.runbook.report.live.LiveRow;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -66,7 +65,8 @@ record HealthView(List<MemberHealth> members) {
     }
 
     private static CareLine line(MemberHealth member) {
-        Function<Sign, OptionalLong> whole = sign -> member.of(sign).stream().mapToLong(Math::round).findFirst();
+        Function<Sign, OptionalLong> whole =
+                sign -> member.of(sign).stream().mapToLong(Math::round).findFirst();
         return new CareLine.Health(
                 member.host(),
                 member.silence(),

@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Indexes on this machine, one a snapshot, encrypted as that is. Any of them may be deleted at any time. */
@@ -42,10 +43,9 @@ public record IndexFiles(Path folder, Identities identities) {
     }
 
     private static String text(ByteBuffer bytes) {
-        int length = bytes.getInt();
-        var text = new String(bytes.array(), bytes.position(), length, StandardCharsets.UTF_8);
-        bytes.position(bytes.position() + length);
-        return text;
+        var text = new byte[Objects.checkIndex(bytes.getInt(), bytes.remaining() + 1)];
+        bytes.get(text);
+        return new String(text, StandardCharsets.UTF_8);
     }
 
     void write(DatedSnapshot snapshot, List<IndexEntry> entries) throws IOException {

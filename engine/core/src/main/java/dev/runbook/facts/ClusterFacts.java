@@ -46,6 +46,13 @@ public record ClusterFacts(
         return new ClusterFacts(others, groups, down);
     }
 
+    /** The same with other facts of one host. */
+    public ClusterFacts with(HostFacts host) {
+        var all = new LinkedHashMap<>(hosts);
+        all.put(host.host(), host);
+        return new ClusterFacts(all, groups, unreachable, forSteps);
+    }
+
     /** Unreachable hosts of a group. */
     public List<String> unreachableIn(String group) {
         return groups.getOrDefault(group, List.of()).stream()

@@ -135,9 +135,10 @@ public final class Look {
                     .min()
                     .ifPresent(time -> signs.put(Sign.ROUND_TRIP, 1000 * time));
         }
-        // A member whose packets are dropped still counts its peers as active (seen with 3.5.16); it loses its leader within seconds.
-boolean alone = !hasLeader(now) && members.values().stream().anyMatch(Look::hasLeader);
-signs.put(Sign.PEERS_LOST, Math.max(0, now.peers() - (alone ? 0 : page.sum("etcd_network_active_peers"))));
+        // A member whose packets are dropped still counts its peers as active (seen with 3.5.16); it loses its leader
+        // within seconds.
+        boolean alone = !hasLeader(now) && members.values().stream().anyMatch(Look::hasLeader);
+        signs.put(Sign.PEERS_LOST, Math.max(0, now.peers() - (alone ? 0 : page.sum("etcd_network_active_peers"))));
         now.waited()
                 .flatMap(all -> before.waited().map(then -> all - then))
                 .filter(waited -> waited >= 0 && now.at().isAfter(before.at()))
@@ -159,9 +160,11 @@ signs.put(Sign.PEERS_LOST, Math.max(0, now.peers() - (alone ? 0 : page.sum("etcd
                 signs);
     }
 
-    private static boolean hasLeader(Seen member) { return member instanceof Shown shown && shown.page().sum("etcd_server_has_leader") > 0; }
+    private static boolean hasLeader(Seen member) {
+        return member instanceof Shown shown && shown.page().sum("etcd_server_has_leader") > 0;
+    }
 
-/** This machine's clock may be the wrong one: it only decides between two. */
+    /** This machine's clock may be the wrong one: it only decides between two. */
     private Shown middleClock() {
         var all = members.values().stream()
                 .filter(Shown.class::isInstance)

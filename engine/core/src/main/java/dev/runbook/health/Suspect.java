@@ -7,7 +7,6 @@ import java.util.stream.Collectors;
 
 /** A member that is worse off than it may be, and than the others are. */
 public record Suspect(String host, String cause, String evidence, String remedy) {
-    
 
     public static List<Suspect> among(List<MemberHealth> members) {
         var suspects = new ArrayList<Suspect>();
@@ -41,7 +40,14 @@ public record Suspect(String host, String cause, String evidence, String remedy)
                     .filter(member -> member.of(sign).orElse(0.0) > sign.limit)
                     .map(MemberHealth::host)
                     .toList();
-            if (beyond.size() > members.stream().filter(member -> standsOut(sign, member, members)).count() && 2 * beyond.size() >= members.stream().filter(member -> member.of(sign).isPresent()).count()) {
+            if (beyond.size()
+                            > members.stream()
+                                    .filter(member -> standsOut(sign, member, members))
+                                    .count()
+                    && 2L * beyond.size()
+                            >= members.stream()
+                                    .filter(member -> member.of(sign).isPresent())
+                                    .count()) {
                 sentences.add("On " + String.join(", ", beyond) + " " + sign.label() + " is above "
                         + sign.format(sign.limit) + ".");
             }
@@ -63,17 +69,18 @@ public record Suspect(String host, String cause, String evidence, String remedy)
                                                 .filter(other -> other.silence().isPresent())
                                                 .count();
                     case PROCESSOR_WAIT -> isTimesWorse(2, value, others, members.size());
-// Two buckets of etcd's histograms: one is chance.
-case FSYNC, COMMIT, ROUND_TRIP -> isTimesWorse(4, value, others, members.size());
+                    // Two buckets of etcd's histograms: one is chance.
+                    case FSYNC, COMMIT, ROUND_TRIP -> isTimesWorse(4, value, others, members.size());
                 };
     }
 
     /** Than two others at least, where the cluster has them: one may have been lucky. */
-private static boolean isTimesWorse(int times, double value, List<Double> others, int members) {
- return others.size() >= Math.min(2, members - 1) && (others.isEmpty() || value > times * others.get(others.size() / 2));
-}
+    private static boolean isTimesWorse(int times, double value, List<Double> others, int members) {
+        return others.size() >= Math.min(2, members - 1)
+                && (others.isEmpty() || value > times * others.get(others.size() / 2));
+    }
 
-private static List<Double> others(Sign sign, MemberHealth member, List<MemberHealth> members) {
+    private static List<Double> others(Sign sign, MemberHealth member, List<MemberHealth> members) {
         return members.stream()
                 .filter(other -> !other.equals(member))
                 .flatMap(other -> other.of(sign).stream())

@@ -64,4 +64,14 @@ public sealed interface Query {
 
     /** Running containers of the kubelet's runtime: {@link Answer.Containers}; {@link Answer.Missing} without one. */
     record RunningContainers() implements Query {}
+
+    /**
+     * What TLS servers show to the node: {@link Answer.Text} with a line for each, of its host and port and, where it answers, its certificate in
+     * base64; {@link Answer.Missing} without openssl.
+     */
+    record ServedCertificates(List<String> servers) implements Query {
+        public ServedCertificates {
+            servers = List.copyOf(servers);
+        }
+    }
 }

@@ -2,6 +2,7 @@ package dev.runbook.plan;
 
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
+import dev.runbook.facts.NewSite;
 import dev.runbook.load.Loaded;
 import dev.runbook.load.Step;
 import dev.runbook.load.inventory.Host;
@@ -193,11 +194,14 @@ public final class AbsentHosts {
                 .collect(Collectors.toSet());
     }
 
-    /** What is left to do once the run has succeeded, because it left out members. */
+    /** What is left to do once the run has succeeded, because it left out members or made new hosts. */
     public static List<String> afterwards(List<Problem> warnings) {
         return warnings.stream()
-                .filter(problem -> FOLLOWED_UP.contains(problem.code()))
-                .map(Problem::next)
+                .filter(problem ->
+                        FOLLOWED_UP.contains(problem.code()) || problem.code().equals(NewSite.LEFT))
+                .map(problem -> problem.code().equals(NewSite.LEFT)
+                        ? problem.summary() + "; " + problem.next()
+                        : problem.next())
                 .toList();
     }
 

@@ -11,10 +11,13 @@ import dev.runbook.step.LocalFiles;
 import dev.runbook.step.Renewal;
 import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepType;
+import dev.runbook.step.WantedHost;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 
 /** Files that steps name, known before any host is asked. */
@@ -67,6 +70,23 @@ public final class InputFiles {
         });
     }
 
+    /** Hosts that are to get a control plane. */
+    public static SequencedMap<String, WantedHost> wantedHosts(Loaded.Ok loaded) {
+        var wanted = new LinkedHashMap<String, WantedHost>();
+        forEach(loaded, (call, host, scope) -> wantedHost(call, scope).ifPresent(found -> wanted.put(host, found)));
+        return wanted;
+    }
+
+    static <P extends Record> Optional<WantedHost> wantedHost(StepCall<P> call, Scope scope) {
+        return call.bind(scope) instanceof Bound.Ok<P>(P parameters)
+                ? call.type().wantedHost(parameters)
+                : Optional.empty();
+    }
+
+    private interface Visitor {
+        void visit(StepCall<?> call, String host, Scope scope);
+    }
+
     /** What a step type says of its parameters. */
     private interface Question<T> {
         <P extends Record> List<T> of(StepType<P> type, P parameters, String host);
@@ -74,15 +94,19 @@ public final class InputFiles {
 
     private static <T> List<T> onEach(Loaded.Ok loaded, Question<T> question) {
         Set<T> found = new LinkedHashSet<>();
+        forEach(loaded, (call, _, scope) -> found.addAll(of(call, scope, question)));
+        return List.copyOf(found);
+    }
+
+    private static void forEach(Loaded.Ok loaded, Visitor visitor) {
         for (var step : loaded.steps()) {
             for (var host : loaded.hostsOf(step)) {
                 var scope = new Scope(host, loaded.inputs(), Map.of(), "");
                 if (applies(step, scope)) {
-                    found.addAll(of(step.call(), scope, question));
+                    visitor.visit(step.call(), host.name(), scope);
                 }
             }
         }
-        return List.copyOf(found);
     }
 
     private static boolean applies(Step step, Scope scope) {

@@ -1,6 +1,7 @@
 package dev.runbook.plan;
 
 import dev.runbook.facts.ClusterFacts;
+import dev.runbook.facts.NewSite;
 import dev.runbook.load.Loaded;
 import dev.runbook.load.Runbook;
 import dev.runbook.load.Step;
@@ -44,6 +45,7 @@ public final class Planner {
 
     private final Loaded.Ok loaded;
     private final ClusterFacts facts;
+    private final NewSite site;
     private final RunIdentity run;
     private final Snapshots snapshots;
     private final LocalFiles files;
@@ -59,15 +61,26 @@ public final class Planner {
     /** Questions of the step that is planned now. */
     private final List<Question> questions = new ArrayList<>();
 
+    /** The facts, with the control planes that the steps so far make. */
+    private ClusterFacts predicted;
+
     /** The place in the runbook of the step that is planned now. */
     private int position;
 
     /** Whether the step that is planned now is refused on a host. */
     private boolean refused;
 
-    private Planner(Loaded.Ok loaded, ClusterFacts facts, RunIdentity run, Snapshots snapshots, LocalFiles files) {
+    private Planner(
+            Loaded.Ok loaded,
+            ClusterFacts facts,
+            NewSite site,
+            RunIdentity run,
+            Snapshots snapshots,
+            LocalFiles files) {
         this.loaded = loaded;
         this.facts = facts;
+        this.predicted = facts;
+        this.site = site;
         this.run = run;
         this.snapshots = snapshots;
         this.files = files;
@@ -77,7 +90,7 @@ public final class Planner {
 
     public static Result plan(
             Loaded.Ok loaded, ClusterFacts facts, RunIdentity run, Snapshots snapshots, LocalFiles files) {
-        return plan(loaded, facts, run, snapshots, files, List.of());
+        return plan(loaded, facts, NewSite.NONE, run, snapshots, files, List.of());
     }
 
     /**
@@ -88,11 +101,12 @@ public final class Planner {
     public static Result plan(
             Loaded.Ok loaded,
             ClusterFacts facts,
+            NewSite site,
             RunIdentity run,
             Snapshots snapshots,
             LocalFiles files,
             List<Problem> leftOut) {
-        var planner = new Planner(loaded, facts, run, snapshots, files);
+        var planner = new Planner(loaded, facts, site, run, snapshots, files);
         leftOut.forEach(planner::report);
         return planner.plan();
     }
@@ -212,7 +226,7 @@ public final class Planner {
 
     private boolean onHost(Step step, List<String> names, String host, Scope scope, Map<String, HostPlan> plans) {
         var context = new PlanningContext(
-                host, names, facts, states, run, snapshots, files, later.on(host, position), step.timeout());
+                host, names, predicted, site, states, run, snapshots, files, later.on(host, position), step.timeout());
         return switch (StepPlanning.plan(step.call(), scope, context)) {
             case StepPlan.Refused(var why) -> {
                 refuse(why);
@@ -226,6 +240,9 @@ public final class Planner {
                     state = action.after(state);
                 }
                 states.put(host, state);
+                site.host(host)
+                        .filter(_ -> InputFiles.wantedHost(step.call(), scope).isPresent())
+                        .ifPresent(made -> predicted = predicted.with(made.predicted()));
                 step.id()
                         .ifPresent(id -> outputs.computeIfAbsent(id, _ -> new LinkedHashMap<>())
                                 .put(host, planned.outputs()));

@@ -1,6 +1,7 @@
 package dev.runbook.plan;
 
 import dev.runbook.facts.ClusterFacts;
+import dev.runbook.facts.NewSite;
 import dev.runbook.model.NodeState;
 import dev.runbook.step.Effect;
 import dev.runbook.step.LocalFiles;
@@ -18,6 +19,7 @@ record PlanningContext(
         String host,
         List<String> stepHosts,
         ClusterFacts cluster,
+        NewSite site,
         Map<String, NodeState> states,
         RunIdentity run,
         Snapshots snapshots,

@@ -2,6 +2,7 @@ package dev.runbook.step;
 
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
+import dev.runbook.facts.NewSite;
 import dev.runbook.model.NodeState;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,9 @@ public interface StepContext {
     }
 
     ClusterFacts cluster();
+
+    /** Hosts that get a control plane in this plan. */
+    NewSite site();
 
     /** This host's state, predicted after the earlier steps. */
     default NodeState state() {

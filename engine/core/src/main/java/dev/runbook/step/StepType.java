@@ -100,6 +100,11 @@ public interface StepType<P extends Record> {
         return Optional.empty();
     }
 
+    /** What the survey has to know where the step gives its host a control plane; later steps are planned as if it had been there. */
+    default Optional<WantedHost> wantedHost(P parameters) {
+        return Optional.empty();
+    }
+
     /** Plans the step on one host. Called once per host, in the order of the inventory. */
     StepPlan plan(P parameters, StepContext context);
 }

@@ -14,6 +14,8 @@ import dev.runbook.steps.disarm.Disarm;
 import dev.runbook.steps.drill.Drill;
 import dev.runbook.steps.enabledowngrade.EnableDowngrade;
 import dev.runbook.steps.fetch.Fetch;
+import dev.runbook.steps.makecontrolplane.MakeControlPlane;
+import dev.runbook.steps.marknode.MarkNode;
 import dev.runbook.steps.moveleader.MoveLeader;
 import dev.runbook.steps.patchmanifest.PatchManifest;
 import dev.runbook.steps.preflight.Preflight;
@@ -37,6 +39,7 @@ import dev.runbook.steps.stopetcd.StopEtcd;
 import dev.runbook.steps.switchdata.SwitchData;
 import dev.runbook.steps.switchmanifests.SwitchManifests;
 import dev.runbook.steps.updateetcdservers.UpdateEtcdServers;
+import dev.runbook.steps.updateobjects.UpdateObjects;
 import dev.runbook.steps.upgradeetcd.UpgradeEtcd;
 import dev.runbook.steps.verify.Verify;
 import dev.runbook.steps.waitfor.WaitFor;
@@ -49,6 +52,9 @@ public final class StepTypes {
             new Snapshot(),
             new BackupPki(),
             new RestorePki(),
+            new MakeControlPlane(),
+            new UpdateObjects(),
+            new MarkNode(),
             new Restore(),
             new StopApiserver(),
             new StopEtcd(),

@@ -64,7 +64,7 @@ final class CertificateSurvey {
     }
 
     /** DNS names and IP addresses, types 2 and 7 of RFC 5280's GeneralName. */
-    private static Optional<List<String>> names(X509Certificate certificate) {
+    static Optional<List<String>> names(X509Certificate certificate) {
         try {
             return Optional.ofNullable(certificate.getSubjectAlternativeNames())
                     .map(names -> names.stream()

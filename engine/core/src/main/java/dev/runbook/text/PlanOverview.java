@@ -92,7 +92,11 @@ public final class PlanOverview {
     /** Whether it only serves the changes beside it. */
     private static boolean isBeside(Action action) {
         return switch (action) {
-            case Await _, FileAction.MakeFolder _, FileAction.MatchAttributes _, ServiceAction.ReloadUnits _ -> true;
+            case Await _,
+                    FileAction.MakeFolder _,
+                    FileAction.CopyReplacing _,
+                    FileAction.MatchAttributes _,
+                    ServiceAction.ReloadUnits _ -> true;
             case Action _ -> false;
         };
     }

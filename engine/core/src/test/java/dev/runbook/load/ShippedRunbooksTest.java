@@ -36,6 +36,8 @@ class ShippedRunbooksTest {
                 var hosts = hosts(inventory);
                 all.put("member", hosts.getFirst());
                 all.put("gone", hosts.getLast());
+                all.put("leaves", hosts.getLast());
+                all.put("backup", "s3://bucket/prod/latest");
                 var values = all.entrySet().stream()
                         .filter(value -> text.matches("(?s).*inputs\\." + value.getKey() + "\\b.*"))
                         .map(value -> new Request.GivenText(value.getKey() + "=" + value.getValue(), "-e"))

@@ -3,6 +3,7 @@ package dev.runbook.backup.bundle;
 import dev.runbook.backup.bundle.Finding.State;
 import dev.runbook.model.ArchivedPath;
 import dev.runbook.model.HostProfile;
+import dev.runbook.model.KubeadmFiles;
 import dev.runbook.needs.StaticPod;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -45,6 +46,13 @@ public final class BundleCheck {
                         "its " + host.files().listing().size()
                                 + " files are enough for a new machine with the same name and address ("
                                 + host.profile().label() + ")"));
+            }
+            if (etcdAuthority(host).findAny().isPresent()) {
+                var paths = host.files().listing().keySet();
+                findings.add(new Finding(
+                        paths.containsAll(KubeadmFiles.NEEDED) ? State.OK : State.WARNING,
+                        host.host(),
+                        KubeadmFiles.verdict(paths)));
             }
             findings.addAll(own);
         }

@@ -8,8 +8,11 @@ import dev.runbook.model.NodeState;
 import dev.runbook.model.PathState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** What etcd's own program does on the node: it makes data folders and snapshots. */
 public sealed interface EtcdDataAction extends Action {
@@ -131,6 +134,34 @@ public sealed interface EtcdDataAction extends Action {
         @Override
         public NodeState effectOn(NodeState before) {
             return before.with(path, new PathState.OtherFile(Attributes.PRIVATE_FILE));
+        }
+    }
+
+    /**
+     * Writes and removes keys of data that this run restored, in one transaction of etcdctl's, which can be repeated.
+     *
+     * @param written values by their keys
+     */
+    record ChangeKeys(EtcdTool.Plain etcdctl, EtcdAccess access, Map<String, String> written, List<String> removed)
+            implements EtcdDataAction {
+        public ChangeKeys {
+            written = Collections.unmodifiableMap(new TreeMap<>(written));
+            removed = List.copyOf(removed);
+        }
+
+        @Override
+        public String describe() {
+            return "write " + written.size() + " keys and remove " + removed.size() + " at " + access.url();
+        }
+
+        @Override
+        public Duration deadline() {
+            return Duration.ofMinutes(1);
+        }
+
+        @Override
+        public Compensation compensation() {
+            return new Compensation.Nothing("a rollback gives up the restored data");
         }
     }
 }

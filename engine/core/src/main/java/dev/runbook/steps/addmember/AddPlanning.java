@@ -35,8 +35,8 @@ final class AddPlanning {
             return new StepPlan.Refused(NoMember.on(
                     context,
                     "no etcd member is configured here, so none can join",
-                    "install etcd with its configuration and certificates first; a new kubeadm node joins with `kubeadm"
-                            + " join --control-plane`, which adds its member too; where an earlier run removed the"
+                    "install etcd with its configuration and certificates first; a new kubeadm host gets them from"
+                            + " runbooks/add-member.yml; where an earlier run removed the"
                             + " member, move etcd.yaml back from /etc/kubernetes/runbook-RUN/manifests"));
         }
         return switch (ServingCluster.without(context, context.host())) {

@@ -61,7 +61,7 @@ final class MemberChecks {
                                 context.host(),
                                 "alarm",
                                 "alarm " + alarm + " is raised",
-                                "the restored cluster has no alarm unless the snapshot has it too")
+                                "a restored cluster has no alarm unless the snapshot has it too")
                         .asWarning())
                 .toList();
     }

@@ -63,7 +63,10 @@ final class SnapshotChecks {
         context.cluster().members().forEach(member -> asConfigured(member, inSnapshot));
         // A salvaged snapshot is of one member: the others were taken out of its cluster.
         boolean salvaged = inSnapshot.size() == 1 && configured.containsAll(inSnapshot);
-        if (!inSnapshot.isEmpty() && !inSnapshot.equals(configured) && !salvaged) {
+        if (!inSnapshot.isEmpty()
+                && !inSnapshot.equals(configured)
+                && !salvaged
+                && context.site().hosts().isEmpty()) {
             otherMembers(context, inSnapshot, configured).ifPresent(problems::add);
         }
         return problems;

@@ -77,7 +77,7 @@ final class RemovePlanning {
                     "use runbooks/remove-member.yml with -e member=" + name));
         }
         // It stops first, so it counts as a voter that is away until it is removed.
-        var during = cluster.quorum();
+        var during = withJoined(cluster.quorum());
         return during.holds() || gone.learner()
                 ? Optional.empty()
                 : Optional.of(refused(
@@ -87,6 +87,13 @@ final class RemovePlanning {
                                 ? "it is the last but one: remove it by hand while both run, `etcdctl member remove "
                                         + gone.id() + "`, then stop it"
                                 : "start or add other members first"));
+    }
+
+    /** With the member of a new host that an earlier step started. */
+    private ServingCluster.Quorum withJoined(ServingCluster.Quorum surveyed) {
+        return context.site().hosts().values().stream().anyMatch(made -> !isStopped(made.predicted()))
+                ? surveyed.joined()
+                : surveyed;
     }
 
     private boolean isStopped(HostFacts facts) {
@@ -113,7 +120,7 @@ final class RemovePlanning {
         if (!context.host().equals(chosen.get())) {
             return planned(List.of(), List.of("done on " + chosen.get()), cluster);
         }
-        var after = cluster.quorumWithout(gone::equals);
+        var after = withJoined(cluster.quorumWithout(gone::equals));
         var name = ServingCluster.name(gone);
         return planned(
                 List.of(new MembershipAction.RemoveMember(
@@ -132,10 +139,11 @@ final class RemovePlanning {
         return new StepPlan.Planned(actions, Map.of("initial_cluster", initial), notes, List.of(), List.of(), false);
     }
 
-    private static List<String> notes(Peer gone, ServingCluster cluster, ServingCluster.Quorum after) {
+    private List<String> notes(Peer gone, ServingCluster cluster, ServingCluster.Quorum after) {
         return List.of(
                 cluster.describe(),
-                "while " + ServingCluster.name(gone) + " is stopped: " + cluster.quorum() + "; after: " + after);
+                "while " + ServingCluster.name(gone) + " is stopped: " + withJoined(cluster.quorum()) + "; after: "
+                        + after);
     }
 
     private Optional<EtcdTool.Plain> etcdctl(String name) {

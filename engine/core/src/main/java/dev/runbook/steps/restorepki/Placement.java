@@ -3,6 +3,7 @@ package dev.runbook.steps.restorepki;
 import dev.runbook.facts.ManifestFolder;
 import dev.runbook.model.ArchivedPath;
 import dev.runbook.model.Attributes;
+import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.ServiceAction;
@@ -149,6 +150,10 @@ final class Placement {
 
     private List<String> notes() {
         var notes = new ArrayList<String>();
+        if (files.containsKey(manifestFolder)) {
+            notes.add(KubeadmFiles.verdict(
+                    files.values().stream().flatMap(List::stream).toList()));
+        }
         if (!owners.isEmpty()) {
             notes.add("some files belong to " + String.join(", ", owners)
                     + ": where this host has no such user yet, they keep its old number");

@@ -2,6 +2,7 @@ package dev.runbook.steps.stopetcd;
 
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
+import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
@@ -56,6 +57,11 @@ public final class StopEtcd extends NamedStepType<StopEtcd.Parameters> {
                     "no etcd member is configured here: neither a static pod's manifest nor etcd.service",
                     "an earlier run may have parked its manifest: `runbook runs` tells whether that run can be rolled"
                             + " back; a host that never had a member does not belong to the hosts of this step"));
+        }
+        if (context.site().host(context.host()).isPresent()
+                && !context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)
+                && !context.state().present(KubeadmFiles.MANIFESTS + "/etcd.yaml")) {
+            return StepPlan.Planned.nothing("its member has not started yet, and is held");
         }
         var deadline = context.timeoutOr(Duration.ofMinutes(2));
         var actions = new Actions(context.state());

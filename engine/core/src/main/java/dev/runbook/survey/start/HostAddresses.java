@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A host's own addresses, as its kernel has them. */
-final class HostAddresses {
+public final class HostAddresses {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
     private static final int LARGEST = 1 << 20;
     private static final List<Query> TABLES = List.of(
@@ -21,7 +21,7 @@ final class HostAddresses {
     private HostAddresses() {}
 
     /** Empty where they cannot be read. */
-    static List<String> of(Node node) throws NodeUnreachable {
+    public static List<String> of(Node node) throws NodeUnreachable {
         var answers = node.ask(TABLES, DEADLINE);
         return Stream.concat(
                         LOCAL.matcher(text(answers.getFirst())).results().map(found -> found.group(1)),

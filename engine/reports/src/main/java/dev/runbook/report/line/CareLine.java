@@ -1,9 +1,9 @@
 package dev.runbook.report.line;
 
-import java.util.OptionalLong;
 import dev.runbook.step.Doc;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Lines about the state of a control plane that runs. */
 public sealed interface CareLine extends Line {

@@ -39,6 +39,8 @@ final class NowText {
             case EtcdDataAction.RestoreData restore ->
                 "restoring " + restore.member().name() + " into " + restore.dataDir();
             case EtcdDataAction.RemoveRestored remove -> "deleting " + remove.dataDir();
+            case EtcdDataAction.ChangeKeys change ->
+                "changing keys at " + change.access().url();
             case EtcdDataAction.SaveSnapshot save ->
                 "saving a snapshot of " + save.access().url();
             case MembershipAction.AddLearner add -> "adding " + add.name() + " to the member list";

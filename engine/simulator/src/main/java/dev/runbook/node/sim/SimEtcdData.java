@@ -4,9 +4,11 @@ import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.identity.InitialCluster;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Attributes;
+import dev.runbook.model.Failure;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.node.MemberReader;
 import dev.runbook.node.MemberUnreachable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +36,8 @@ final class SimEtcdData {
         return switch (action) {
             case EtcdDataAction.RestoreData restore -> restore(restore, half);
             case EtcdDataAction.RemoveRestored remove -> remove(remove);
+            case EtcdDataAction.ChangeKeys _ ->
+                new ActionResult.Failed(Failure.of("a simulated member takes no writes"), Duration.ZERO);
             case EtcdDataAction.SaveSnapshot save -> save(save, origin, half);
         };
     }

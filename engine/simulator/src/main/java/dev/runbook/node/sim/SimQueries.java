@@ -50,7 +50,7 @@ final class SimQueries {
                         .filter(found -> !found.folder())
                         .map(found -> SimMemberFiles.blocks(found.content().getBytes(StandardCharsets.UTF_8), read))
                         .orElse(new Answer.Missing());
-            case Query.ProcessorWait _ -> new Answer.Missing();
+            case Query.ProcessorWait _, Query.ServedCertificates _ -> new Answer.Missing();
             case Query.StartersOf(var program) ->
                 new Answer.Names(node.seeded().units().entrySet().stream()
                         .filter(unit ->

@@ -41,6 +41,7 @@ public final class QueryAnswers {
                 case Query.Place _ -> place(text.split("\0", 2));
                 case Query.ReadText(var path, var maximum) -> content(path, bytes, maximum);
                 case Query.ReadBlocks _ -> new Answer.Content(ByteBuffer.wrap(unpacked(bytes)));
+                case Query.ServedCertificates _ -> new Answer.Text(text);
                 case Query.StartersOf _ ->
                     new Answer.Names(fields(text).stream().distinct().sorted().toList());
                 case Query.ListFolder(var path) ->

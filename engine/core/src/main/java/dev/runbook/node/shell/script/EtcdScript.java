@@ -3,6 +3,7 @@ package dev.runbook.node.shell.script;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.EtcdTool;
 import dev.runbook.model.action.EtcdDataAction;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ final class EtcdScript {
                 Stream.concat(Stream.of("rb_remove_restored", dataDir), walDir.stream())
                         .toList();
             case EtcdDataAction.SaveSnapshot save -> save(save, container);
+            case EtcdDataAction.ChangeKeys change -> change(change, container);
         };
     }
 
@@ -63,6 +65,35 @@ final class EtcdScript {
         save.access().tls().ifPresent(tls -> words.addAll(certificates(tls)));
         words.addAll(List.of("snapshot", "save", path + ".part"));
         return words;
+    }
+
+    /** A transaction is its comparisons, its requests and those for a failure, each ended by an empty line. */
+    private static List<String> change(EtcdDataAction.ChangeKeys change, String container) {
+        var requests = new StringBuilder("\n");
+        change.written().forEach((key, value) -> requests.append("put " + quoted(key) + " " + quoted(value) + "\n"));
+        change.removed().forEach(key -> requests.append("del " + quoted(key) + "\n"));
+        var words = new ArrayList<>(
+                List.of("rb_change_keys", inImage(change.etcdctl()) ? container : "", requests + "\n\n"));
+        var tls = change.access().tls();
+        var program = new ArrayList<>(program(
+                change.etcdctl(), container, tls.map(EtcdScript::folders).orElseGet(LinkedHashSet::new), true));
+        if (change.etcdctl() instanceof EtcdTool.ByClient) {
+            program.add(2, "-i");
+        }
+        words.addAll(program);
+        words.add("--endpoints=" + change.access().url());
+        tls.ifPresent(files -> words.addAll(certificates(files)));
+        return words;
+    }
+
+    /** As Go reads a string. */
+    private static String quoted(String text) {
+        var quoted = new StringBuilder("\"");
+        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+            quoted.append(
+                    each < ' ' || each == '"' || each == '\\' ? "\\x%02x".formatted(each) : Character.toString(each));
+        }
+        return quoted + "\"";
     }
 
     static SequencedSet<String> folders(EtcdAccess.TlsFiles tls) {

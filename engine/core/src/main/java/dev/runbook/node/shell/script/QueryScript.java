@@ -4,6 +4,7 @@ import dev.runbook.model.Query;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A query as a call of a function of the prelude. */
 public final class QueryScript {
@@ -32,6 +33,9 @@ public final class QueryScript {
                 List.of("rb_read_text", ScriptArguments.path(path), bytes(maximum));
             case Query.ReadBlocks(var path, var first, var count) ->
                 List.of("rb_read_blocks", ScriptArguments.path(path), Long.toString(first), Integer.toString(count));
+            case Query.ServedCertificates(var servers) ->
+                Stream.concat(Stream.of("rb_served_certificates"), servers.stream())
+                        .toList();
             case Query.StartersOf(var program) -> List.of("rb_starters_of", program);
             case Query.ProcessorWait(var program) -> List.of("rb_processor_wait", program);
             case Query.ListFolder(var path) -> List.of("rb_list_folder", ScriptArguments.path(path));

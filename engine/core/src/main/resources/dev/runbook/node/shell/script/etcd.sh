@@ -149,3 +149,13 @@ rb_save_snapshot() { # path container seconds program...
     rb_parent "$rb_target"
     sync "$rb_folder"
 }
+
+# Values reach etcdctl through a pipe, so they are in no command line.
+rb_change_keys() { # container transaction program...
+    rb_clear_container "$1"
+    rb_transaction=$2
+    shift 2
+    rb_plain_etcdctl
+    rb_out=$(printf %s "$rb_transaction" | timeout -k 5 30 "$@" --command-timeout=20s txn 2>&1 3<&- 4>&- 9>&-) ||
+        rb_fail "etcdctl txn ended with $?: $rb_out"
+}

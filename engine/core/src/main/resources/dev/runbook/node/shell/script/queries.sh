@@ -229,3 +229,15 @@ rb_processor_wait() { # program
     [ -n "$rb_total" ] || rb_missing
     echo "$rb_total"
 }
+
+# All at once, because most of them are expected to be silent.
+rb_served_certificates() { # host:port...
+    rb_has openssl || rb_missing
+    (
+        for rb_server; do
+            printf '%s %s\n' "$rb_server" "$(timeout 2 openssl s_client -connect "$rb_server" </dev/null 2>/dev/null |
+                sed -n '/^-----END/q; /^-----BEGIN/,$p' | sed 1d | tr -d '\n')" &
+        done
+        wait
+    ) 3<&- 4>&-
+}

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -89,6 +90,7 @@ final class Examples {
                         "/var/lib/etcd.runbook-r1/new", Optional.of("/var/wal.runbook-r1/new")),
                 new EtcdDataAction.SaveSnapshot(HOST, ACCESS, "/var/snap.db", MINUTE),
                 new EtcdDataAction.SaveSnapshot(IMAGE, ACCESS, "/var/snap.db", MINUTE),
+                new EtcdDataAction.ChangeKeys(IMAGE, ACCESS, Map.of("/a", "{\"b\": 1}"), List.of("/c")),
                 new MembershipAction.AddLearner(through(HOST), "etcd4", List.of("https://10.0.0.4:2380")),
                 new MembershipAction.PromoteLearner(through(IMAGE), "etcd4", List.of("https://10.0.0.4:2380"), MINUTE),
                 new MembershipAction.RemoveAdded(through(HOST), "etcd4", List.of("https://10.0.0.4:2380")),
@@ -204,6 +206,7 @@ final class Examples {
                 new Query.ListFolder("/a/"),
                 new Query.StartersOf("etcd"),
                 new Query.ProcessorWait("etcd"),
+                new Query.ServedCertificates(List.of("10.0.0.1:6443")),
                 new Query.FreeSpace("/a"),
                 new Query.TreeSize("/a"),
                 new Query.ReadBlocks("/a", 2, 3),

@@ -94,7 +94,7 @@ public record SimDelays(
             case FileAction _, RunProgram _ -> fileAct;
             case TransferAction.SendFile send -> fileAct.plusMillis(send.size() * 1000 / bytesPerSecond);
             case TransferAction.FetchFile _ -> fileAct;
-            case TransferAction.StreamSnapshot _, EtcdDataAction.SaveSnapshot _ -> save;
+            case TransferAction.StreamSnapshot _, EtcdDataAction.SaveSnapshot _, EtcdDataAction.ChangeKeys _ -> save;
             case BackupAction _ -> save;
             case MembershipAction _, MaintenanceAction _ -> fileAct;
             case EtcdDataAction.RestoreData _ -> restore;

@@ -1,0 +1,53 @@
+package dev.runbook.facts;
+
+import dev.runbook.model.Attributes;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A host without a control plane, and what it is to get.
+ *
+ * @param predicted its facts once it has all that, with the manifests
+ * @param name of its node and its member
+ * @param origin whose files it gets, for the plan
+ * @param folders that it lacks, parents first
+ * @param registers whether its kubelet creates a Node object
+ * @param rotates whether its kubelet renews its own certificate
+ */
+public record NewHost(
+        HostFacts predicted,
+        String name,
+        String address,
+        String origin,
+        List<String> folders,
+        List<Copied> files,
+        Certificates certificates,
+        boolean registers,
+        boolean rotates) {
+    public NewHost {
+        folders = List.copyOf(folders);
+        files = List.copyOf(files);
+    }
+
+    /**
+     * A file for the host. Most are secret, so their texts are in no facts and no plan.
+     *
+     * @param source on this machine, while the invocation lasts
+     */
+    public record Copied(String path, Path source, Attributes attributes) {}
+
+    /**
+     * What kubeadm needs to issue the host's own.
+     *
+     * @param minor of the host's kubeadm
+     * @param apiNames of the API server, beside the host's own
+     * @param etcdNames of the member, likewise
+     */
+    public record Certificates(
+            int minor, int port, String serviceSubnet, List<String> apiNames, List<String> etcdNames) {
+        public Certificates {
+            apiNames = List.copyOf(apiNames);
+            etcdNames = List.copyOf(etcdNames);
+        }
+    }
+}

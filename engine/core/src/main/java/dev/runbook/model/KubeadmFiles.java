@@ -1,0 +1,54 @@
+package dev.runbook.model;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The files of a stacked kubeadm host of which a host with another name and address is made. */
+public final class KubeadmFiles {
+    public static final String FOLDER = "/etc/kubernetes";
+    public static final String PKI = FOLDER + "/pki";
+    public static final String MANIFESTS = FOLDER + "/manifests";
+    public static final String KUBELET = "/var/lib/kubelet/config.yaml";
+
+    /** The same on every host of a control plane. */
+    public static final List<String> AUTHORITIES =
+            in(PKI, "ca.crt ca.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key sa.key sa.pub");
+
+    /** What kubeadm issues for each host. */
+    public static final List<String> ISSUED = Stream.concat(
+                    in(
+                                    PKI,
+                                    "apiserver apiserver-kubelet-client apiserver-etcd-client front-proxy-client"
+                                            + " etcd/server etcd/peer etcd/healthcheck-client")
+                            .stream()
+                            .flatMap(pair -> Stream.of(pair + ".crt", pair + ".key")),
+                    in(FOLDER, "admin.conf controller-manager.conf scheduler.conf kubelet.conf").stream())
+            .toList();
+
+    /** Issued too, from 1.29 on. */
+    public static final String SUPER_ADMIN = FOLDER + "/super-admin.conf";
+
+    /** Without one of these no other host can be made. */
+    public static final List<String> NEEDED = Stream.of(
+                    AUTHORITIES,
+                    in(PKI, "apiserver.crt etcd/server.crt"),
+                    in(MANIFESTS, "etcd.yaml kube-apiserver.yaml kube-controller-manager.yaml kube-scheduler.yaml"),
+                    List.of(KUBELET))
+            .flatMap(List::stream)
+            .toList();
+
+    private KubeadmFiles() {}
+
+    private static List<String> in(String folder, String names) {
+        return Stream.of(names.split(" ")).map(name -> folder + "/" + name).toList();
+    }
+
+    /** Whether a host's files are enough, as a clause. */
+    public static String verdict(Collection<String> paths) {
+        var lacking = NEEDED.stream().filter(path -> !paths.contains(path)).toList();
+        return lacking.isEmpty()
+                ? "its files are enough for hosts with other names and addresses (runbooks/restore-elsewhere.yml)"
+                : "its files make no host with another name or address, which takes " + String.join(", ", lacking);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.runbook.steps.makecontrolplane;
+
+import dev.runbook.model.Problem;
+import dev.runbook.step.Doc;
+import dev.runbook.step.Effect;
+import dev.runbook.step.Effects;
+import dev.runbook.step.NamedStepType;
+import dev.runbook.step.StepContext;
+import dev.runbook.step.StepPlan;
+import dev.runbook.step.WantedHost;
+import dev.runbook.step.WrittenParameter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Gives a host that has a container runtime, kubelet and kubeadm the files of a stacked control plane. */
+public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Parameters> {
+    /** With any other problem the run could only fail. */
+    private static final Set<String> ACCEPTABLE = Set.of("old-site-answers", "other-kubernetes", "endpoint-leaves");
+
+    /** Fields of the step. */
+    public record Parameters(
+            @Doc("Backup in a store, with the files of hosts. Default: the files of a host that serves; then a host"
+                    + " that has a member is left as it is.")
+            Optional<Path> backup,
+
+            @Doc("IPv4 address at which the others reach this host. Default, or empty: that of its kubelet, or its"
+                    + " only one.")
+            Optional<String> address,
+
+            @Doc("With a backup: HOST:PORT at which clients reach the API. Default, or empty: as before, unless"
+                    + " that was an old host; then the first new one.")
+            Optional<String> endpoint,
+
+            @Doc("Without a backup: the host that leaves for this one, and whose files it gets.")
+            Optional<String> replaces,
+
+            @Doc("Codes of problems to accept: old-site-answers, other-kubernetes, endpoint-leaves.")
+            List<String> allow) {
+        public Parameters {
+            address = address.filter(text -> !text.isEmpty());
+            endpoint = endpoint.filter(text -> !text.isEmpty());
+            if (endpoint.filter(text -> !text.matches("[a-z0-9]([a-z0-9.-]*[a-z0-9])?:[1-9]\\d{0,4}"))
+                    .isPresent()) {
+                throw new IllegalArgumentException(
+                        "endpoint is HOST:PORT in lower case, such as api.example:6443, not " + endpoint.get());
+            }
+        }
+    }
+
+    public MakeControlPlane() {
+        super(
+                "make-control-plane",
+                Parameters.class,
+                "Gives a new host the authorities, keys, configuration and manifests of a stacked kubeadm host, with"
+                        + " certificates and kubeconfigs that kubeadm issues for its own name and address. It starts"
+                        + " nothing; later steps find a stopped control plane there.");
+    }
+
+    @Override
+    public Effects effects(WrittenParameter parameters) {
+        var effects = Effects.of(Effects.Nature.CHANGES).needing(Effects.Need.not(Effect.COMMITTED));
+        // With a backup every host is new: nothing runs, and there is no data to be saved.
+        return parameters.field("backup") instanceof WrittenParameter.Absent
+                ? effects
+                : effects.setting(Effect.API_STOPPED, Effect.MEMBER_STOPPED, Effect.SNAPSHOT_KEPT);
+    }
+
+    @Override
+    public Optional<WantedHost> wantedHost(Parameters parameters) {
+        return Optional.of(new WantedHost(
+                parameters.backup(), parameters.address(), parameters.endpoint(), parameters.replaces()));
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        var problems = context.site().problems().stream()
+                .map(problem -> ACCEPTABLE.contains(problem.code())
+                                && parameters.allow().contains(problem.code())
+                        ? problem.asWarning()
+                        : problem)
+                .toList();
+        if (problems.stream().anyMatch(Problem::isError)) {
+            return new StepPlan.Refused(
+                    problems.stream().filter(Problem::isError).toList());
+        }
+        var host = context.site().host(context.host());
+        if (host.isEmpty()) {
+            return parameters.backup().isEmpty() && parameters.replaces().isEmpty()
+                    ? StepPlan.Planned.nothing("it has a member, or no member that serves is a static pod")
+                    : StepPlan.Refused.because(Problem.on(
+                            context.host(),
+                            "host-not-new",
+                            "it has a member, or no member that serves is a static pod",
+                            "use runbooks/add-member.yml and runbooks/remove-member.yml"));
+        }
+        if (!context.cluster()
+                .groups()
+                .getOrDefault("kube_control_plane", List.of())
+                .contains(context.host())) {
+            return StepPlan.Refused.because(Problem.on(
+                    context.host(),
+                    "api-server-not-in-inventory",
+                    "it would get an API server, and is not in the group kube_control_plane",
+                    "add it to that group, so that restores stop its API server too"));
+        }
+        var made = host.get();
+        return new StepPlan.Planned(
+                new HostSetup(context, made).actions(),
+                Map.of(),
+                List.of(
+                        "node " + made.name() + " at " + made.address() + ", with the files of " + made.origin(),
+                        "its API server's certificate is also for "
+                                + String.join(", ", made.certificates().apiNames())),
+                List.of(),
+                problems,
+                false);
+    }
+}

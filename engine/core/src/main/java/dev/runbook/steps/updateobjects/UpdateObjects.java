@@ -1,0 +1,70 @@
+package dev.runbook.steps.updateobjects;
+
+import dev.runbook.model.Problem;
+import dev.runbook.model.action.EtcdDataAction;
+import dev.runbook.step.Effect;
+import dev.runbook.step.Effects;
+import dev.runbook.step.NamedStepType;
+import dev.runbook.step.StepContext;
+import dev.runbook.step.StepPlan;
+import dev.runbook.step.WrittenParameter;
+import dev.runbook.steps.shared.Etcdctl;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Changes what names the old hosts in etcd itself, because no client is to read it from an API server. */
+public final class UpdateObjects extends NamedStepType<UpdateObjects.Parameters> {
+    /** No fields. */
+    public record Parameters() {}
+
+    public UpdateObjects() {
+        super(
+                "update-objects",
+                Parameters.class,
+                "In a backup restored on hosts from make-control-plane, writes the endpoint into kubeadm-config,"
+                    + " cluster-info and kube-proxy, and removes Nodes, static pods, leases and API endpoints of the"
+                    + " old control plane.");
+    }
+
+    @Override
+    public Effects effects(WrittenParameter parameters) {
+        return Effects.of(Effects.Nature.CHANGES)
+                .needing(
+                        Effects.Need.of(Effect.SWITCHED),
+                        Effects.Need.of(Effect.VERIFIED),
+                        Effects.Need.of(Effect.API_STOPPED));
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        var site = context.site();
+        if (site.host(context.host()).isEmpty()
+                || (site.written().isEmpty() && site.removed().isEmpty())) {
+            return StepPlan.Planned.nothing("no object is to be changed");
+        }
+        if (!context.stepHosts().getFirst().equals(context.host())) {
+            return StepPlan.Planned.nothing("done on " + context.stepHosts().getFirst());
+        }
+        var member = context.facts().member().orElseThrow();
+        var etcdctl = Etcdctl.find(context.facts(), member);
+        if (etcdctl.isEmpty()) {
+            return StepPlan.Refused.because(Problem.on(
+                    context.host(),
+                    "no-etcdctl",
+                    "no etcdctl on the host and no ctr to run the image's, so no object can be changed",
+                    "install etcdctl there (Debian: etcd-client)"));
+        }
+        var notes = Stream.concat(
+                        site.written().keySet().stream().map(key -> "changes " + key),
+                        site.removed().stream().map(key -> "removes " + key))
+                .toList();
+        return new StepPlan.Planned(
+                List.of(new EtcdDataAction.ChangeKeys(etcdctl.get(), member.access(), site.written(), site.removed())),
+                Map.of(),
+                notes,
+                List.of(),
+                List.of(),
+                false);
+    }
+}

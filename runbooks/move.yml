@@ -1,0 +1,110 @@
+# yaml-language-server: $schema=../docs/schema/runbook.schema.json
+# Moves one host of a stacked control plane (kubeadm) to a new one, while the cluster serves. A run for each host moves all of it.
+#
+#   runbook apply runbooks/move.yml -i inventory/prod.yml -e leaves=cp1 -e member=new1
+#
+#   * First put the new host into the groups etcd and kube_control_plane; afterwards take the old one out.
+#   * The new host has a container runtime with the images, kubelet and kubeadm, and reaches the others.
+#   * The old host stops once the new one serves; until then, and if that fails, the run rolls back. Its data stays where it is.
+#   * Drain the old host before, if it has other pods: its kubelet may know no API server but its own.
+#   * A cluster of one grows first: runbooks/add-member.yml.
+name: Move a host of the control plane
+hosts: etcd
+
+inputs:
+  leaves:
+    type: string
+    required: true
+    description: The old host, as the inventory names it
+  member:
+    type: string
+    required: true
+    description: The new host, as the inventory names it
+  allow:
+    type: list
+    default: []
+    description: Codes of pre-flight problems to accept, as printed by the run that they block
+
+steps:
+  - name: Give the new host certificates, configuration and manifests
+    hosts: ${{ inputs.member }}
+    make-control-plane:
+      replaces: ${{ inputs.leaves }}
+      address: '${{ has(vars.ip) ? vars.ip : "" }}'
+      allow: ${{ inputs.allow }}
+
+  - name: Run pre-flight checks on every node
+    preflight:
+      allow: ${{ inputs.allow }}
+
+  - name: Take a safety snapshot of the cluster
+    snapshot:
+
+  - name: Hold the new member until it may start
+    hosts: ${{ inputs.member }}
+    stop-etcd:
+
+  - name: Add it as a learner, on an empty data folder
+    hosts: ${{ inputs.member }}
+    add-member:
+
+  - name: Start it
+    hosts: ${{ inputs.member }}
+    start-etcd:
+
+  - name: Promote it once it has caught up
+    hosts: ${{ inputs.member }}
+    promote-member:
+
+  - name: Verify every member
+    verify:
+      etcd: true
+
+  - name: Start the new API server, controller-manager and scheduler
+    hosts: ${{ inputs.member }}
+    start-apiserver:
+    allow:
+      - rule: RB108
+        reason: What clients write through it is in the other members too, so a rollback loses nothing.
+
+  - name: Move the leadership away from the old member
+    hosts: ${{ inputs.leaves }}
+    move-leader:
+
+  - name: Stop the old API server, controller-manager and scheduler
+    hosts: ${{ inputs.leaves }}
+    stop-apiserver:
+    allow:
+      - rule: RB114
+        reason: The new host has taken their place.
+
+  - name: Stop the old member
+    hosts: ${{ inputs.leaves }}
+    stop-etcd:
+
+  # A member that left the list cannot return with its data, so from here on the run only continues.
+  - name: Commit
+    commit:
+    allow:
+      - rule: RB106
+        reason: Every member was verified; the one that has stopped since is leaving.
+
+  - name: Remove the old member from the member list
+    remove-member:
+      member: ${{ inputs.leaves }}
+    allow:
+      - rule: RB203
+        reason: One of the members that stay removes it.
+
+  - name: Start the old host's kubelet again for its other pods
+    hosts: ${{ inputs.leaves }}
+    restart-kubelet:
+
+  - name: Mark the new node as a control plane
+    hosts: ${{ inputs.member }}
+    mark-node:
+
+  - name: Verify the members that stay
+    when: host.name != inputs.leaves
+    verify:
+      etcd: true
