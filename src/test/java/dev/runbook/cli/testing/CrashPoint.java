@@ -22,8 +22,7 @@ public record CrashPoint(int number, String kind, int step) {
         var points = new ArrayList<CrashPoint>();
         for (var line : stdout.lines().toList()) {
             var kind = KIND.matcher(line);
-            // How far a transfer is, is printed and not recorded.
-            if (kind.find() && !kind.group(1).equals("transfer")) {
+            if (kind.find() && isRecord(line)) {
                 var step = STEP.matcher(line);
                 points.add(new CrashPoint(
                         points.size() + 1, kind.group(1), step.find() ? Integer.parseInt(step.group(1)) : 0));
@@ -33,6 +32,13 @@ public record CrashPoint(int number, String kind, int step) {
             throw new IllegalArgumentException("no record of a journal in: " + stdout);
         }
         return points.subList(0, points.size() - 1);
+    }
+
+    /** What lasts is printed and not recorded, and how often depends on the machine. */
+    static boolean isRecord(String line) {
+        return KIND.matcher(line)
+                .results()
+                .anyMatch(kind -> !List.of("transfer", "waiting").contains(kind.group(1)));
     }
 
     /** The first and the last of each kind in each step. */

@@ -49,7 +49,7 @@ public final class CrashPointMain {
             writeBytes(text.substring(end + 1).getBytes(StandardCharsets.UTF_8));
             for (var line : text.substring(0, end).split("\n", -1)) {
                 out.println(line);
-                if (line.contains("\"at\":") && --left == 0) {
+                if (CrashPoint.isRecord(line) && --left == 0) {
                     out.flush();
                     reaction.run();
                 }

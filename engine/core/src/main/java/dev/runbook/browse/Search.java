@@ -32,6 +32,7 @@ public record Search(String kind, String namespace, String name, String label, S
         for (int place = 0; place < history.size(); place++) {
             for (var entry : history.index(place)) {
                 if (found.size() < most
+                        && entry.key().contains(name)
                         && tried.add(entry)
                         && !found.containsKey(entry.key())
                         && matches(entry)

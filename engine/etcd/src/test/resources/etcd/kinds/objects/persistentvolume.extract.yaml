@@ -17,7 +17,6 @@ spec:
     kind: PersistentVolumeClaim
     namespace: shop
     name: disk
-    uid: "7f0c"
     apiVersion: v1
   persistentVolumeReclaimPolicy: Retain
   volumeMode: Filesystem
