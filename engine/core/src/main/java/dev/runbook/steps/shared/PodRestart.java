@@ -35,9 +35,10 @@ public record PodRestart(StepContext context, List<String> components, Duration 
     public <E extends Exception> void around(Actions actions, Edit<E> edit) throws E {
         running(actions, Direction.BACKWARD);
         actions.add(new ServiceAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
+        // In either direction after the manifest has changed: a kubelet that is started meanwhile runs what it finds.
+        actions.add(stop(Direction.BACKWARD));
         edit.add();
         actions.add(stop(Direction.FORWARD));
-        actions.add(stop(Direction.BACKWARD));
         actions.add(new ServiceAction.StartUnit(ControlPlaneComponent.KUBELET_UNIT));
         running(actions, Direction.FORWARD);
     }
