@@ -64,7 +64,7 @@ class PseudoTerminalTest {
 
     @Test
     void anInterruptLeavesTheScreenClean() throws Exception {
-        var seen = "until grep -q 'waiting for cp2' '" + folder.resolve("log") + "'; do sleep 0.2; done";
+        var seen = "until grep -qs 'waiting for cp2' '" + folder.resolve("log") + "'; do sleep 0.2; done";
         var said = run("pid=$$; (" + seen + "; kill -INT $pid) & ", "for-ever", Map.of());
         assertThat(said).contains("waiting for cp2");
         assertThat(shown(said).text())
