@@ -19,7 +19,7 @@ import java.util.Map;
 
 /** Gives the free pages of databases back, one member after the other. */
 public final class Defragment extends NamedStepType<Defragment.Parameters> {
-    /** Bytes in use a second; see docs/benchmarks.md. */
+    /** Bytes a second, of a cloud disk. */
     private static final long RATE = 100_000_000;
 
     /** Fields of the step. */
