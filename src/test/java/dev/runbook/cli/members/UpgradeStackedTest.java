@@ -58,6 +58,7 @@ class UpgradeStackedTest {
                                 Program.shipped("upgrade-etcd.yml"), Login.OPS, "version=" + release.etcdVersion()))
                         .expect(ExitCode.DONE);
                 assertThat(run.stdout())
+                        .containsPattern("stop.* kube-apiserver.*\\s+stop.* etcd")
                         .containsPattern("3 of 3: cp.\\)\\s+move the leadership")
                         .contains("runs etcd " + release.etcdVersion() + " in a cluster of version 3.5");
             }

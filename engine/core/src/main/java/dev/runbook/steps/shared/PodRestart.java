@@ -8,17 +8,28 @@ import dev.runbook.model.action.ServiceAction;
 import dev.runbook.step.StepContext;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Restarts a static pod around an edit of its manifest. The kubelet is stopped meanwhile: one that runs would notice the edit after up
  * to 20 s, and leave an API server up to 30 s for its open watches (measured: 31 s instead of 9 s). A rollback does the same around the
  * undone edit.
  *
- * @param components names of the containers
- * @param grace from SIGTERM to SIGKILL
+ * @param stops one after the other
  * @param deadline for its start
  */
-public record PodRestart(StepContext context, List<String> components, Duration grace, Duration deadline) {
+public record PodRestart(StepContext context, List<Stop> stops, Duration deadline) {
+    /**
+     * Containers that are stopped together.
+     *
+     * @param grace from SIGTERM to SIGKILL
+     */
+    public record Stop(List<String> components, Duration grace) {}
+
+    public PodRestart(StepContext context, List<String> components, Duration grace, Duration deadline) {
+        this(context, List.of(new Stop(components, grace)), deadline);
+    }
+
     /** An edit that adds its actions. */
     @FunctionalInterface
     public interface Edit<E extends Exception> {
@@ -27,7 +38,7 @@ public record PodRestart(StepContext context, List<String> components, Duration 
 
     /** Whether the pod runs, and a kubelet that would restart it. */
     public boolean applies(Actions actions) {
-        return components.stream().allMatch(context.facts()::runsContainer)
+        return components().allMatch(context.facts()::runsContainer)
                 && actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT);
     }
 
@@ -36,19 +47,24 @@ public record PodRestart(StepContext context, List<String> components, Duration 
         running(actions, Direction.BACKWARD);
         actions.add(new ServiceAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
         // In either direction after the manifest has changed: a kubelet that is started meanwhile runs what it finds.
-        actions.add(stop(Direction.BACKWARD));
+        stop(actions, stops.reversed(), Direction.BACKWARD);
         edit.add();
-        actions.add(stop(Direction.FORWARD));
+        stop(actions, stops, Direction.FORWARD);
         actions.add(new ServiceAction.StartUnit(ControlPlaneComponent.KUBELET_UNIT));
         running(actions, Direction.FORWARD);
     }
 
-    private ContainerAction.StopContainers stop(Direction direction) {
-        return new ContainerAction.StopContainers(ControlPlaneComponent.KUBELET_UNIT, components, grace, direction);
+    private static void stop(Actions actions, List<Stop> stops, Direction direction) {
+        stops.forEach(stop -> actions.add(new ContainerAction.StopContainers(
+                ControlPlaneComponent.KUBELET_UNIT, stop.components(), stop.grace(), direction)));
+    }
+
+    private Stream<String> components() {
+        return stops.reversed().stream().flatMap(stop -> stop.components().stream());
     }
 
     private void running(Actions actions, Direction direction) {
-        components.stream()
+        components()
                 .filter(component -> direction.forward() || context.facts().runsContainer(component))
                 .forEach(component ->
                         actions.add(new Await(new Probe.ContainerRunning(component), deadline, direction)));

@@ -18,6 +18,7 @@ import dev.runbook.steps.shared.ManifestParking;
 import dev.runbook.steps.shared.OriginalMember;
 import dev.runbook.steps.shared.StartAgain;
 import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.rolling.ReadyBefore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

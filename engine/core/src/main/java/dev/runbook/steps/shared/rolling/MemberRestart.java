@@ -1,5 +1,6 @@
 package dev.runbook.steps.shared.rolling;
 
+import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.model.Probe;
@@ -10,6 +11,7 @@ import dev.runbook.model.action.ServiceAction;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.OriginalMember;
 import dev.runbook.steps.shared.PodRestart;
@@ -24,7 +26,12 @@ import java.util.Optional;
  */
 public final class MemberRestart {
     /** etcd's own: a leader hands over, and the rest takes milliseconds. */
-    private static final Duration GRACE = Duration.ofSeconds(30);
+    private static final PodRestart.Stop MEMBER =
+            new PodRestart.Stop(List.of(ControlPlaneComponent.ETCD), Duration.ofSeconds(30));
+
+    /** For requests under way; with open watches it would not end by itself. */
+    private static final PodRestart.Stop API_SERVER =
+            new PodRestart.Stop(List.of(ControlPlaneComponent.API_SERVER), Duration.ofSeconds(2));
 
     private final ServingMember serving;
     private final StepContext context;
@@ -39,7 +46,8 @@ public final class MemberRestart {
     }
 
     public StepPlan around(MemberChange change) {
-        var pod = new PodRestart(context, List.of(ControlPlaneComponent.ETCD), GRACE, deadline);
+        var api = dependentApiServer();
+        var pod = new PodRestart(context, api.isPresent() ? List.of(API_SERVER, MEMBER) : List.of(MEMBER), deadline);
         if (member.source() instanceof MemberSource.StaticPod && !pod.applies(new Actions(context.state()))) {
             return StepPlan.Refused.because(Problem.on(
                     context.host(),
@@ -48,7 +56,7 @@ public final class MemberRestart {
                     "start the kubelet: systemctl start kubelet"));
         }
         return change.plan((actions, edit) -> {
-            before(actions);
+            before(actions, api.isPresent());
             switch (member.source()) {
                 case MemberSource.StaticPod _ -> pod.around(actions, edit);
                 case MemberSource.Unit unit -> {
@@ -66,14 +74,39 @@ public final class MemberRestart {
                     Direction.FORWARD));
             serving.awaitAll(actions, deadline);
             serving.tryWrite(ServingMember.SLOWEST_WRITE).ifPresent(actions::add);
+            api.ifPresent(server -> actions.add(
+                    new Await(server.ready(), context.membersTimeoutOr(Duration.ofMinutes(5)), Direction.FORWARD)));
         });
     }
 
+    /**
+     * The API server that has this member alone, and so stops with it. Else it would hold every request for 34 s, also the one for the mirror pod
+     * that the kubelet makes before it starts the member (Kubernetes 1.34.3). Where writes are refused it stays, as it may not get ready again.
+     */
+    private Optional<ApiServerAddress> dependentApiServer() {
+        boolean depends = member.source() instanceof MemberSource.StaticPod
+                && context.facts().runsContainer(ControlPlaneComponent.API_SERVER)
+                && ApiServerFacts.of(context.facts())
+                        .flatMap(api -> api.flag("etcd-servers"))
+                        .filter(urls -> !urls.contains(","))
+                        .isPresent();
+        return ApiServerAddress.of(context.facts())
+                .filter(_ -> depends && !serving.isFull() && ReadyBefore.keptItsLease(context));
+    }
+
     /** Nothing stops before all members serve; and what a rollback waits for, and asks. */
-    private void before(Actions actions) {
-        StartAgain.check(context, actions, List.of(ControlPlaneComponent.ETCD, "kubelet"));
+    private void before(Actions actions, boolean withApiServer) {
+        StartAgain.check(
+                context,
+                actions,
+                withApiServer
+                        ? List.of(ControlPlaneComponent.ETCD, ControlPlaneComponent.API_SERVER, "kubelet")
+                        : List.of(ControlPlaneComponent.ETCD, "kubelet"));
         serving.awaitAll(actions, deadline);
         serving.handOver().filter(_ -> context.facts().leads()).ifPresent(actions::add);
+        if (withApiServer) {
+            ReadyBefore.await(context).forEach(actions::add);
+        }
         actions.add(runs(serving.answer().version(), Direction.BACKWARD));
         OriginalMember.await(context, member).ifPresent(actions::add);
         var others = context.cluster().members().stream()

@@ -1,4 +1,4 @@
-package dev.runbook.steps.stopapiserver;
+package dev.runbook.steps.shared.rolling;
 
 import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.LiveMember;
@@ -13,14 +13,14 @@ import java.util.List;
  * Makes a rollback wait for an API server that was ready before. Its container runs for seconds before it lets anybody do
  * anything: at first its port is closed, then it refuses administrators too, because its rules are not loaded.
  */
-final class ReadyBefore {
+public final class ReadyBefore {
     /** An API server with a large cache is not ready for long. */
     private static final Duration READY = Duration.ofMinutes(5);
 
     private ReadyBefore() {}
 
     /** Empty where it was not ready, or where that is not known. */
-    static List<Await> await(StepContext context) {
+    public static List<Await> await(StepContext context) {
         return ApiServerAddress.of(context.facts()).stream()
                 .filter(_ -> keptItsLease(context))
                 // What is undone last comes first.
@@ -30,7 +30,7 @@ final class ReadyBefore {
     }
 
     /** Only an API server that reaches etcd renews its lease, which ends after 15 s where the members have a leader. */
-    private static boolean keptItsLease(StepContext context) {
+    static boolean keptItsLease(StepContext context) {
         return ApiServerFacts.of(context.facts()).stream()
                 .anyMatch(server -> context.cluster()
                         .answers()
