@@ -22,6 +22,9 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
     /** Bytes a second, of a cloud disk. */
     private static final long RATE = 100_000_000;
 
+    /** 5 s and two election timeouts (etcd: ServerConfig.ReqTimeout). */
+    private static final long REQUEST_SECONDS = 7;
+
     /** Fields of the step. */
     public record Parameters(
             @Doc("Which members: a condition in CEL over db_size, db_in_use and quota, in bytes at the time of the"
@@ -45,8 +48,8 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
         super(
                 "defragment",
                 Parameters.class,
-                "Defragments one member after the other, the leader last after it handed over, each once all members"
-                        + " serve. A member answers no request meanwhile.");
+                "Defragments one member after the other, the leader last, each once all members serve. A member"
+                        + " answers no request meanwhile; a leader that would pause for 7 s or more hands over first.");
     }
 
     private static Condition condition(String rule) {
@@ -102,14 +105,31 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
             var actions = new Actions(serving.context().state());
             serving.awaitAll(actions, deadline);
             serving.tryWrite(parameters.slowestWrite()).ifPresent(actions::add);
-            serving.handOver().ifPresent(actions::add);
+            long seconds = Math.ceilDiv(database.inUse(), RATE);
+            boolean brief = seconds < REQUEST_SECONDS;
+            // A hand-over drops the writes that are under way (findings/etcd-move-leader-drops-writes.sh). A leader
+            // that pauses still commits those of the others, but renews no leases.
+            serving.handOver().filter(_ -> !brief).ifPresent(actions::add);
             actions.add(new MaintenanceAction.Defragment(through, deadline));
             serving.awaitAll(actions, deadline);
             serving.tryWrite(parameters.slowestWrite()).ifPresent(actions::add);
-            return StepPlan.Planned.of(
+
+            var pause = "it pauses for " + (parameters.compacted() ? "up to " : "about ") + seconds + " s at 100 MB/s";
+            var warning = Problem.on(
+                            host,
+                            "long-pause",
+                            pause + ", and after " + REQUEST_SECONDS
+                                    + " s etcd answers a write that waits there with `request timed out`",
+                            "choose a quiet hour, and have the load balancer of the API servers check /readyz, so that"
+                                    + " it avoids one whose member pauses")
+                    .asWarning();
+            return new StepPlan.Planned(
                     actions.list(),
-                    List.of("it pauses for " + (parameters.compacted() ? "up to " : "about ")
-                            + Math.ceilDiv(database.inUse(), RATE) + " s at 100 MB/s: " + sizes));
+                    Map.of(),
+                    List.of(pause + ": " + sizes),
+                    List.of(),
+                    brief ? List.of() : List.of(warning),
+                    false);
         });
     }
 }
