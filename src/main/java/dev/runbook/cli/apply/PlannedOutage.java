@@ -51,7 +51,6 @@ record PlannedOutage(Optional<OutageForecast> forecast) {
             terminal.emit(OutageLineMapper.of(predicted));
             if (!terminal.json()) {
                 terminal.line(OutageText.of(predicted));
-                terminal.line("");
             }
         });
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What a restore would delete, restore and revert, shown before the confirmation. A failure here is shown and blocks nothing. */
 final class RestoreImpact {
@@ -23,6 +24,7 @@ final class RestoreImpact {
     private Map<Consequence, List<String>> consequences = Map.of();
     private Supplier<List<String>> reading = List::of;
     private List<String> lines = List.of();
+    private Optional<List<String>> overview = Optional.empty();
 
     RestoreImpact(PlanPreparation.Result.Ready ready) {
         this.ready = ready;
@@ -48,15 +50,14 @@ final class RestoreImpact {
     }
 
     /** Shows it to the operator. */
-    void show(Terminal terminal) {
+    void show(Terminal terminal, boolean details) {
         lines = reading.get();
-        if (!terminal.json() && !lines.isEmpty()) {
-            terminal.lines(lines);
-            terminal.line("");
+        if (!terminal.json()) {
+            terminal.lines(details ? lines : overview.orElse(lines));
         }
     }
 
-    /** What was shown to the operator, or is to be written. */
+    /** With all details, for pages and saved plans. */
     List<String> shown() {
         return lines;
     }
@@ -73,13 +74,10 @@ final class RestoreImpact {
     }
 
     private List<String> lines() {
-        var given = Optional.ofNullable(ready.call().inputs().get("snapshot"));
-        if (given.isEmpty()
-                || ready.plan().steps().stream().noneMatch(step -> step.type().equals("restore"))) {
+        if (sent().isEmpty()) {
             return List.of();
         }
-        // A compressed snapshot is sent as a decompressed copy.
-        var snapshot = sent().orElseGet(() -> Path.of(given.get()));
+        var snapshot = sent().orElseThrow();
         var counts = new DiffCounts();
         var lines = new ArrayList<String>();
         try {
@@ -91,8 +89,12 @@ final class RestoreImpact {
                 aftercare.accept(change);
             })) {
                 case LiveDiff.Result.Compared(var host, var revision, var mirrorPods) -> {
-                    lines.addAll(DiffView.lines(counts));
                     consequences = aftercare.consequences(mirrorPods::contains);
+                    overview = Optional.of(
+                            Stream.of(lines, DiffView.overview(counts), AftercareText.overview(consequences))
+                                    .flatMap(List::stream)
+                                    .toList());
+                    lines.addAll(DiffView.lines(counts));
                     lines.addAll(AftercareText.lines(consequences));
                     lines.add("Compared with " + host + " at revision " + revision + "; `runbook snapshot diff "
                             + snapshot + " --live -i INVENTORY` lists the objects.");

@@ -27,4 +27,12 @@ public final class AftercareText {
         });
         return lines;
     }
+
+    /** One line for each: how many objects, and what to do, since some of that must be done before the restore. */
+    public static List<String> overview(Map<Consequence, List<String>> consequences) {
+        return consequences.entrySet().stream()
+                .map(each -> "  " + each.getKey().what() + " ("
+                        + each.getValue().size() + "): " + each.getKey().next())
+                .toList();
+    }
 }

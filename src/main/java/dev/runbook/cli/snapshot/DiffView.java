@@ -13,14 +13,24 @@ import dev.runbook.report.line.SnapshotDiffLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The view of what a restore would delete, restore and revert. */
 public final class DiffView implements Consumer<KeyChange> {
+    /** Kinds in a line of the overview. */
+    private static final int NAMED = 5;
+
+    /** The most numerous, and the least missed: they come last. */
+    private static final Set<String> RECREATED =
+            Set.of("events", "leases", "masterleases", "pods", "replicasets", "endpoints", "endpointslices");
+
     private final Terminal terminal;
     private final boolean summary;
     private final ObjectOptions objects;
@@ -56,7 +66,7 @@ public final class DiffView implements Consumer<KeyChange> {
                 + SnapshotAge.youngest(snapshot)
                         .map(instant -> "taken after " + instant + ", when its youngest object was created ("
                                 + HumanText.age(Duration.between(instant, Instant.now())) + " ago)")
-                        .orElse("of unknown age, because no object in it has a creation time");
+                        .orElse("of unknown age, because its newest keys have no creation time");
     }
 
     @Override
@@ -145,6 +155,33 @@ public final class DiffView implements Consumer<KeyChange> {
                 + counts.total(KeyChange.Effect.RESTORED) + " and revert "
                 + counts.total(KeyChange.Effect.REVERTED) + " to an older version.");
         return lines;
+    }
+
+    /** A line for each effect, however many namespaces there are. */
+    public static List<String> overview(DiffCounts counts) {
+        return List.of(
+                "A restore would delete " + byKind(counts, KeyChange.Effect.DELETED) + ",",
+                "  restore " + byKind(counts, KeyChange.Effect.RESTORED) + ",",
+                "  and revert " + byKind(counts, KeyChange.Effect.REVERTED) + ".");
+    }
+
+    private static String byKind(DiffCounts counts, KeyChange.Effect effect) {
+        var kinds = new TreeMap<String, Long>();
+        counts.byResource()
+                .forEach((place, effects) -> kinds.merge(
+                        place.resource().isEmpty() ? "other keys" : place.resource(),
+                        effects.getOrDefault(effect, 0L),
+                        Long::sum));
+        var all = kinds.entrySet().stream()
+                .filter(kind -> kind.getValue() > 0)
+                .sorted(Comparator.comparing((Map.Entry<String, Long> kind) -> RECREATED.contains(kind.getKey()))
+                        .thenComparingLong(kind -> -kind.getValue()))
+                .map(kind -> kind.getValue() + " " + kind.getKey())
+                .toList();
+        return all.isEmpty()
+                ? "nothing"
+                : String.join(", ", all.subList(0, Math.min(NAMED, all.size())))
+                        + (all.size() > NAMED ? " and other kinds: " + counts.total(effect) + " objects" : "");
     }
 
     private static LineVocabulary.Effect effect(KeyChange.Effect effect) {

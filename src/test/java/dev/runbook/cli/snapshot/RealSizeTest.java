@@ -48,7 +48,8 @@ class RealSizeTest {
                         "snapshot=" + snapshot,
                         "-e",
                         "allow=snapshot-of-other-members,quota-too-small"))
-                .contains("revision " + status[1] + ", taken after 2026-01-01T00:00:09Z");
+                .contains("revision " + status[1] + ", taken after 2026-01-01T00:00:09Z")
+                .satisfies(plan -> assertThat(plan.lines()).hasSizeLessThanOrEqualTo(60));
     }
 
     private String run(String... arguments) {
