@@ -8,10 +8,10 @@ import dev.runbook.cli.options.NodeOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.snapshot.FetchedBackups;
-import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.saved.SavedPlan;
+import java.nio.file.Files;
 import java.time.Clock;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -55,24 +55,25 @@ public final class ApplyCommand implements Callable<Integer> {
         var run = new ApplyRun(reporting, clock, store);
         var settings = new ApplyRun.Settings(confirmation.yes(), timings, true, details.shown(), completeness.strict());
         var connections = nodes.connections();
-        var backups = new FetchedBackups(
-                reporting.terminal(), new StoreAccess(keys, connections), store.fetchedFolder(clock));
-        var code = reporting.run(() -> {
-            var saved = PlanFile.find(target.runbook());
-            return saved.isPresent()
-                    ? run.apply(unchanged(saved.get()), target.inventories(), connections, settings)
-                    : run.apply(target.request().with(backups), connections, settings);
-        });
-        // A run that can be resumed may have to send them once more.
-        if (code != ExitCode.INTERRUPTED && code != ExitCode.STUCK) {
-            backups.close();
-        } else if (backups.isUsed()) {
-            reporting
-                    .terminal()
-                    .note("What was fetched stays in " + backups.folder()
-                            + ", not encrypted: remove it once the run has ended.");
+        var identity = NewRun.fresh(store, clock);
+        try (var backups = new FetchedBackups(
+                reporting.terminal(), new StoreAccess(keys, connections), store.fetchedFolder(identity.id()))) {
+            try {
+                return reporting
+                        .run(() -> {
+                            var saved = PlanFile.find(target.runbook());
+                            return saved.isPresent()
+                                    ? run.apply(unchanged(saved.get()), target.inventories(), connections, settings)
+                                    : run.apply(target.request().with(backups), identity, connections, settings);
+                        })
+                        .number();
+            } finally {
+                // A run that has ended has removed them; one that can be resumed may have to send them once more.
+                if (Files.exists(store.journalOf(identity.id()))) {
+                    backups.keep();
+                }
+            }
         }
-        return code.number();
     }
 
     /** A saved plan is applied as it was confirmed. */

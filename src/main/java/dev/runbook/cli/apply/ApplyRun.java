@@ -70,7 +70,11 @@ public final class ApplyRun {
 
     public ExitCode apply(Request request, ConnectionOptions connections, Settings settings)
             throws UsageError, IOException {
-        var run = NewRun.fresh(store, clock);
+        return apply(request, NewRun.fresh(store, clock), connections, settings);
+    }
+
+    ExitCode apply(Request request, RunIdentity run, ConnectionOptions connections, Settings settings)
+            throws UsageError, IOException {
         var prepared = prepare(request, run, connections, settings);
         if (!(prepared instanceof PlanPreparation.Result.Lacking(var first, var file, var _))) {
             return proceed(prepared, settings);
@@ -119,7 +123,7 @@ public final class ApplyRun {
                                 ready.plan(),
                                 () -> {
                                     outage.show(terminal);
-                                    impact.show(terminal);
+                                    impact.show(terminal, settings.details());
                                 },
                                 settings.details());
                     }
@@ -186,6 +190,7 @@ public final class ApplyRun {
                 view.afterwards(AbsentHosts.afterwards(plan.warnings()), superseded.supersededBy(run));
             }
             view.stillLocked(executor.stillLocked());
+            store.removeFetched(run);
             SimulatedNodes.conclude(ready.fleet(), terminal);
             return code;
         }

@@ -20,6 +20,7 @@ import dev.runbook.report.line.InvocationLine;
 import dev.runbook.report.line.LineVocabulary;
 import dev.runbook.report.page.PlanPage;
 import dev.runbook.saved.SavedPlan;
+import dev.runbook.step.RunIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -80,20 +81,21 @@ public final class PlanCommand implements Callable<Integer> {
     private ExitCode plan(ReportCollector reporting, Clock clock) throws UsageError, IOException {
         var terminal = reporting.terminal();
         var store = RunStore.ofEnvironment();
-        var backups =
-                new FetchedBackups(terminal, new StoreAccess(keys, nodes.connections()), store.fetchedFolder(clock));
-        var code = plan(reporting, clock, store, options.target().request().with(backups));
-        if (file == null) {
-            backups.close();
-        } else if (backups.isUsed()) {
-            terminal.note("The plan needs the fetched backup in " + backups.folder() + ": remove it after the run.");
+        var run = NewRun.fresh(store, clock);
+        try (var backups = new FetchedBackups(
+                terminal, new StoreAccess(keys, nodes.connections()), store.fetchedFolder(run.id()))) {
+            var code = plan(
+                    reporting, clock, store, run, options.target().request().with(backups));
+            if (file != null && (code == ExitCode.DONE || code == ExitCode.CHANGES)) {
+                backups.keep();
+            }
+            return code;
         }
-        return code;
     }
 
-    private ExitCode plan(ReportCollector reporting, Clock clock, RunStore store, Request request) throws UsageError {
+    private ExitCode plan(ReportCollector reporting, Clock clock, RunStore store, RunIdentity run, Request request)
+            throws UsageError {
         var terminal = reporting.terminal();
-        var run = NewRun.fresh(store, clock);
         return switch (new PlanPreparation(reporting, clock, HostNodes::open, completeness.strict())
                 .prepare(request, nodes.connections(), run)) {
             case PlanPreparation.Result.Stopped(var code) -> code;
@@ -110,7 +112,7 @@ public final class PlanCommand implements Callable<Integer> {
                             ready.plan(),
                             () -> {
                                 outage.show(terminal);
-                                impact.show(terminal);
+                                impact.show(terminal, details.shown());
                             },
                             details.shown());
                     terminal.line("Nothing was changed.");
@@ -149,7 +151,7 @@ public final class PlanCommand implements Callable<Integer> {
             throw new UsageError("no plan to be saved without a " + name + "; try `runbook apply "
                     + source.request().runbook() + " -e to=FILE`, then this with -e " + name + "=FILE");
         }
-        var code = plan(reporting, clock, store, source.writing(target));
+        var code = plan(reporting, clock, store, NewRun.fresh(store, clock), source.writing(target));
         if (code == ExitCode.DONE || code == ExitCode.CHANGES) {
             reporting
                     .terminal()

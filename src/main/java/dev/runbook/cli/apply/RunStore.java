@@ -1,5 +1,6 @@
 package dev.runbook.cli.apply;
 
+import dev.runbook.cli.terminal.ScratchFolder;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
@@ -11,7 +12,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -51,10 +51,18 @@ public final class RunStore {
         return folder.resolve("browse.log");
     }
 
-    /** Where one invocation puts backups that it fetches from a store. */
-    Path fetchedFolder(Clock clock) {
-        return folder.resolve("fetched")
-                .resolve(clock.millis() + "-" + ProcessHandle.current().pid());
+    /** Where a run has what it is to send to hosts, from its plan to its end: backups and keys, not encrypted. */
+    Path fetchedFolder(String run) {
+        // With a prefix, so that a path that is given for a run names no other folder.
+        return folder.resolve("fetched").resolve("run-" + run);
+    }
+
+    /** Unless the run has yet to begin, or can be resumed. */
+    public void removeFetched(String run) throws UsageError, IOException {
+        if (Files.exists(fetchedFolder(run))
+                && JournalFile.fold(events(run).orElse(List.of())).phase() == RunState.Phase.ENDED) {
+            new ScratchFolder(fetchedFolder(run)).close();
+        }
     }
 
     public Path folderOf(String run) {

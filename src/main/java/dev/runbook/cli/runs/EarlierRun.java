@@ -130,6 +130,7 @@ record EarlierRun(
                 outcome = held.handedOver(operation.apply(executor));
             }
             view.stillLocked(executor.stillLocked());
+            store.removeFetched(run);
             return Optional.of(outcome);
         }
     }

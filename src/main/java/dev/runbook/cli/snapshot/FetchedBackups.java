@@ -44,6 +44,8 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
     /** Decompressed copies by their files. */
     private final Map<Path, Path> unpacked = new HashMap<>();
 
+    private boolean kept;
+
     /** @param folder of this invocation alone; made when the first backup is fetched */
     public FetchedBackups(Terminal terminal, StoreAccess access, Path folder) {
         this.terminal = terminal;
@@ -181,18 +183,18 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /** Whether anything was fetched. */
-    public synchronized boolean isUsed() {
-        return Files.exists(folder);
-    }
-
-    public Path folder() {
-        return folder;
+    /** Leaves what was fetched to a run that has not ended. */
+    public void keep() {
+        kept = true;
+        if (Files.exists(folder)) {
+            terminal.note("The backup or keys that this run sends stay in " + folder
+                    + ", not encrypted, until it has ended on this machine. Remove them if it never will.");
+        }
     }
 
     @Override
     public void close() throws IOException {
-        if (isUsed()) {
+        if (!kept) {
             new ScratchFolder(folder).close();
         }
     }

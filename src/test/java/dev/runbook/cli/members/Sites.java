@@ -142,10 +142,18 @@ final class Sites implements AutoCloseable {
                 .containsAll(keys)
                 .filteredOn(key -> (key + fresh.get(hosts.getFirst(), key)).contains(subnet))
                 .containsExactly("/registry/configmaps/default/monitoring");
+        assertThat(List.of("kube-public/cluster-info", "kube-system/kube-proxy", "kube-system/kubeadm-config"))
+                .allSatisfy(map -> assertThat(
+                                String.valueOf(fresh.get(hosts.getFirst(), "/registry/configmaps/" + map)))
+                        .containsAnyOf("api.example:6443", hosts.getFirst().address() + ":6443"));
         assertThat(report.stdout())
                 .contains(
                         "next: keys with an old address: /registry/configmaps/default/monitoring;",
                         "next: workers: worker1;");
+        assertNoKeyIsLeft();
+    }
+
+    void assertNoKeyIsLeft() throws IOException {
         scan.look(folder.resolve("state"));
         assertThat(scan.found()).isEmpty();
     }
