@@ -8,6 +8,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.load.Loaded;
 import dev.runbook.load.Loader;
+import dev.runbook.load.SourceRunbook;
 import dev.runbook.schedule.CronSchedule;
 import dev.runbook.schedule.InvalidSchedule;
 import dev.runbook.schedule.KubernetesSchedule;
@@ -120,6 +121,8 @@ final class RenderCommand implements Callable<Integer> {
                     terminal.problems(ok.warnings());
                     last = Optional.of(ok);
                 }
+                case Loaded.Failed failed
+                when SourceRunbook.needed(request, failed).isPresent() -> last = failed.readable();
                 case Loaded.Failed(var problems, var _) -> {
                     terminal.problems(problems);
                     return Optional.empty();

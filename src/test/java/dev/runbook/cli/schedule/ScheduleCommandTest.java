@@ -54,6 +54,24 @@ class ScheduleCommandTest {
                 .contains("systemd says", "Mon..Fri 02:30");
     }
 
+    @Test
+    void anInputThatEachRunMakesItselfIsNotMissing() {
+        assertThat(new Program(folder)
+                        .run(
+                                "schedule",
+                                "render",
+                                Program.shipped("make-room.yml").toString(),
+                                "-i",
+                                Program.home().resolve("inventory/stacked.yml").toString(),
+                                "--cron",
+                                "--at",
+                                "@daily")
+                        .expect(ExitCode.DONE)
+                        .stdout())
+                .contains("make-room.yml")
+                .doesNotContain("snapshot=");
+    }
+
     private ProgramResult render(String... options) {
         var arguments = new ArrayList<>(List.of(
                 "schedule",
