@@ -36,7 +36,7 @@ public sealed interface Query {
      */
     record ProcessorWait(String program) implements Query {}
 
-    /** Space that is free to root on the file system of the nearest existing parent: {@link Answer.Bytes}. */
+    /** Free space on the file system of the nearest existing parent, without the reserve of root, which a member may not use: {@link Answer.Bytes}. */
     record FreeSpace(String path) implements Query {}
 
     /** Bytes that a tree takes: {@link Answer.Bytes}, or {@link Answer.Missing}. */

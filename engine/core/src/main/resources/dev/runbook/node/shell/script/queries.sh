@@ -167,7 +167,7 @@ rb_free_space() { # path
         rb_parent "$rb_near"
         rb_near=$rb_folder
     done
-    stat -f -c '%f %S' -- "$rb_near"
+    stat -f -c '%a %S' -- "$rb_near"
 }
 
 rb_tree_size() { # path seconds
