@@ -83,18 +83,12 @@ public final class History implements AutoCloseable {
             var kept = files.read(snapshot);
             index = (kept.isPresent() ? kept.get() : make(place))
                     .stream()
-                            .map(entry -> entry.equals(seen.get(entry.key()))
-                                    ? seen.getOrDefault(entry.key(), entry)
-                                    : remember(entry))
+                            .map(entry ->
+                                    seen.merge(entry.key(), entry, (known, _) -> known.equals(entry) ? known : entry))
                             .toList();
             indexes.put(snapshot, index);
         }
         return index;
-    }
-
-    private IndexEntry remember(IndexEntry entry) {
-        seen.put(entry.key(), entry);
-        return entry;
     }
 
     private List<IndexEntry> make(int place) throws IOException, BadSnapshot {

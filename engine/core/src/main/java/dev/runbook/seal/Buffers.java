@@ -2,9 +2,8 @@ package dev.runbook.seal;
 
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** A few buffers between two threads of a stream, so that both work at the same time and neither is far ahead. */
 final class Buffers {
@@ -14,15 +13,8 @@ final class Buffers {
     private static final int SIZE = 1 << 18;
     private static final int COUNT = 4;
 
-    /** How often a thread that waits looks whether the other one has ended. */
-    private static final long LOOK_MILLIS = 100;
-
-    private final BlockingQueue<ByteBuffer> empty = new ArrayBlockingQueue<>(COUNT);
-
-    /** There is a place for each buffer, and one for the end. */
-    private final BlockingQueue<ByteBuffer> filled = new ArrayBlockingQueue<>(COUNT + 1);
-
-    private volatile boolean ended;
+    private final BlockingQueue<ByteBuffer> empty = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ByteBuffer> filled = new LinkedBlockingQueue<>();
 
     Buffers() {
         for (int each = 0; each < COUNT; each++) {
@@ -32,7 +24,8 @@ final class Buffers {
 
     /** Nothing waits for this thread any more. What it has filled can still be taken. */
     void end() {
-        ended = true;
+        empty.add(END);
+        filled.add(END);
     }
 
     /** A buffer to be filled, or {@link #END}. */
@@ -56,15 +49,14 @@ final class Buffers {
         }
     }
 
-    private ByteBuffer next(BlockingQueue<ByteBuffer> queue) throws InterruptedIOException {
+    private static ByteBuffer next(BlockingQueue<ByteBuffer> queue) throws InterruptedIOException {
         try {
-            while (true) {
-                boolean last = ended;
-                var next = last ? queue.poll() : queue.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-                if (next != null || last) {
-                    return next == null ? END : next;
-                }
+            var next = queue.take();
+            if (next.capacity() == 0) {
+                // For whoever asks again.
+                queue.add(END);
             }
+            return next;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
