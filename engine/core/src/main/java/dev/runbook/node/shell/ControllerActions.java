@@ -70,10 +70,9 @@ final class ControllerActions {
                 return Optional.of(send.source() + " has changed: it had " + send.size() + " bytes");
             }
             try (var shell = node.openBulkShell()) {
-                if (loaded(send, shell, moved, waits)) {
-                    return Optional.empty();
-                }
-                if (send.sharedAt().isPresent() && fetched(send, shell, moved, waits)) {
+                if (loaded(send, shell, moved, waits)
+                        || (send.sharedAt().isPresent() && fetched(send, shell, moved, waits))) {
+                    moved.accept(send.size());
                     return Optional.empty();
                 }
                 return new FileSending(send, shell, grace).perform(moved);

@@ -13,6 +13,9 @@ final class HostNow {
     private static final Duration RATE_WINDOW = Duration.ofSeconds(5);
     private static final Duration RATE_STEP = Duration.ofMillis(200);
 
+    /** A host that fetches a file itself tells every 2 s how far it is: until then no news is no stall. */
+    private static final Duration TOLD_WITHIN = Duration.ofMillis(2500);
+
     /** A log is asked only now and then, so it says what is due a little before its time. */
     private static final Duration EARLY = Duration.ofMillis(150);
 
@@ -130,7 +133,9 @@ final class HostNow {
             samples.removeFirst();
         }
         var first = samples.getFirst();
-        long milliseconds = Duration.between(first.at(), now).toMillis();
+        var last = samples.getLast().at();
+        long milliseconds = Duration.between(first.at(), now.isBefore(last.plus(TOLD_WITHIN)) ? last : now)
+                .toMillis();
         return milliseconds < 500
                 ? OptionalLong.empty()
                 : OptionalLong.of((bytes - first.bytes()) * 1000 / milliseconds);

@@ -168,6 +168,18 @@ class LiveRunTest {
     }
 
     @Test
+    void aHostThatTellsEveryTwoSecondsHasItsTrueRate() {
+        var transcript = new LiveTranscript().step(0, "restore", "m1");
+        transcript.begins(0, "m1", 2, SEND);
+        for (int second = 0; second <= 10; second += 2) {
+            transcript.at(second).moves("m1", second * 10_000_000L, OptionalLong.of(135_000_000));
+        }
+        transcript.at(11);
+        assertThat(transcript.run().due().getFirst().moved().orElseThrow().bytesPerSecond())
+                .hasValue(10_000_000);
+    }
+
+    @Test
     void programsReadTheSame() {
         var transcript = new LiveTranscript().step(0, "restore", "m1", "m2");
         transcript.begins(0, "m1", 2, SEND).begins(0, "m2", 1, GONE).sees("m2", "container 5be0 runs");
