@@ -27,6 +27,7 @@ inputs:
 
 steps:
   - name: Give the new host certificates, configuration and manifests
+    id: made
     hosts: ${{ inputs.member }}
     make-control-plane:
       replaces: ${{ inputs.leaves }}
@@ -67,6 +68,13 @@ steps:
       - rule: RB108
         reason: What clients write through it is in the other members too, so a rollback loses nothing.
 
+  # Only where --etcd-servers lists members: kubeadm's API servers use the one beside them.
+  - name: Let the other API servers use the new member instead of the old one
+    when: host.name != inputs.leaves && host.name != inputs.member
+    update-etcd-servers:
+      add: ${{ inputs.member }}
+      remove: ${{ inputs.leaves }}
+
   - name: Move the leadership away from the old member
     hosts: ${{ inputs.leaves }}
     move-leader:
@@ -81,6 +89,14 @@ steps:
   - name: Stop the old member
     hosts: ${{ inputs.leaves }}
     stop-etcd:
+
+  # A name, a load balancer or a virtual address may have led to the old host alone.
+  - name: Verify that clients still reach the API
+    hosts: ${{ inputs.member }}
+    when: '!("endpoint-leaves" in inputs.allow)'
+    timeout: 1m
+    wait-for:
+      url: https://${{ steps.made.endpoint }}/readyz
 
   # A member that left the list cannot return with its data, so from here on the run only continues.
   - name: Commit

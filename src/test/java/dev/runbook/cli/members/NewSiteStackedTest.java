@@ -94,16 +94,12 @@ class NewSiteStackedTest {
                     .isLessThan(15);
 
             beginWrites(hosts, "0.1");
-            var failed = sites.apply(
-                            RunbookText.shipped("move.yml")
-                                    .before("Commit", failing("false"))
-                                    .writeTo(folder),
-                            hosts.subList(0, 4),
-                            "leaves=new1",
-                            "member=new4")
+            resolveEndpoint(hosts.get(3), hosts.getFirst());
+            var failed = sites.apply(Program.shipped("move.yml"), hosts.subList(0, 4), "leaves=new1", "member=new4")
                     .expect(ExitCode.ROLLED_BACK);
-            assertThat(failed.stdout()).contains("(Run false)");
+            assertThat(failed.stdout()).contains("(Verify that clients still reach the API)");
             for (int leaves = 1; leaves <= 3; leaves++) {
+                resolveEndpoint(hosts.get(leaves + 2), hosts.get(3));
                 sites.apply(
                                 Program.shipped("move.yml"),
                                 hosts.subList(leaves - 1, leaves + 3),
@@ -164,8 +160,15 @@ class NewSiteStackedTest {
             }
             result.expect(ExitCode.DONE);
             sites.fresh().awaitHealthy(Duration.ofMinutes(1));
+            sites.assertNoKeyIsLeft();
             assertThat(sites.stored()).isNotEmpty().isEqualTo(stored);
         }
+    }
+
+    private static void resolveEndpoint(FleetNode on, FleetNode to) {
+        on.exec("others=$(grep -v api.example /etc/hosts); printf '%s\\n' \"$others\" '" + to.address()
+                        + " api.example' >/etc/hosts")
+                .require("name the endpoint");
     }
 
     private static String failing(String line) {

@@ -10,8 +10,10 @@ import java.util.List;
  * @param predicted its facts once it has all that, with the manifests
  * @param name of its node and its member
  * @param origin whose files it gets, for the plan
+ * @param endpoint host and port at which clients reach the API
  * @param folders that it lacks, parents first
  * @param registers whether its kubelet creates a Node object
+ * @param tainted whether that keeps other pods away
  * @param rotates whether its kubelet renews its own certificate
  */
 public record NewHost(
@@ -19,10 +21,12 @@ public record NewHost(
         String name,
         String address,
         String origin,
+        String endpoint,
         List<String> folders,
         List<Copied> files,
         Certificates certificates,
         boolean registers,
+        boolean tainted,
         boolean rotates) {
     public NewHost {
         folders = List.copyOf(folders);

@@ -2,6 +2,7 @@ package dev.runbook.model;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The files of a stacked kubeadm host of which a host with another name and address is made. */
@@ -9,6 +10,7 @@ public final class KubeadmFiles {
     public static final String FOLDER = "/etc/kubernetes";
     public static final String PKI = FOLDER + "/pki";
     public static final String MANIFESTS = FOLDER + "/manifests";
+    public static final String API_SERVER = MANIFESTS + "/kube-apiserver.yaml";
     public static final String KUBELET = "/var/lib/kubelet/config.yaml";
 
     /** The same on every host of a control plane. */
@@ -38,17 +40,29 @@ public final class KubeadmFiles {
             .flatMap(List::stream)
             .toList();
 
+    private static final String TAKES = "its files make no host with another name or address, which takes ";
+
     private KubeadmFiles() {}
 
     private static List<String> in(String folder, String names) {
         return Stream.of(names.split(" ")).map(name -> folder + "/" + name).toList();
     }
 
-    /** Whether a host's files are enough, as a clause. */
-    public static String verdict(Collection<String> paths) {
-        var lacking = NEEDED.stream().filter(path -> !paths.contains(path)).toList();
-        return lacking.isEmpty()
-                ? "its files are enough for hosts with other names and addresses (runbooks/restore-elsewhere.yml)"
-                : "its files make no host with another name or address, which takes " + String.join(", ", lacking);
+    /** Which files a host lacks, as a clause. */
+    public static Optional<String> lack(Collection<String> paths) {
+        return Optional.of(NEEDED.stream().filter(path -> !paths.contains(path)).toList())
+                .filter(lacking -> !lacking.isEmpty())
+                .map(lacking -> TAKES + String.join(", ", lacking));
+    }
+
+    /** Why no other host can be made of one with these files and this manifest of its API server, as a clause. */
+    public static Optional<String> obstacle(Collection<String> paths, String apiServer) {
+        boolean usual = apiServer.contains("--tls-cert-file=" + PKI + "/apiserver.crt")
+                && apiServer.matches("(?s).*--advertise-address=\\d+\\..*");
+        return lack(paths)
+                .or(() -> usual
+                        ? Optional.empty()
+                        : Optional.of(
+                                TAKES + "an API server with kubeadm's certificate and an IPv4 --advertise-address"));
     }
 }

@@ -41,6 +41,10 @@ final class ModelHost {
     /** As an admission configuration names further files. */
     private static final Pattern NAMED = Pattern.compile(KubeadmFiles.FOLDER + "(/[\\w-][\\w.-]*)+");
 
+    /** Lines that say where the host itself is. In others its address is that of something else, such as a proxy or the issuer of tokens. */
+    private static final Pattern OF_ITSELF = Pattern.compile(
+            "--([\\w-]*(advertise|listen|bind)[\\w-]*|address|etcd-servers)=|^\\s*(host|address|healthzBindAddress):|kubeadm\\.kubernetes\\.io/");
+
     private final String host;
     private final SortedMap<String, FileFacts> files = new TreeMap<>();
     private final Needs needs = new Needs();
@@ -56,15 +60,13 @@ final class ModelHost {
     ModelHost(String host, FileSource source) throws ConfigProblem, NodeUnreachable {
         this.host = host;
         read(source, Stream.of(KubeadmFiles.NEEDED, OF_KUBELET, List.of(ADMIN)).flatMap(List::stream));
-        if (!files.keySet().containsAll(KubeadmFiles.NEEDED)) {
-            throw new ConfigProblem(KubeadmFiles.verdict(files.keySet()));
+        var obstacle = KubeadmFiles.obstacle(files.keySet(), text(KubeadmFiles.API_SERVER));
+        if (obstacle.isPresent()) {
+            throw new ConfigProblem(obstacle.get());
         }
         HostSurvey.PODS.forEach(pod -> PodNeeds.add(needs, pod, text(manifest(pod)), Optional.empty()));
-        if (!flag("tls-cert-file").equals(Optional.of(KubeadmFiles.PKI + "/apiserver.crt"))
-                || flag("advertise-address").isEmpty()) {
-            throw new ConfigProblem(
-                    "its API server has no --advertise-address, or another certificate than the one that kubeadm"
-                            + " issues");
+        if (flag("advertise-address").isEmpty()) {
+            throw new ConfigProblem("the flags of its API server cannot be read");
         }
         member = MemberConfig.fromManifest(manifest("etcd"), StaticPodManifest.parse(text(manifest("etcd"))));
         read(
@@ -115,6 +117,11 @@ final class ModelHost {
 
     String host() {
         return host;
+    }
+
+    /** kubeadm names a member as its node. */
+    String nodeKey() {
+        return "/registry/minions/" + member.name();
     }
 
     MemberConfig member() {
@@ -169,6 +176,18 @@ final class ModelHost {
                 .toList();
     }
 
+    /** In words, where it has more than one. */
+    Optional<String> otherAddresses() {
+        return addresses().size() > 1
+                ? Optional.of("its API server and its member at " + addresses())
+                : OF_KUBELET.stream()
+                        .flatMap(path -> Pattern.compile("--node-ip=[\\w.:]+,[\\w.:]+")
+                                .matcher(text(path))
+                                .results())
+                        .map(MatchResult::group)
+                        .findFirst();
+    }
+
     /** Where clients reach the API, by the value of cluster-info, else by the administrator's kubeconfig. */
     String endpoint(Optional<byte[]> clusterInfo) {
         return clusterInfo
@@ -200,15 +219,13 @@ final class ModelHost {
         }
     }
 
-    /** A manifest, or a file of the kubelet, for another host. Tokens name their issuer and audience, so these stay. */
+    /** A manifest, or a file of the kubelet, for another host. */
     String adapted(String path, String name, String address) {
         var own = SiteObjects.anyOf(addresses());
         return text(path)
                 .lines()
                 .filter(line -> !line.startsWith("providerID:"))
-                .map(line -> line.matches(".*-(service-account-issuer|api-audiences)=.*")
-                        ? line
-                        : own.matcher(line).replaceAll(address))
+                .map(line -> OF_ITSELF.matcher(line).find() ? own.matcher(line).replaceAll(address) : line)
                 .map(line -> line.replaceAll("(--hostname-override=)[\\w.-]+", "$1" + name)
                         .replaceAll("(--node-ip=)[\\w.:,]+", "$1" + address)
                         .replaceAll("--provider-id=[^\\s\"]+", ""))

@@ -96,17 +96,19 @@ final class NewHostSurvey {
      * @param gone names and addresses that its certificates are not for
      * @param endpoint at which clients reach the API
      */
-    NewHost survey(ModelHost model, Set<String> gone, String endpoint, SiteSurvey.PrivateFiles copies)
+    NewHost survey(ModelHost model, Set<String> gone, String endpoint, boolean tainted, SiteSurvey.PrivateFiles copies)
             throws ConfigProblem, IOException, NodeUnreachable {
-        if (model.address().contains(":")) {
-            throw new ConfigProblem("its API server advertises an IPv6 address");
-        }
+        model.otherAddresses()
+                .ifPresent(what -> problems.add(NewSite.left(
+                        model.host() + " has " + what + ", and a new host gets one address for all",
+                        "give it the others after the run")));
         int minor = checkPrograms(model);
         var files = new ArrayList<NewHost.Copied>();
         for (var file : model.shared()) {
             var text = ModelHost.OF_KUBELET.contains(file.path())
                     ? model.adapted(file.path(), name, address())
                     : file.text();
+            warnOf(gone, file.path(), text);
             files.add(new NewHost.Copied(
                     file.path(),
                     copies.write(file.path().substring(file.path().lastIndexOf('/') + 1), text),
@@ -123,6 +125,7 @@ final class NewHostSurvey {
                 name,
                 address(),
                 model.host(),
+                endpoint,
                 missingFolders(files),
                 files,
                 new NewHost.Certificates(
@@ -132,6 +135,7 @@ final class NewHostSurvey {
                         List.copyOf(apiNames),
                         names(model, "etcd/server.crt", gone)),
                 !kubelet.contains("register-node=false") && !kubelet.contains("registerNode: false"),
+                tainted,
                 kubelet.contains("rotateCertificates: true"));
         problems.addAll(host.problems());
         return made;
@@ -286,18 +290,22 @@ final class NewHostSurvey {
                     .withFlag("initial-cluster-state", "existing")
                     .text();
         }
-        var old = SiteObjects.anyOf(gone);
-        if (old.matcher(text).find()) {
-            problems.add(NewSite.left(
-                    ModelHost.manifest(pod) + " still names "
-                            + old.matcher(text)
-                                    .results()
-                                    .map(MatchResult::group)
-                                    .distinct()
-                                    .toList(),
-                    "correct it on the new hosts, unless it is the issuer or audience of tokens"));
-        }
+        warnOf(gone, ModelHost.manifest(pod), text);
         return text;
+    }
+
+    private void warnOf(Set<String> gone, String path, String text) {
+        var named = SiteObjects.anyOf(gone)
+                .matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
+        if (!named.isEmpty() && !KubeadmFiles.AUTHORITIES.contains(path)) {
+            problems.add(NewSite.left(
+                    path + " still names " + named,
+                    "correct it on the new hosts, unless that host stays, or it is the issuer or audience of tokens"));
+        }
     }
 
     private MemberFacts member(FileFacts manifest) throws ConfigProblem, NodeUnreachable {

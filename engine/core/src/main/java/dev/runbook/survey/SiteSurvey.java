@@ -122,8 +122,10 @@ public final class SiteSurvey {
         var node = fleet.node(source.host());
         var model = new ModelHost(source.host(), new QueryingNode(node)::readable);
         String endpoint;
+        Optional<byte[]> stored;
         try (var member = node.openMember(source.member().orElseThrow().access())) {
             endpoint = model.endpoint(member.value(SiteObjects.CLUSTER_INFO));
+            stored = member.value(model.nodeKey());
         }
         var own = new TreeSet<>(model.addresses());
         own.add(model.member().name());
@@ -159,7 +161,7 @@ public final class SiteSurvey {
         if (replaced.isEmpty() || !own.contains(ModelHost.hostOf(endpoint))) {
             lead(endpoint);
         }
-        return new NewSite(made(model, own, endpoint), problems, new TreeMap<>(), List.of());
+        return new NewSite(made(model, stored, own, endpoint), problems, new TreeMap<>(), List.of());
     }
 
     private NewSite ofBackup(Path snapshot, Optional<String> given)
@@ -216,7 +218,9 @@ public final class SiteSurvey {
                 endpoint);
         var changes = SiteObjects.changes(store, names, addresses, endpoint);
         changes.left().forEach((why, keys) -> problems.add(left(why, listed(keys))));
-        return new NewSite(made(model, gone, endpoint), problems, changes.written(), changes.removed());
+        var stored =
+                store.find(model.nodeKey().getBytes(StandardCharsets.UTF_8)).map(StoredKey::valueBytes);
+        return new NewSite(made(model, stored, gone, endpoint), problems, changes.written(), changes.removed());
     }
 
     /** Those after which others can be made: at least one. */
@@ -247,11 +251,12 @@ public final class SiteSurvey {
         return usable;
     }
 
-    private Map<String, NewHost> made(ModelHost model, Set<String> gone, String endpoint)
+    private Map<String, NewHost> made(ModelHost model, Optional<byte[]> itsNode, Set<String> gone, String endpoint)
             throws ConfigProblem, IOException, NodeUnreachable {
+        boolean tainted = itsNode.map(SiteObjects::isTainted).orElse(true);
         var made = new HashMap<String, NewHost>();
         for (var host : hosts.entrySet()) {
-            made.put(host.getKey(), host.getValue().survey(model, gone, endpoint, copies));
+            made.put(host.getKey(), host.getValue().survey(model, gone, endpoint, tainted, copies));
         }
         return made;
     }

@@ -48,11 +48,15 @@ public final class BundleCheck {
                                 + host.profile().label() + ")"));
             }
             if (etcdAuthority(host).findAny().isPresent()) {
-                var paths = host.files().listing().keySet();
-                findings.add(new Finding(
-                        paths.containsAll(KubeadmFiles.NEEDED) ? State.OK : State.WARNING,
-                        host.host(),
-                        KubeadmFiles.verdict(paths)));
+                findings.add(KubeadmFiles.obstacle(
+                                host.files().listing().keySet(),
+                                host.files().text(KubeadmFiles.API_SERVER).orElse(""))
+                        .map(why -> new Finding(State.WARNING, host.host(), why))
+                        .orElseGet(() -> new Finding(
+                                State.OK,
+                                host.host(),
+                                "its files are enough for hosts with other names and addresses"
+                                        + " (runbooks/restore-elsewhere.yml)")));
             }
             findings.addAll(own);
         }

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 /** The way of a new host's files: sent and issued in the run's folder, then renamed to their places. A rollback leaves no key there. */
 final class HostSetup {
     private static final Duration ISSUING = Duration.ofMinutes(3);
+    private static final String OF_KUBELET = "/var/lib/kubelet/pki";
 
     private final StepContext context;
     private final NewHost host;
@@ -40,7 +41,11 @@ final class HostSetup {
         if (context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
             actions.add(new ServiceAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
         }
-        host.folders().forEach(folder -> RunFolder.ensure(actions, folder, RunFolder.PUBLIC));
+        for (var folder : host.folders()) {
+            // Any other one may be all that protected its files on the old host.
+            boolean ofKubeadm = KubeadmFiles.NEEDED.stream().anyMatch(path -> path.startsWith(folder + "/"));
+            RunFolder.ensure(actions, folder, ofKubeadm ? RunFolder.PUBLIC : Attributes.PRIVATE_FOLDER);
+        }
         RunFolder.ensure(actions, runFolder);
         RunFolder.ensure(actions, runFolder + "/pki");
         for (var file : host.files()) {
@@ -55,6 +60,13 @@ final class HostSetup {
         }
         var configuration = runFolder + "/kubeadm.yaml";
         write(configuration, configuration());
+        // A kubelet that reaches the API before a rollback gets a key of its own.
+        actions.add(new RunProgram(
+                List.of("mkdir", "-p", OF_KUBELET),
+                Optional.empty(),
+                context.timeoutOr(ISSUING),
+                new RunProgram.ProgramEffect.Undone(
+                        List.of("find", OF_KUBELET, "-name", "kubelet-client-*", "-newer", configuration, "-delete"))));
         issue(issued.stream().filter(path -> !path.endsWith(".conf")), "certs", "all", "--config", configuration);
         issue(
                 issued.stream().filter(path -> path.endsWith(".conf")),
@@ -104,7 +116,7 @@ final class HostSetup {
             apiVersion: kubeadm.k8s.io/%1$s
             kind: InitConfiguration
             localAPIEndpoint: {advertiseAddress: "%2$s", bindPort: %3$d}
-            nodeRegistration: {name: "%4$s", criSocket: "unix:///run/containerd/containerd.sock"}
+            nodeRegistration: {name: "%4$s", criSocket: "unix:///run/containerd/containerd.sock"%10$s}
             ---
             apiVersion: kubeadm.k8s.io/%1$s
             kind: ClusterConfiguration
@@ -122,7 +134,8 @@ final class HostSetup {
                         runFolder,
                         wanted.serviceSubnet(),
                         quoted(wanted.apiNames()),
-                        quoted(wanted.etcdNames()));
+                        quoted(wanted.etcdNames()),
+                        host.tainted() ? "" : ", taints: []");
     }
 
     private static String quoted(List<String> names) {

@@ -5,8 +5,10 @@ import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.NamedStepType;
+import dev.runbook.step.Output;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
+import dev.runbook.step.ValueType;
 import dev.runbook.step.WantedHost;
 import dev.runbook.step.WrittenParameter;
 import java.nio.file.Path;
@@ -60,6 +62,12 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
     }
 
     @Override
+    public List<Output> outputs() {
+        return List.of(
+                new Output("endpoint", ValueType.STRING, "On a new host: HOST:PORT at which clients reach the API."));
+    }
+
+    @Override
     public Effects effects(WrittenParameter parameters) {
         var effects = Effects.of(Effects.Nature.CHANGES).needing(Effects.Need.not(Effect.COMMITTED));
         // With a backup every host is new: nothing runs, and there is no data to be saved.
@@ -109,7 +117,7 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
         var made = host.get();
         return new StepPlan.Planned(
                 new HostSetup(context, made).actions(),
-                Map.of(),
+                Map.of("endpoint", made.endpoint()),
                 List.of(
                         "node " + made.name() + " at " + made.address() + ", with the files of " + made.origin(),
                         "its API server's certificate is also for "

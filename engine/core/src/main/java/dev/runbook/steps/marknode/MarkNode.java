@@ -32,8 +32,8 @@ public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
         super(
                 "mark-node",
                 Parameters.class,
-                "Has kubeadm give the Node of a host from make-control-plane its label and taint, and point its"
-                        + " kubelet.conf at the certificate that the kubelet renews.");
+                "Has kubeadm give the Node of a host from make-control-plane its label, and its taint where the old"
+                        + " one has it, and point its kubelet.conf at the certificate that the kubelet renews.");
     }
 
     @Override

@@ -52,7 +52,7 @@ public final class MoveLeader extends NamedStepType<MoveLeader.Parameters> {
                         ? StepPlan.Planned.nothing(
                                 next.isEmpty() ? "no other member could lead" : "no etcdctl is on this host")
                         : StepPlan.Planned.of(List.of(new MembershipAction.MoveLeader(
-                                cluster.through(member, etcdctl.get()),
+                                new MembershipAction.Through(etcdctl.get(), List.of(member.access())),
                                 answer.get().memberId(),
                                 next.get())));
             }

@@ -151,8 +151,9 @@ final class Placement {
     private List<String> notes() {
         var notes = new ArrayList<String>();
         if (files.containsKey(manifestFolder)) {
-            notes.add(KubeadmFiles.verdict(
-                    files.values().stream().flatMap(List::stream).toList()));
+            notes.add(KubeadmFiles.lack(
+                            files.values().stream().flatMap(List::stream).toList())
+                    .orElse("it has all files for hosts with other names; `runbook backups check` looks into them"));
         }
         if (!owners.isEmpty()) {
             notes.add("some files belong to " + String.join(", ", owners)

@@ -61,6 +61,15 @@ public final class SiteObjects {
      */
     public record KnownNode(String name, boolean controlPlane, String runtime) {}
 
+    /** Whether a Node as it is stored has the taint of a control plane, as kubeadm leaves it; so has one that cannot be read. */
+    public static boolean isTainted(byte[] node) {
+        return tree(node)
+                .map(fields -> fields.at("/spec/taints")
+                        .valueStream()
+                        .anyMatch(taint -> taint.path("key").asString("").startsWith("node-role.kubernetes.io/")))
+                .orElse(true);
+    }
+
     /**
      * Keys by what becomes of them.
      *
@@ -87,7 +96,7 @@ public final class SiteObjects {
     public static List<KnownNode> nodes(StoreView store) throws BadSnapshot {
         var nodes = new ArrayList<KnownNode>();
         store.forEach(key -> key.nameText().startsWith("/registry/minions/"), key -> {
-            var node = tree(key).orElseGet(JsonNodeFactory.instance::objectNode);
+            var node = tree(key.valueBytes()).orElseGet(JsonNodeFactory.instance::objectNode);
             nodes.add(new KnownNode(
                     ObjectKey.of(key.nameText()).name(),
                     node.at("/metadata/labels").has("node-role.kubernetes.io/control-plane"),
@@ -116,7 +125,7 @@ public final class SiteObjects {
                 return;
             }
             if (WITH_ENDPOINT.contains(name)) {
-                tree(key)
+                tree(key.valueBytes())
                         .ifPresentOrElse(
                                 map -> point(name, map, addresses, endpoint), () -> leave(Left.UNREADABLE, name));
             }
@@ -140,7 +149,7 @@ public final class SiteObjects {
                 || (ofNode.matches() && nodes.contains(ofNode.group(1)))
                 || (name.startsWith("/registry/pods/")
                         && MirrorPods.isOne(key.valueBytes())
-                        && tree(key)
+                        && tree(key.valueBytes())
                                 .filter(pod ->
                                         nodes.contains(pod.at("/spec/nodeName").asString("")))
                                 .isPresent());
@@ -174,7 +183,7 @@ public final class SiteObjects {
     private static Optional<Left> outside(StoredKey key) {
         var resource = ObjectKey.of(key.nameText()).resource();
         if (resource.equals("services")) {
-            return tree(key)
+            return tree(key.valueBytes())
                     .filter(service -> service.at("/spec/type").asString("").equals("LoadBalancer"))
                     .map(_ -> Left.LOAD_BALANCER);
         }
@@ -189,9 +198,9 @@ public final class SiteObjects {
     }
 
     /** Empty for what is encrypted or damaged: that is left as it is. */
-    private static Optional<ObjectNode> tree(StoredKey key) {
+    private static Optional<ObjectNode> tree(byte[] value) {
         try {
-            return ObjectTree.of(StoredObject.of(key.valueBytes())).map(ObjectTree::fields);
+            return ObjectTree.of(StoredObject.of(value)).map(ObjectTree::fields);
         } catch (IOException damaged) {
             return Optional.empty();
         }

@@ -1,0 +1,78 @@
+package dev.runbook.survey;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.runbook.facts.FileFacts;
+import dev.runbook.model.Attributes;
+import dev.runbook.model.KubeadmFiles;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** What of an old host's files is changed for a new one. */
+class ModelHostTest {
+    private static final String API_SERVER = """
+        kind: Pod
+        metadata:
+          annotations:
+            kubeadm.kubernetes.io/kube-apiserver.advertise-address.endpoint: OWN:6443
+        spec:
+          containers:
+          - name: kube-apiserver
+            image: registry.k8s.io/kube-apiserver:v1.36.2
+            command:
+            - kube-apiserver
+            - --advertise-address=OWN
+            - --etcd-servers=https://OWN:2379,https://10.0.0.11:2379
+            - --oidc-issuer-url=https://10.0.0.1:32000
+            - --service-account-issuer=https://10.0.0.1:6443
+            - --tls-cert-file=/etc/kubernetes/pki/apiserver.crt
+            env:
+            - name: HTTPS_PROXY
+              value: 10.0.0.1:3128
+            livenessProbe:
+              httpGet:
+                host: OWN
+        """;
+    private static final String ETCD = """
+        kind: Pod
+        spec:
+          containers:
+          - name: etcd
+            image: registry.k8s.io/etcd:3.6.8-0
+            command:
+            - etcd
+            - --name=cp1
+            - --data-dir=/var/lib/etcd
+            - --initial-advertise-peer-urls=https://10.0.0.1:2380
+            volumeMounts: [{name: data, mountPath: /var/lib/etcd}]
+          volumes: [{name: data, hostPath: {path: /var/lib/etcd}}]
+        """;
+
+    private static ModelHost at(String address) throws Exception {
+        var texts =
+                Map.of(KubeadmFiles.API_SERVER, API_SERVER.replace("OWN", address), ModelHost.manifest("etcd"), ETCD);
+        return new ModelHost(
+                "cp1",
+                paths -> paths.stream()
+                        .map(path -> new FileFacts(path, texts.getOrDefault(path, ""), Attributes.PRIVATE_FILE))
+                        .toList());
+    }
+
+    @Test
+    void itsAddressChangesOnlyWhereItMeansTheHostItself() throws Exception {
+        assertThat(at("10.0.0.1").adapted(KubeadmFiles.API_SERVER, "new1", "10.9.0.1"))
+                .isEqualTo(API_SERVER.replace("OWN", "10.9.0.1"));
+    }
+
+    @Test
+    void aSecondNetworkIsNamed() throws Exception {
+        assertThat(at("10.0.0.1").otherAddresses()).isEmpty();
+        assertThat(at("192.0.2.1").otherAddresses()).contains("its API server and its member at [192.0.2.1, 10.0.0.1]");
+    }
+
+    @Test
+    void noHostIsMadeAfterOneThatAdvertisesIpv6() {
+        assertThatThrownBy(() -> at("2001:db8::1")).hasMessageContaining("an IPv4 --advertise-address");
+    }
+}
