@@ -64,7 +64,7 @@ steps:
       flags:
         initial-cluster: ${{ steps.joined.initial_cluster }}
 
-  # Every member has one cluster ID, one leader and one HashKV, and none is a learner.
+  # Every member has one cluster ID, one leader and, up to 100 MB, one HashKV, and none is a learner.
   - name: Verify every member
     verify:
       etcd: true

@@ -196,9 +196,14 @@ public sealed interface Probe {
         }
     }
 
+    /** For members that are each proven alone, with databases of this many bytes. */
+    static Probe agreement(List<EtcdAccess> members, long databaseBytes) {
+        return databaseBytes > MembersCompared.HASHED ? new MembersCompared(members) : new MembersAgree(members);
+    }
+
     /**
-     * The same beside a backup, which is there already: members that do not answer in time are only reported, and a difference is
-     * one all the same. A member takes no writes while it computes its HashKV, so large ones are not asked for it.
+     * The same beside a backup, which is there already, or once each member is proven: those that do not answer in time are only reported, and a
+     * difference is one all the same. A member takes no writes while it computes its HashKV, so large ones are not asked for it.
      */
     record MembersCompared(List<EtcdAccess> members) implements Tunnelled {
         /** Bytes of a database that is read in 0.1 s from memory, and in a second from a slow disk. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,19 +47,35 @@ class LargeDataTest {
         assertThat(steps.stream().filter(step -> step.barrier().isPresent())).containsExactly(steps.get(2));
     }
 
+    /** A second time would add minutes to the outage. */
+    @ParameterizedTest
+    @ValueSource(strings = {"restore.yml", "drill.yml"})
+    void eachMemberIsAskedForItsHashOnce(String name) throws IOException {
+        var probes =
+                actions(name).flatMap(action -> action instanceof Await wait ? Stream.of(wait.probe()) : Stream.of());
+
+        assertThat(probes)
+                .noneMatch(Probe.MembersAgree.class::isInstance)
+                .anyMatch(Probe.MembersCompared.class::isInstance)
+                .filteredOn(probe -> probe instanceof Probe.MemberIs is
+                        && is.expected().hash().isPresent())
+                .hasSize(3);
+    }
+
     /** Also where the disks are slow, and empty at present. */
     @ParameterizedTest
     @ValueSource(strings = {"restore.yml", "restore-external.yml", "drill.yml"})
     void shippedRunbooksWait(String name) throws IOException {
-        var plans = new SamplePlans(folder, name.contains("external") ? SampleFacts.external() : SampleFacts.stacked())
-                .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
-        var plan = SamplePlans.planned(plans.shipped(name, plans.snapshotValue()));
-
-        assertThat(plan.steps().stream()
-                        .flatMap(step -> step.hosts().values().stream())
-                        .flatMap(host -> host.actions().stream())
-                        .filter(LargeDataTest::readsTheData))
+        assertThat(actions(name).filter(LargeDataTest::readsTheData))
                 .isNotEmpty()
                 .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
+    }
+
+    private Stream<Action> actions(String name) throws IOException {
+        var plans = new SamplePlans(folder, name.contains("external") ? SampleFacts.external() : SampleFacts.stacked())
+                .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
+        return SamplePlans.planned(plans.shipped(name, plans.snapshotValue())).steps().stream()
+                .flatMap(step -> step.hosts().values().stream())
+                .flatMap(host -> host.actions().stream());
     }
 }

@@ -206,7 +206,7 @@ final class DrillPlanning {
         }
         // What follows can only be so at once or never.
         if (members.size() > 1) {
-            await(new Probe.MembersAgree(accesses), SOON);
+            await(Probe.agreement(accesses, snapshot.size()), SOON);
         }
         await(new Probe.KeyCount(accesses.getFirst(), prediction.revision(), snapshot.keys()), SOON);
         parameters.present().forEach(key -> await(new Probe.KeyPresence(accesses.getFirst(), key, true), SOON));

@@ -46,9 +46,15 @@ public final class Verify extends NamedStepType<Verify.Parameters> {
             boolean etcd,
 
             @Doc("Which members must be healthy. all: every one; quorum: one that knows a leader is enough, and"
-                    + " each that does not answer is a warning; HashKV is compared up to 100 MB. For backups.")
+                    + " each that does not answer is a warning. For backups.")
             @Default("all")
             Members members,
+
+            @Doc("With members: all, compare their HashKV also above 100 MB. One after the other reads its whole"
+                    + " database, and takes no writes meanwhile. A restored member is compared with the prediction"
+                    + " at any size.")
+            @Default("false")
+            boolean hashKv,
 
             @Doc("The release of etcd that every member must run, such as 3.5.30, in a cluster of its version.")
             Optional<String> version,

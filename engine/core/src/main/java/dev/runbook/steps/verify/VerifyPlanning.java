@@ -209,7 +209,10 @@ final class VerifyPlanning {
                 .filter(host -> context.cluster().of(host).member().isPresent())
                 .toList();
         if (configured.getFirst().equals(context.host())) {
-            await(new Probe.MembersAgree(access(configured)));
+            await(
+                    parameters.hashKv()
+                            ? new Probe.MembersAgree(access(configured))
+                            : Probe.agreement(access(configured), context.largestData()));
         }
     }
 
