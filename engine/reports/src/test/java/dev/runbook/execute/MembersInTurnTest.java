@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.journal.RunState;
+import dev.runbook.model.Probe;
+import dev.runbook.model.action.Await;
 import dev.runbook.node.Claim;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +77,21 @@ class MembersInTurnTest {
             assertThat(OutageForecast.of(plan, Optional.empty()).orElseThrow().length())
                     .isBetween(length.minusSeconds(2), length.plusSeconds(2));
         }
+    }
+
+    @Test
+    void membersReadGigabytesAtTheSameTimeAndThePlanSaysHowLong() throws IOException {
+        var plans = new SamplePlans(folder, checking())
+                .withSnapshot(found -> FactEdits.copy(found, Map.of("size", 3_000_000_000L)));
+        var plan = SamplePlans.planned(plans.shipped("restore.yml", plans.snapshotValue()));
+
+        assertThat(plan.steps().stream()
+                        .flatMap(step -> step.hosts().values().stream())
+                        .flatMap(host -> host.actions().stream()))
+                .noneMatch(action -> action instanceof Await wait && wait.probe() instanceof Probe.PeerServes);
+        assertThat(OutageForecast.of(plan, Optional.empty()).orElseThrow().phases())
+                .containsEntry(OutagePhase.START_MEMBERS, Duration.ofSeconds(30))
+                .containsEntry(OutagePhase.VERIFY, Duration.ofSeconds(12));
     }
 
     @Test

@@ -18,6 +18,9 @@ import java.util.Optional;
  * serves its peers.
  */
 final class StartOrder {
+    /** A member serves its peers only once it has read its database: beyond these bytes, that takes longer than the 7 s. */
+    private static final long LARGE = 500_000_000;
+
     private final StepContext context;
     private final List<String> hosts;
     private final int own;
@@ -30,7 +33,7 @@ final class StartOrder {
         this.own = hosts.indexOf(context.host());
     }
 
-    /** Until the member before this one serves its peers; empty for the first one, and where no member checks. */
+    /** Until the member before this one serves its peers; empty for the first one, where no member checks, and for large data. */
     Optional<Await> before(Duration deadline) {
         // It has its own deadline twice, see after(), and so had each one before it: who is late says so itself.
         return own < 1 ? Optional.empty() : serves(own - 1, deadline.multipliedBy(2L * own + 1));
@@ -45,7 +48,7 @@ final class StartOrder {
         boolean check = hosts.stream()
                 .flatMap(host -> context.cluster().of(host).member().stream())
                 .anyMatch(member -> InitialCorruptCheck.isOn(member.flags()));
-        if (!check) {
+        if (!check || context.largestData() > LARGE) {
             return Optional.empty();
         }
         return context.cluster().of(hosts.get(index)).member().orElseThrow().peerUrls().stream()

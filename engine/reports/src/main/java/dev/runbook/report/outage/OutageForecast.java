@@ -76,8 +76,13 @@ public record OutageForecast(Map<OutagePhase, Duration> phases, Optional<String>
         within.forEach(step -> phases.merge(step.phase(), StepEstimate.of(step), Duration::plus));
         var measured = earlier.map(run -> measured(run, within)).orElse(Map.of());
         phases.putAll(measured);
-        return Optional.of(
-                new OutageForecast(phases, measured.isEmpty() ? Optional.empty() : earlier.map(MeasuredOutage::run)));
+        // The earlier run may have restored less.
+        var usual = Map.copyOf(phases);
+        StepEstimate.reading(steps)
+                .forEach((phase, least) ->
+                        phases.computeIfPresent(phase, (_, length) -> Collections.max(List.of(length, least))));
+        return Optional.of(new OutageForecast(
+                phases, earlier.map(MeasuredOutage::run).filter(_ -> !measured.isEmpty() && phases.equals(usual))));
     }
 
     /** The phases in which the earlier run did the same. */

@@ -15,6 +15,7 @@ import dev.runbook.model.action.ServiceAction;
 import dev.runbook.model.action.TransferAction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * How long a step of an outage takes, as such steps were measured on a kubeadm 1.36 cluster of three stacked members (etcd 3.6.8,
@@ -48,7 +49,27 @@ final class StepEstimate {
     private static final Duration PROOF = Duration.ofMillis(600);
     private static final Duration FILE_ACTION = Duration.ofMillis(13);
 
+    /** Bytes a second. A member of 2 GB started in 10 s and was proven in 3; one of 8 GB, too large for its memory, in 115 and 40. */
+    private static final long STARTS = 100_000_000;
+
+    private static final long HASHES = 250_000_000;
+
     private StepEstimate() {}
+
+    /** The phases in which members read all that the steps restore. */
+    static Map<OutagePhase, Duration> reading(List<OutageStep> steps) {
+        long bytes = steps.stream()
+                .filter(step -> step.type().equals("restore"))
+                .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
+                .mapToLong(action -> action instanceof TransferAction.SendFile send ? send.size() : 0)
+                .max()
+                .orElse(0);
+        return Map.of(
+                OutagePhase.START_MEMBERS,
+                Duration.ofSeconds(bytes / STARTS),
+                OutagePhase.VERIFY,
+                Duration.ofSeconds(bytes / HASHES));
+    }
 
     static Duration of(OutageStep step) {
         return step.actions().values().stream()
