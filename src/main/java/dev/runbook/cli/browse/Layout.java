@@ -56,8 +56,11 @@ final class Layout {
         return () -> html.text(text.toString());
     }
 
+    /** On a narrow screen it breaks behind a slash. */
     Runnable link(String text, String address) {
-        return () -> html.element("a", text, "href", address);
+        var parts = List.of(text.split("(?<=/)", -1));
+        return () ->
+                html.element("a", () -> parts.forEach(part -> html.text(part).empty("wbr")), "href", address);
     }
 
     void button(String text, String address) {
