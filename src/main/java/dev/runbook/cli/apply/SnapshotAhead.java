@@ -1,9 +1,9 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.load.Request;
 import dev.runbook.step.Snapshots;
+import dev.runbook.text.Sizes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,8 +39,8 @@ final class SnapshotAhead {
     private static void tell(Thread reading, Path path, Terminal terminal) {
         try {
             for (var seconds = INTERVAL.toSeconds(); !reading.join(INTERVAL); seconds += INTERVAL.toSeconds()) {
-                terminal.note("Reading " + path + ", "
-                        + HumanText.size(path.toFile().length()) + ": " + seconds + " s so far");
+                terminal.note(
+                        "Reading " + path + ", " + Sizes.of(path.toFile().length()) + ": " + seconds + " s so far");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -5,12 +5,12 @@ import dev.runbook.backup.catalogue.BackupCopy;
 import dev.runbook.backup.catalogue.BackupFailure;
 import dev.runbook.backup.catalogue.Catalogue;
 import dev.runbook.cli.snapshot.FetchProgress;
-import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.store.Store;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -95,7 +95,7 @@ final class CopyCommand implements Callable<Integer> {
             terminal.line(stem
                     + (copied.objects() == 0
                             ? " is in " + target.url() + " already"
-                            : ": " + HumanText.size(copied.bytes()) + " copied to " + target.url()));
+                            : ": " + Sizes.of(copied.bytes()) + " copied to " + target.url()));
         }
     }
 }

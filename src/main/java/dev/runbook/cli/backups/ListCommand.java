@@ -6,6 +6,7 @@ import dev.runbook.backup.catalogue.Cluster;
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,6 @@ final class ListCommand implements Callable<Integer> {
     }
 
     private static List<String> row(Cluster cluster, Backup backup) {
-        return List.of(cluster.name(), backup.name().stem(), HumanText.size(backup.size()), BackupText.state(backup));
+        return List.of(cluster.name(), backup.name().stem(), Sizes.of(backup.size()), BackupText.state(backup));
     }
 }

@@ -5,7 +5,6 @@ import dev.runbook.backup.catalogue.Cluster;
 import dev.runbook.backup.catalogue.Pruning;
 import dev.runbook.backup.retention.RetentionPolicy;
 import dev.runbook.cli.options.RetentionOptions;
-import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
@@ -13,6 +12,7 @@ import dev.runbook.report.line.BackupLine;
 import dev.runbook.step.Durations;
 import dev.runbook.store.Store;
 import dev.runbook.store.StoreFailure;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +69,7 @@ final class PruneCommand implements Callable<Integer> {
             return ExitCode.STUCK.number();
         }
         if (!terminal.json()) {
-            terminal.line(removed + (removed == 1 ? " backup" : " backups") + " of " + HumanText.size(bytes)
+            terminal.line(removed + (removed == 1 ? " backup" : " backups") + " of " + Sizes.of(bytes)
                     + (yes ? " deleted" : " would be deleted; --yes deletes them"));
         }
         if (retained) {

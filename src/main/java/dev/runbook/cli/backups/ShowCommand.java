@@ -5,6 +5,7 @@ import dev.runbook.backup.catalogue.Part;
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ final class ShowCommand implements Callable<Integer> {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of(
                 "part " + part.name(),
-                HumanText.size(stored.size()) + " stored, " + HumanText.size(stored.plainSize()) + " plain, "
+                Sizes.of(stored.size()) + " stored, " + Sizes.of(stored.plainSize()) + " plain, "
                         + (stored.recipients().isEmpty() ? "not encrypted" : "encrypted")
                         + (part.signed() ? ", signed" : ", not signed")
                         + part.problem().map(why -> "; " + why).orElse("")));

@@ -13,6 +13,7 @@ import dev.runbook.cli.terminal.PublicFile;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.step.Durations;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,11 +115,11 @@ final class StatusCommand implements Callable<Integer> {
                 cluster.name(),
                 latest.map(backup -> backup.name().stem()).orElse("none is complete"),
                 age(latest.map(backup -> backup.name().taken()), now),
-                latest.map(backup -> HumanText.size(backup.size())).orElse("-"),
+                latest.map(backup -> Sizes.of(backup.size())).orElse("-"),
                 age(cluster.lastPassed(Kind.VERIFIED).map(BackupCheck::at), now),
                 age(cluster.lastPassed(Kind.DRILLED).map(BackupCheck::at), now),
                 Integer.toString(cluster.backups().size()),
-                HumanText.size(size(cluster)));
+                Sizes.of(size(cluster)));
     }
 
     private static String age(Optional<Instant> time, Instant now) {

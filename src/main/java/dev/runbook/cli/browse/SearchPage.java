@@ -3,9 +3,9 @@ package dev.runbook.cli.browse;
 import dev.runbook.browse.History;
 import dev.runbook.browse.IndexEntry;
 import dev.runbook.browse.Search;
-import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.report.page.Html;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -128,7 +128,7 @@ record SearchPage(History history, List<String> leftOut) {
                                             largest,
                                             "aria-hidden",
                                             "true")
-                                    .text(" " + HumanText.size(own.getSum())));
+                                    .text(" " + Sizes.of(own.getSum())));
                 })
                 .toList();
         return () -> layout.section(
@@ -151,7 +151,7 @@ record SearchPage(History history, List<String> leftOut) {
                                     ? layout.cell("other keys")
                                     : layout.link(kind.getKey(), PageRequest.address("", "kind", kind.getKey())),
                             layout.cell(own.getCount() + change(more, Long.toString(Math.abs(more)))),
-                            layout.cell(HumanText.size(own.getSum()) + change(grown, HumanText.size(Math.abs(grown)))));
+                            layout.cell(Sizes.of(own.getSum()) + change(grown, Sizes.of(Math.abs(grown)))));
                 })
                 .toList();
         return () -> layout.html.element(

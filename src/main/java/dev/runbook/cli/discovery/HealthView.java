@@ -7,6 +7,7 @@ import dev.runbook.health.Sign;
 import dev.runbook.health.Suspect;
 import dev.runbook.report.line.CareLine;
 import dev.runbook.report.live.LiveRow;
+import dev.runbook.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -42,8 +43,8 @@ record HealthView(List<MemberHealth> members) {
             rows.add(row(
                     sign.label(), member -> member.of(sign).map(sign::format).orElse("-")));
         }
-        rows.add(row("database", member -> HumanText.size(member.databaseBytes())));
-        rows.add(row("disk free", member -> HumanText.size(member.freeBytes())));
+        rows.add(row("database", member -> Sizes.of(member.databaseBytes())));
+        rows.add(row("disk free", member -> Sizes.of(member.freeBytes())));
         rows.add(row("leader changes", member -> Long.toString(member.leaderChanges())));
         var lines = new ArrayList<>(HumanText.columns(rows));
         lines.add("");

@@ -16,6 +16,7 @@ import dev.runbook.node.NodeUnreachable;
 import dev.runbook.node.RetainedFolder;
 import dev.runbook.report.RunText;
 import dev.runbook.report.line.RunLine;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,7 +158,7 @@ final class RunCleanup {
         if (targets.isEmpty()) {
             return asked ? ExitCode.BAD_INPUT : ExitCode.DONE;
         }
-        var question = "Remove " + size(bytes) + " of artifacts of "
+        var question = "Remove " + Sizes.of(bytes) + " of artifacts of "
                 + (targets.size() == 1 ? "this run" : targets.size() + " runs") + "? `runbook rollback` cannot roll "
                 + (targets.size() == 1 ? "it" : "them") + " back afterwards.";
         if (!yes && !terminal.confirm(question)) {
@@ -198,7 +199,7 @@ final class RunCleanup {
         terminal.line("  %-12s %10s  %s%s"
                 .formatted(
                         host.orElse("(here)"),
-                        size(each.bytes()),
+                        Sizes.of(each.bytes()),
                         each.path(),
                         each.user()
                                 .map(user -> "   retained: needed by " + user)
@@ -254,12 +255,5 @@ final class RunCleanup {
                     .sorted()
                     .toList();
         }
-    }
-
-    private static String size(long bytes) {
-        if (bytes < 1024 * 1024) {
-            return (bytes + 1023) / 1024 + " KiB";
-        }
-        return bytes < 1L << 30 ? (bytes >> 20) + " MiB" : "%.1f GiB".formatted(bytes / (double) (1L << 30));
     }
 }

@@ -2,6 +2,7 @@ package dev.runbook.cli.snapshot;
 
 import dev.runbook.backup.catalogue.BackupFetch;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.text.Sizes;
 import java.time.Duration;
 
 /** Notes how far a fetch is, for those that last. */
@@ -20,7 +21,7 @@ public final class FetchProgress implements BackupFetch.Progress {
         long now = System.nanoTime();
         if (now - last >= INTERVAL) {
             last = now;
-            terminal.note(object + ": " + HumanText.size(bytes) + " of " + HumanText.size(total));
+            terminal.note(object + ": " + Sizes.of(bytes) + " of " + Sizes.of(total));
         }
     }
 }

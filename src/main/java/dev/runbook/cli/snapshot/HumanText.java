@@ -1,7 +1,5 @@
 package dev.runbook.cli.snapshot;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,23 +9,11 @@ import tools.jackson.databind.json.JsonMapper;
 /** Values formatted for the operator. */
 public final class HumanText {
     private static final JsonMapper JSON = JsonMapper.builder().build();
-    private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
 
     private HumanText() {}
 
     static String json(Object value) {
         return JSON.writeValueAsString(value);
-    }
-
-    /** A size as etcdctl and etcdutl print it: two digits, powers of 1000 (github.com/dustin/go-humanize). */
-    public static String size(long bytes) {
-        if (bytes < 10) {
-            return bytes + " B";
-        }
-        int unit = (int) Math.floor(Math.log((double) bytes) / Math.log(1000));
-        double value = Math.floor((double) bytes / Math.pow(1000, unit) * 10 + 0.5) / 10;
-        // Go rounds a half to the even neighbour, String.format does not.
-        return new BigDecimal(value).setScale(value < 10 ? 1 : 0, RoundingMode.HALF_EVEN) + " " + UNITS[unit];
     }
 
     /** The two largest units of a time, such as {@code 3 d 4 h}. */

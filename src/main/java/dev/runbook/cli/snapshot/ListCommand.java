@@ -10,6 +10,7 @@ import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.store.StoredKey;
 import dev.runbook.report.line.Line;
 import dev.runbook.report.line.SnapshotLine;
+import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,7 @@ final class ListCommand implements Callable<Integer> {
                     Long.toString(sum.bytes()))));
             terminal.lines(HumanText.columns(rows));
         }
-        terminal.note(total.count() + " objects, " + HumanText.size(total.bytes()) + ", at revision " + revision);
+        terminal.note(total.count() + " objects, " + Sizes.of(total.bytes()) + ", at revision " + revision);
     }
 
     private static Line line(String place, Sum sum) {

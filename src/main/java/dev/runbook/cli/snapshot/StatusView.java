@@ -7,6 +7,7 @@ import dev.runbook.etcd.snapshot.SnapshotSummary;
 import dev.runbook.report.line.Line;
 import dev.runbook.report.line.LineVocabulary;
 import dev.runbook.report.line.SnapshotLine;
+import dev.runbook.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +29,7 @@ final class StatusView {
                         + (revisions.lastBump().isPresent()
                                 ? " (etcdutl 3.6; the record of the bump is one)"
                                 : " (etcdutl 3.6)")));
-        rows.add(List.of(
-                "total size", HumanText.size(status.totalSize()) + " (" + status.totalSize() + " bytes in use)"));
+        rows.add(List.of("total size", Sizes.of(status.totalSize()) + " (" + status.totalSize() + " bytes in use)"));
         rows.add(List.of(
                 "file",
                 summary.storage().fileSize() + " bytes"

@@ -1,5 +1,6 @@
 package dev.runbook.report.live;
 
+import dev.runbook.text.Sizes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -46,7 +47,7 @@ public record Notice(
     public record Moved(long bytes, OptionalLong total, OptionalLong bytesPerSecond) {
         String text() {
             return Amounts.bytes(bytes, total)
-                    + (bytesPerSecond.isPresent() ? ", " + Amounts.bytes(bytesPerSecond.getAsLong()) + "/s" : "")
+                    + (bytesPerSecond.isPresent() ? ", " + Sizes.of(bytesPerSecond.getAsLong()) + "/s" : "")
                     + left();
         }
 

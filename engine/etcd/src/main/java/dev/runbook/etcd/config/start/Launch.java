@@ -96,7 +96,7 @@ public sealed interface Launch {
                             + " host the container has, cannot be told");
                 }
                 if (SHELLS.contains(program)) {
-                    return ShellWords.read(words.subList(at, words.size()))
+                    return ShellLineReader.read(words.subList(at, words.size()))
                             .<Launch>map(line -> line)
                             .orElse(new Shell(program));
                 }

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Reads the one line for a shell whose meaning is certain: flags that repeat their own variables, and nothing else. */
-final class ShellWords {
+final class ShellLineReader {
     private static final Pattern ASSIGNMENT = Pattern.compile("GO[A-Z]+=(\\$?\\$\\(nproc\\)|`nproc`|[A-Za-z0-9.]+)");
     private static final Pattern PROGRAM = Pattern.compile("(/[A-Za-z0-9_./-]*/)?etcd");
     private static final Pattern FLAG = Pattern.compile(
             "--?(?<flag>[a-z][a-z0-9-]*)=(?<quote>\"?)\\$(\\{(?<braced>\\w+)\\}|(?<plain>\\w+))\\k<quote>");
 
-    private ShellWords() {}
+    private ShellLineReader() {}
 
     /**
      * Reads the words of a shell's command line.
