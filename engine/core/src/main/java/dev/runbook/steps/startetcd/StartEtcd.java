@@ -36,7 +36,7 @@ public final class StartEtcd extends NamedStepType<StartEtcd.Parameters> {
                 "start-etcd",
                 Parameters.class,
                 "Starts the etcd member where stop-etcd stopped it: on every host at once, or one after the other"
-                        + " where members of up to 500 MB check for corruption at their start.");
+                        + " where members of up to 1.5 GB check for corruption at their start.");
     }
 
     @Override

@@ -18,8 +18,8 @@ import java.util.Optional;
  * serves its peers.
  */
 final class StartOrder {
-    /** A member serves its peers only once it has read its database: beyond these bytes, that takes longer than the 7 s. */
-    private static final long LARGE = 500_000_000;
+    /** A member serves its peers only once it has read its database: beyond these bytes, that takes more than 7 s. */
+    private static final long LARGE = 1_500_000_000;
 
     private final StepContext context;
     private final List<String> hosts;
