@@ -18,7 +18,7 @@ import java.time.Duration;
  * How long acts take on simulated nodes, in virtual time.
  *
  * <p>Those of the kubelet, its containers and etcd's tool were seen on a kubeadm 1.36 cluster of three stacked members
- * (etcd 3.6.8, containerd 1.7, 2 cores); those of files, transfers and systemd stand in docs/benchmarks.md.
+ * (etcd 3.6.8, containerd 1.7, 2 cores); those of files, transfers and systemd on the fleet.
  *
  * @param fileAct one file action in a batch over SSH
  * @param bytesPerSecond of a transfer
