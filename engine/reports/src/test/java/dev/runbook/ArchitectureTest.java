@@ -36,7 +36,7 @@ class ArchitectureTest {
             Map.entry("yaml", new String[] {"model"}),
             Map.entry("facts", new String[] {"model"}),
             Map.entry("step", new String[] {"model", "facts"}),
-            Map.entry("steps", new String[] {"model", "facts", "step", "etcd", "backup", "cel", "needs"}),
+            Map.entry("steps", new String[] {"model", "facts", "step", "etcd", "backup", "cel", "needs", "text"}),
             Map.entry("load", new String[] {"model", "yaml", "step", "cel", "seal"}),
             Map.entry("lint", new String[] {"model", "step", "load"}),
             Map.entry("schema", new String[] {"model", "yaml", "step", "load"}),

@@ -4,6 +4,7 @@ import dev.runbook.cli.inventory.StoreAccess;
 import dev.runbook.cli.options.CompletenessOptions;
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.options.DetailOptions;
+import dev.runbook.cli.options.DownloadOptions;
 import dev.runbook.cli.options.NodeOptions;
 import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.StoreOptions;
@@ -38,6 +39,9 @@ public final class ApplyCommand implements Callable<Integer> {
     StoreOptions keys = new StoreOptions();
 
     @Mixin
+    DownloadOptions downloads = new DownloadOptions();
+
+    @Mixin
     DetailOptions details = new DetailOptions();
 
     @Mixin
@@ -57,7 +61,10 @@ public final class ApplyCommand implements Callable<Integer> {
         var connections = nodes.connections();
         var identity = NewRun.fresh(store, clock);
         try (var backups = new FetchedBackups(
-                reporting.terminal(), new StoreAccess(keys, connections), store.fetchedFolder(identity.id()))) {
+                reporting.terminal(),
+                new StoreAccess(keys, connections),
+                store.fetchedFolder(identity.id()),
+                downloads.wanted())) {
             try {
                 return reporting
                         .run(() -> {

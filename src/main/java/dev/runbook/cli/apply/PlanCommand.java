@@ -4,6 +4,7 @@ import dev.runbook.cli.inventory.HostNodes;
 import dev.runbook.cli.inventory.StoreAccess;
 import dev.runbook.cli.options.CompletenessOptions;
 import dev.runbook.cli.options.DetailOptions;
+import dev.runbook.cli.options.DownloadOptions;
 import dev.runbook.cli.options.NodeOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunbookOptions;
@@ -52,6 +53,9 @@ public final class PlanCommand implements Callable<Integer> {
     StoreOptions keys = new StoreOptions();
 
     @Mixin
+    DownloadOptions downloads = new DownloadOptions();
+
+    @Mixin
     DetailOptions details = new DetailOptions();
 
     @Option(names = "--detailed-exitcode", description = "End with 6 when changes are pending.")
@@ -83,7 +87,10 @@ public final class PlanCommand implements Callable<Integer> {
         var store = RunStore.ofEnvironment();
         var run = NewRun.fresh(store, clock);
         try (var backups = new FetchedBackups(
-                terminal, new StoreAccess(keys, nodes.connections()), store.fetchedFolder(run.id()))) {
+                terminal,
+                new StoreAccess(keys, nodes.connections()),
+                store.fetchedFolder(run.id()),
+                downloads.wanted())) {
             var code = plan(
                     reporting, clock, store, run, options.target().request().with(backups));
             if (file != null && (code == ExitCode.DONE || code == ExitCode.CHANGES)) {

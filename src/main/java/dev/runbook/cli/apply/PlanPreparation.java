@@ -112,7 +112,7 @@ public final class PlanPreparation {
         }
         connections = options;
         var remote = request.surroundings().remote();
-        snapshots = new SnapshotLibrary(remote::fetch, remote::plain, remote::storedAt);
+        snapshots = new SnapshotLibrary(remote);
         files = new LocalFileReader(remote::archivesBeside);
         SnapshotAhead.read(request, snapshots, reporting.terminal());
         return switch (new Loader(StepTypes.ALL)

@@ -10,6 +10,7 @@ import dev.runbook.etcd.objects.DiffCounts;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.NodeSet;
 import dev.runbook.survey.LiveDiff;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +79,10 @@ final class RestoreImpact {
             return List.of();
         }
         var snapshot = sent().orElseThrow();
+        if (!Files.exists(snapshot)) {
+            return List.of(
+                    "The snapshot is not on this machine, so the effect of a restore on current objects is unknown.");
+        }
         var counts = new DiffCounts();
         var lines = new ArrayList<String>();
         try {

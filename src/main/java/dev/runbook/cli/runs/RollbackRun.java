@@ -13,6 +13,7 @@ import dev.runbook.execute.UnfinishedHosts;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.journal.RunPlan;
 import dev.runbook.journal.RunState;
+import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.report.line.RunLineMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Rollback of an earlier run: from its journal before the commit, by a new run after it. */
 record RollbackRun(EarlierRunCommand.Session session) {
@@ -97,6 +99,17 @@ record RollbackRun(EarlierRunCommand.Session session) {
         return Path.of(earlier.began().call().artifacts()).resolve("snapshot.db");
     }
 
+    /** As {@code host:path}. */
+    private static Optional<String> savedOnHost(EarlierRun earlier) {
+        return steps(earlier).stream()
+                .flatMap(step -> step.actions().entrySet().stream())
+                .flatMap(host -> host.getValue().stream()
+                        .flatMap(action -> action instanceof EtcdDataAction.SaveSnapshot save
+                                ? Stream.of(host.getKey() + ":" + save.path())
+                                : Stream.empty()))
+                .findFirst();
+    }
+
     /** The way that loses writes is only named: members that do not serve may only need to be started. */
     private ExitCode returnTo(EarlierRelease release, EarlierRun earlier) throws UsageError, IOException {
         var terminal = session.terminal();
@@ -138,6 +151,13 @@ record RollbackRun(EarlierRunCommand.Session session) {
                             + " of etcd");
         }
         if (!Files.exists(before)) {
+            var onHost = savedOnHost(earlier);
+            if (onHost.isPresent()) {
+                throw new UsageError(
+                        "run " + run + " is committed, and the snapshot from before it began is on its host: copy "
+                                + onHost.get() + ", which root can read, to " + before
+                                + ", and repeat this command");
+            }
             throw new UsageError(
                     "run " + run + " is committed, and has no snapshot from before it began, because no member"
                             + " answered then. The old data is still on each member as <data-dir>.runbook-" + run

@@ -227,11 +227,13 @@ final class RunTakeover {
         return found;
     }
 
-    /** A run that continues forward needs all files that it may still have to send. */
+    /** A run that continues forward needs all files that it may still have to send, but for those that hosts fetch from a store. */
     static void requireFiles(EarlierRun run) throws UsageError {
         for (var send : PathRelocation.toBeSent(run.state())) {
-            if (!Files.isReadable(send.source())
-                    || !LocalFileHash.sha256(send.source()).equals(send.sha256())) {
+            boolean sendable = Files.isReadable(send.source())
+                    ? LocalFileHash.sha256(send.source()).equals(send.sha256())
+                    : send.stored().isPresent();
+            if (!sendable) {
                 throw new UsageError(missing(run.run(), send));
             }
         }

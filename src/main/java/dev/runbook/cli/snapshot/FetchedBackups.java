@@ -1,5 +1,6 @@
 package dev.runbook.cli.snapshot;
 
+import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalogue.Backup;
 import dev.runbook.backup.catalogue.BackupFailure;
 import dev.runbook.backup.catalogue.BackupFetch;
@@ -9,13 +10,15 @@ import dev.runbook.cli.inventory.StoreAccess;
 import dev.runbook.cli.terminal.ScratchFolder;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.load.source.RemoteFiles;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.model.Problem;
 import dev.runbook.model.StoredFile;
 import dev.runbook.seal.SealFailure;
 import dev.runbook.seal.SealedInput;
+import dev.runbook.step.RemoteFiles;
+import dev.runbook.step.SnapshotFacts;
 import dev.runbook.store.StoreFailure;
+import dev.runbook.text.Sizes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +27,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,10 +48,20 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
     /** Decompressed copies by their files. */
     private final Map<Path, Path> unpacked = new HashMap<>();
 
+    /** Of those that stay in their store. */
+    private final Map<Path, SnapshotFacts> described = new HashMap<>();
+
+    private final boolean downloads;
     private boolean kept;
 
     /** @param folder of this invocation alone; made when the first backup is fetched */
     public FetchedBackups(Terminal terminal, StoreAccess access, Path folder) {
+        this(terminal, access, folder, true);
+    }
+
+    /** @param downloads as {@link #downloads} */
+    public FetchedBackups(Terminal terminal, StoreAccess access, Path folder, boolean downloads) {
+        this.downloads = downloads;
         this.terminal = terminal;
         this.access = access;
         this.folder = folder;
@@ -74,28 +88,71 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
         if (text == null) {
             return unpack(local);
         }
-        if (Files.exists(local)) {
+        if (Files.exists(local) || described.containsKey(local)) {
             return Optional.empty();
         }
         var location = BackupLocation.parse(text);
         try (var store = access.open(location.store())) {
             var found = BackupFinder.find(store, location.choice());
             found.passedOver().forEach(terminal::note);
-            terminal.note("Fetching the backup " + found.backup().name().stem() + " from " + store.url());
-            createFolder();
-            var manifest =
-                    access.fetch(store, new FetchProgress(terminal)).toFile(found.backup(), location.part(), local);
-            backups.put(local, found.backup());
+            var fetch = access.fetch(store, new FetchProgress(terminal));
+            var manifest = fetch.manifest(found.backup(), location.part());
             var object = BackupFetch.objectOf(found.backup(), manifest);
             if (manifest.stored().recipients().isEmpty()
                     && store.address(object).isPresent()) {
                 origins.put(local, new StoredFile(location.store(), object));
             }
+            var name = found.backup().name().stem();
+            if (downloads) {
+                terminal.note("Fetching the backup " + name + " from " + store.url());
+                createFolder();
+                fetch.toFile(found.backup(), location.part(), local);
+            } else if (origins.containsKey(local) && manifest.content() instanceof BackupManifest.Snapshot snapshot) {
+                terminal.note("The backup " + name + " stays in " + store.url() + ": revision " + snapshot.revision()
+                        + ", " + Sizes.of(manifest.stored().plainSize()));
+                described.put(local, facts(local, manifest.stored(), snapshot));
+            } else {
+                return Optional.of(Problem.ofCall(
+                        "not-downloaded",
+                        "hosts cannot fetch the backup " + name
+                                + " themselves: that needs a snapshot in S3 that is not encrypted",
+                        "leave out --no-download, or run this on a machine near the store"));
+            }
+            backups.put(local, found.backup());
             return Optional.empty();
         } catch (IOException | UsageError e) {
             return Optional.of(
                     Problem.ofCall("no-backup", "the backup " + text + " cannot be used: " + e.getMessage(), next(e)));
         }
+    }
+
+    /** What a manifest does not tell is taken for absent. */
+    private static SnapshotFacts facts(Path local, BackupManifest.Stored stored, BackupManifest.Snapshot snapshot) {
+        return new SnapshotFacts(
+                local,
+                stored.plainSize(),
+                stored.plainSha256(),
+                true,
+                snapshot.revision(),
+                Optional.of(snapshot.etcdVersion()),
+                snapshot.members().stream()
+                        .flatMap(member -> member.peerUrls().stream())
+                        .toList(),
+                List.of(),
+                stored.plainSize(),
+                Optional.empty(),
+                0,
+                new SnapshotFacts.Leftovers(Optional.empty(), false, List.of(), List.of()));
+    }
+
+    @Override
+    public boolean downloads() {
+        return downloads;
+    }
+
+    @Override
+    public synchronized Optional<SnapshotFacts> described(Path local) {
+        return Optional.ofNullable(described.get(local));
     }
 
     @Override

@@ -15,7 +15,7 @@ public final class ObjectStorage implements AutoCloseable {
     public static final String SECRET = "planted-secret-access-key";
 
     private static final Path PROGRAM = Program.home().resolve("engine/core/target/s3server/s3proxy.jar");
-    private static final Pattern PORT = Pattern.compile("Started .*\\{127\\.0\\.0\\.1:(\\d+)}");
+    private static final Pattern PORT = Pattern.compile("Started .*\\{[\\d.]+:(\\d+)}");
     private static final Duration START = Duration.ofSeconds(60);
 
     private final Process process;
@@ -28,11 +28,16 @@ public final class ObjectStorage implements AutoCloseable {
 
     /** Starts it on a free port with an empty bucket {@code backups}. */
     public static ObjectStorage start(Path folder) throws IOException {
+        return start(folder, "127.0.0.1");
+    }
+
+    /** The same at another address of this machine, such as the one that nodes reach. */
+    public static ObjectStorage start(Path folder, String address) throws IOException {
         Files.createDirectories(folder.resolve("data/backups"));
         var configuration = Files.write(
                 folder.resolve("configuration"),
                 List.of(
-                        "s3proxy.endpoint=http://127.0.0.1:0",
+                        "s3proxy.endpoint=http://" + address + ":0",
                         "s3proxy.authorization=aws-v4",
                         "s3proxy.identity=tester",
                         "s3proxy.credential=" + SECRET,
@@ -56,7 +61,7 @@ public final class ObjectStorage implements AutoCloseable {
             if (port.find()) {
                 limit.interrupt();
                 Thread.ofVirtual().start(() -> lines.lines().forEach(_ -> {}));
-                return new ObjectStorage(process, "http://127.0.0.1:" + port.group(1));
+                return new ObjectStorage(process, "http://" + address + ":" + port.group(1));
             }
         }
         throw new IOException(PROGRAM + " did not start within " + START.toSeconds() + " s; is it there?");

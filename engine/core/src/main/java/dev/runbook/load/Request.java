@@ -1,9 +1,9 @@
 package dev.runbook.load;
 
-import dev.runbook.load.source.RemoteFiles;
 import dev.runbook.load.source.SudoPassword;
 import dev.runbook.load.source.Surroundings;
 import dev.runbook.load.vault.VaultPasswords;
+import dev.runbook.step.RemoteFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -21,6 +21,9 @@ public interface Snapshots {
      */
     Prediction predict(Path path, OptionalLong bump);
 
+    /** As {@link RemoteFiles#downloads}. */
+    boolean downloads();
+
     /** Bytes of the largest good file that was read so far; 0 for none. */
     long largest();
 
@@ -60,7 +63,7 @@ public interface Snapshots {
     /**
      * Predicted state of the restored store.
      *
-     * @param hash HashKV at {@code revision}, unsigned 32 bits
+     * @param hash HashKV at {@code revision}, unsigned 32 bits; empty for a backup that stays in its store
      */
-    record Prediction(long revision, long hash) {}
+    record Prediction(long revision, OptionalLong hash) {}
 }

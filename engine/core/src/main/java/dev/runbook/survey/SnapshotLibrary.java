@@ -13,6 +13,7 @@ import dev.runbook.etcd.snapshot.StoreView;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Secret;
 import dev.runbook.model.StoredFile;
+import dev.runbook.step.RemoteFiles;
 import dev.runbook.step.SnapshotFacts;
 import dev.runbook.step.Snapshots;
 import java.nio.file.Path;
@@ -22,14 +23,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /** Reads snapshot files on this machine, each once; they stay open until the process ends. */
 public final class SnapshotLibrary implements Snapshots {
     private sealed interface Entry {
         record Good(SnapshotFacts facts, StoreView keys) implements Entry {}
+
+        /** It stays in its store. */
+        record Described(SnapshotFacts facts) implements Entry {}
 
         record Bad(Problem problem) implements Entry {}
     }
@@ -39,47 +41,40 @@ public final class SnapshotLibrary implements Snapshots {
 
     private final Map<Path, Optional<Problem>> missing = new ConcurrentHashMap<>();
     private final Map<Path, Filling> fillings = new ConcurrentHashMap<>();
-    private final Function<Path, Optional<Problem>> fetch;
-    private final UnaryOperator<Path> plain;
-    private final Function<Path, Optional<StoredFile>> stored;
+    private final RemoteFiles remote;
 
     public SnapshotLibrary() {
-        this(path -> Optional.empty(), path -> path, path -> Optional.empty());
+        this(RemoteFiles.UNREAD);
     }
 
-    /**
-     * For files that may be elsewhere, or compressed.
-     *
-     * @param fetch makes sure that a file is on this machine; what is wrong, if anything
-     * @param plain the file without its compression, once it is fetched
-     * @param stored as {@link #stored}
-     */
-    public SnapshotLibrary(
-            Function<Path, Optional<Problem>> fetch,
-            UnaryOperator<Path> plain,
-            Function<Path, Optional<StoredFile>> stored) {
-        this.fetch = fetch;
-        this.plain = plain;
-        this.stored = stored;
+    /** For files that may be elsewhere, or compressed. */
+    public SnapshotLibrary(RemoteFiles remote) {
+        this.remote = remote;
     }
 
     @Override
     public Optional<StoredFile> stored(Path path) {
-        return stored.apply(path);
+        return remote.storedAt(path);
+    }
+
+    @Override
+    public boolean downloads() {
+        return remote.downloads();
     }
 
     @Override
     public Read read(Path path) {
         return switch (entry(path)) {
             case Entry.Good good -> new Read.Good(good.facts());
+            case Entry.Described described -> new Read.Good(described.facts());
             case Entry.Bad bad -> new Read.Bad(bad.problem());
         };
     }
 
     private Entry entry(Path path) {
-        return missing.computeIfAbsent(path, fetch)
+        return missing.computeIfAbsent(path, remote::fetch)
                 .<Entry>map(Entry.Bad::new)
-                .orElseGet(() -> entries.computeIfAbsent(plain.apply(path), this::load));
+                .orElseGet(() -> entries.computeIfAbsent(remote.plain(path), this::load));
     }
 
     @Override
@@ -87,8 +82,10 @@ public final class SnapshotLibrary implements Snapshots {
         return switch (entry(path)) {
             case Entry.Good good -> {
                 var prediction = good.keys().restored().predict(bump);
-                yield new Prediction(prediction.revision(), prediction.hash());
+                yield new Prediction(prediction.revision(), OptionalLong.of(prediction.hash()));
             }
+            // A manifest has the last write, to which a bump is added; a compaction can only have raised the revision.
+            case Entry.Described(var facts) -> new Prediction(facts.revision() + bump.orElse(0), OptionalLong.empty());
             case Entry.Bad bad ->
                 throw new IllegalStateException(
                         "no prediction for a bad snapshot: " + bad.problem().summary());
@@ -98,8 +95,11 @@ public final class SnapshotLibrary implements Snapshots {
     @Override
     public long largest() {
         return entries.values().stream()
-                .mapToLong(
-                        entry -> entry instanceof Entry.Good good ? good.facts().size() : 0)
+                .mapToLong(entry -> switch (entry) {
+                    case Entry.Good good -> good.facts().size();
+                    case Entry.Described described -> described.facts().size();
+                    case Entry.Bad _ -> 0;
+                })
                 .max()
                 .orElse(0);
     }
@@ -112,6 +112,8 @@ public final class SnapshotLibrary implements Snapshots {
     public StoreView keys(Path path) throws BadSnapshot {
         return switch (entry(path)) {
             case Entry.Good good -> good.keys();
+            case Entry.Described _ ->
+                throw new BadSnapshot(path, new BadSnapshot.Unreadable("--no-download leaves it in its store"));
             case Entry.Bad bad ->
                 throw new BadSnapshot(
                         path, new BadSnapshot.Unreadable(bad.problem().summary()));
@@ -134,7 +136,7 @@ public final class SnapshotLibrary implements Snapshots {
             return EncryptedObjects.in(keys(path))
                     .keysMissing(configuration.map(text -> EncryptionConfiguration.parse(text.reveal())));
         } catch (BadSnapshot unreadable) {
-            // Said by read(), which comes first.
+            // Said by read(), which comes first, or by the restore of what stays in its store.
             return List.of();
         }
     }
@@ -156,6 +158,10 @@ public final class SnapshotLibrary implements Snapshots {
     }
 
     private Entry load(Path path) {
+        var described = remote.described(path);
+        if (described.isPresent()) {
+            return new Entry.Described(described.get());
+        }
         try {
             var contents = SnapshotFile.open(path).read();
             var summary = contents.summary();

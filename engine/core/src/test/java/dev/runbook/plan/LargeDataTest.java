@@ -1,6 +1,7 @@
 package dev.runbook.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Action;
@@ -51,10 +52,7 @@ class LargeDataTest {
     @ParameterizedTest
     @ValueSource(strings = {"restore.yml", "drill.yml"})
     void eachMemberIsAskedForItsHashOnce(String name) throws IOException {
-        var probes =
-                actions(name).flatMap(action -> action instanceof Await wait ? Stream.of(wait.probe()) : Stream.of());
-
-        assertThat(probes)
+        assertThat(probes(plan(name)))
                 .noneMatch(Probe.MembersAgree.class::isInstance)
                 .anyMatch(Probe.MembersCompared.class::isInstance)
                 .filteredOn(probe -> probe instanceof Probe.MemberIs is
@@ -62,19 +60,42 @@ class LargeDataTest {
                 .hasSize(3);
     }
 
+    @Test
+    void largeMembersThatServeAreHashedOnlyWhenAskedFor() throws IOException {
+        var plans = new SamplePlans(folder, SampleFacts.external())
+                .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
+        var steps = """
+            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {verify: {hash_kv: %s}}
+            """;
+
+        assertThat(probes(plans.planned(steps.formatted(false)))).noneMatch(Probe.MembersAgree.class::isInstance);
+        assertThat(probes(plans.planned(steps.formatted(true)))).anyMatch(Probe.MembersAgree.class::isInstance);
+        assertThatThrownBy(() -> plans.planned(steps.formatted("true, members: quorum")))
+                .hasMessageContaining("it needs etcd: true and members: all");
+    }
+
+    private static Stream<Probe> probes(Plan plan) {
+        return actions(plan).flatMap(action -> action instanceof Await wait ? Stream.of(wait.probe()) : Stream.of());
+    }
+
     /** Also where the disks are slow, and empty at present. */
     @ParameterizedTest
     @ValueSource(strings = {"restore.yml", "restore-external.yml", "drill.yml"})
     void shippedRunbooksWait(String name) throws IOException {
-        assertThat(actions(name).filter(LargeDataTest::readsTheData))
+        assertThat(actions(plan(name)).filter(LargeDataTest::readsTheData))
                 .isNotEmpty()
                 .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
     }
 
-    private Stream<Action> actions(String name) throws IOException {
+    private Plan plan(String name) throws IOException {
         var plans = new SamplePlans(folder, name.contains("external") ? SampleFacts.external() : SampleFacts.stacked())
                 .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
-        return SamplePlans.planned(plans.shipped(name, plans.snapshotValue())).steps().stream()
+        return SamplePlans.planned(plans.shipped(name, plans.snapshotValue()));
+    }
+
+    private static Stream<Action> actions(Plan plan) {
+        return plan.steps().stream()
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream());
     }

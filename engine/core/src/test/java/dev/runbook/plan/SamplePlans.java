@@ -214,6 +214,11 @@ public final class SamplePlans {
         }
 
         @Override
+        public boolean downloads() {
+            return library.downloads();
+        }
+
+        @Override
         public Filling filling(Path path) {
             return library.filling(path);
         }

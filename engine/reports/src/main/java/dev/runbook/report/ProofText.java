@@ -7,6 +7,7 @@ import dev.runbook.model.Problem;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
+import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.TransferAction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ public final class ProofText {
             planned.plan().steps().forEach(step -> intended.put(step.index(), step.actions()));
         } else if (event instanceof RunEvent.ActionEnded ended && ended.result().succeeded()) {
             prove(ended.host(), action(ended), ended.result());
-            keep(action(ended));
+            keep(ended.host(), action(ended));
             rehearsal.accept(ended, action(ended)).ifPresent(proven::add);
         }
     }
@@ -52,9 +53,11 @@ public final class ProofText {
                 .get(ended.index());
     }
 
-    private void keep(Action action) {
+    private void keep(String host, Action action) {
         if (action instanceof TransferAction.StreamSnapshot stream) {
             kept.add("kept: " + stream.target());
+        } else if (action instanceof EtcdDataAction.SaveSnapshot save) {
+            kept.add("kept: " + host + ":" + save.path());
         } else if (action instanceof BackupAction backup) {
             kept.add("kept: " + backup.target().location());
         }

@@ -112,8 +112,8 @@ public final class BackupFetch {
         return manifest;
     }
 
-    /** Reads the manifest anew, because a signature is of its bytes. */
-    private BackupManifest manifest(Backup backup, String part) throws IOException {
+    /** Reads the manifest of a part anew, because a signature is of its bytes. */
+    public BackupManifest manifest(Backup backup, String part) throws IOException {
         var stem = backup.name().stem();
         var problem = backup.part(part)
                 .map(Part::problem)

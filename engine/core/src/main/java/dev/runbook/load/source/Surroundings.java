@@ -2,6 +2,7 @@ package dev.runbook.load.source;
 
 import dev.runbook.load.age.AgeIdentities;
 import dev.runbook.load.vault.VaultPasswords;
+import dev.runbook.step.RemoteFiles;
 import java.nio.file.Path;
 import java.util.Map;
 

@@ -66,12 +66,17 @@ final class ControllerActions {
      */
     Optional<String> send(TransferAction.SendFile send, LongConsumer moved, Consumer<String> waits) throws ShellLost {
         try {
-            if (Files.size(send.source()) != send.size()) {
+            boolean here = send.stored().isEmpty() || Files.exists(send.source());
+            if (here && Files.size(send.source()) != send.size()) {
                 return Optional.of(send.source() + " has changed: it had " + send.size() + " bytes");
             }
             try (var shell = node.openBulkShell()) {
-                if (loaded(send, shell, moved, waits)
-                        || (send.sharedAt().isPresent() && fetched(send, shell, moved, waits))) {
+                var notLoaded = load(send, shell, moved, waits);
+                if (notLoaded.isPresent() && !here) {
+                    return notLoaded.map(
+                            why -> why + "; and this machine has no copy to send: apply without --no-download");
+                }
+                if (notLoaded.isEmpty() || (send.sharedAt().isPresent() && fetched(send, shell, moved, waits))) {
                     moved.accept(send.size());
                     return Optional.empty();
                 }
@@ -91,18 +96,20 @@ final class ControllerActions {
         }
     }
 
-    /** Whether the host fetched it from a store itself. */
-    private boolean loaded(TransferAction.SendFile send, FramedShell shell, LongConsumer moved, Consumer<String> waits)
+    /** Lets the host fetch it from a store itself. Why it did not, if so. */
+    private Optional<String> load(
+            TransferAction.SendFile send, FramedShell shell, LongConsumer moved, Consumer<String> waits)
             throws ShellLost {
         var address = send.stored().flatMap(stores::addressOf);
         if (address.isEmpty()) {
-            return false;
+            return Optional.of("no address in a store can be signed for the host");
         }
         var store = send.stored().orElseThrow();
         waits.accept("it comes from " + store);
-        var failure = FileFetching.load(send, address.get(), shell, grace, moved);
-        failure.ifPresent(why -> waits.accept("it does not come from " + store + ": " + why));
-        return failure.isEmpty();
+        var failure = FileFetching.load(send, address.get(), shell, grace, moved)
+                .map(why -> "it does not come from " + store + ": " + why);
+        failure.ifPresent(waits);
+        return failure;
     }
 
     /** Whether it came from another host. Where one could be reached and the file broke off, that host is waited for until it has all. */

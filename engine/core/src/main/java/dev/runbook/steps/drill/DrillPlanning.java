@@ -96,6 +96,12 @@ final class DrillPlanning {
                     "use a file that `etcdctl snapshot save` wrote; for a copied member/snap/db give -e"
                             + " skip_hash_check=true"));
         }
+        if (!context.snapshots().downloads()) {
+            problems.add(Problem.ofCall(
+                    "not-downloaded",
+                    "a rehearsal compares its members with the snapshot, which it must read for that",
+                    "leave out --no-download"));
+        }
         if (snapshot.leftovers().authEnabled()) {
             problems.add(Problem.ofCall(
                     "snapshot-has-auth",
@@ -181,7 +187,7 @@ final class DrillPlanning {
                 membership.member(member.name()).toString(),
                 membership.clusterId().toString(),
                 prediction.revision(),
-                OptionalLong.of(prediction.hash()));
+                prediction.hash());
     }
 
     /** As a restore is proven: identity, revision and HashKV of each member, as predicted; then what only a server shows. */
@@ -198,7 +204,8 @@ final class DrillPlanning {
                     Optional.of(membership.member(member.name()).toString()),
                     Optional.of(membership.clusterId().toString()),
                     OptionalLong.of(prediction.revision()),
-                    Optional.of(new Probe.HashAt(prediction.revision(), prediction.hash())),
+                    Optional.of(new Probe.HashAt(
+                            prediction.revision(), prediction.hash().orElseThrow())),
                     true);
             await(
                     new Probe.MemberIs(access, expected.tolerating(snapshot.alarms())),

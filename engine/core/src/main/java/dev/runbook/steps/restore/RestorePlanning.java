@@ -84,7 +84,29 @@ final class RestorePlanning {
         var bump = bump(tool.get().version());
         warnings.addAll(MissingMembers.of(context, cluster.members().size()));
         RestoreProblems.alarms(context, snapshot).map(Problem::asWarning).ifPresent(warnings::add);
-        return planned(member.get(), tool.get(), spec(member.get(), cluster, bump));
+        var spec = spec(member.get(), cluster, bump);
+        if (spec.hash().isEmpty() && context.host().equals(context.stepHosts().getFirst())) {
+            unread();
+        }
+        return problems.isEmpty() ? planned(member.get(), tool.get(), spec) : new StepPlan.Refused(problems);
+    }
+
+    /** Of a backup that stays in its store; the same for every host. */
+    private void unread() {
+        if (!parameters.share()) {
+            problem(
+                    "not-downloaded",
+                    "with --no-download each host fetches the backup itself, which share: false forbids",
+                    "leave out one of them");
+        } else {
+            warnings.add(Problem.ofCall(
+                            "snapshot-not-read",
+                            "only the manifest of the backup is read: it is not checked for alarms, auth, a downgrade"
+                                    + " under way, or objects that the API servers cannot decrypt, and the members are"
+                                    + " compared with each other, not with a predicted HashKV",
+                            "leave out --no-download for these checks, and to see what the restore deletes")
+                    .asWarning());
+        }
     }
 
     private void checkVersion(EtcdVersion version) {
@@ -143,7 +165,7 @@ final class RestorePlanning {
                 membership.member(member.name()).toString(),
                 membership.clusterId().toString(),
                 prediction.revision(),
-                OptionalLong.of(prediction.hash()),
+                prediction.hash(),
                 Optional.of(snapshot.alarms()).filter(alarms -> !alarms.isEmpty()));
     }
 
@@ -160,8 +182,8 @@ final class RestorePlanning {
                 snapshot.size(),
                 snapshot.sha256(),
                 Attributes.PRIVATE_FILE,
-                fetches() ? context.snapshots().stored(snapshot.path()) : Optional.empty(),
-                sharedAt(member)));
+                fetches() || spec.hash().isEmpty() ? context.snapshots().stored(snapshot.path()) : Optional.empty(),
+                sharedAt(member).filter(_ -> spec.hash().isPresent())));
         actions.add(new EtcdDataAction.RestoreData(
                 tool.tool(),
                 layout.uploaded(),

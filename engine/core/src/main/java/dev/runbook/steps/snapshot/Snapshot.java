@@ -21,9 +21,11 @@ import dev.runbook.step.ValueType;
 import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.BackupStem;
+import dev.runbook.steps.shared.DataLayout;
 import dev.runbook.steps.shared.Etcdctl;
 import dev.runbook.steps.shared.MemberPreference;
 import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.text.Sizes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +56,9 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
             @Doc("For a store: private SSH key on this machine that signs the backup's manifest.")
             Optional<Path> signWith,
 
-            @Doc("tunnel streams the snapshot to this machine; node saves it on the host.") @Default("tunnel")
+            @Doc("tunnel streams the snapshot to this machine; node saves it on the host, as --no-download does"
+                    + " with one that has no `to`.")
+            @Default("tunnel")
             Via via,
 
             @Doc("Skip the snapshot when every member is down, instead of refusing the run. When one runs and does not"
@@ -145,7 +149,11 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
         if (parameters.to().filter(BackupStem::isStore).isPresent()) {
             return backUp(parameters, parameters.to().get(), context, chosen.get());
         }
-        return switch (parameters.via()) {
+        // Of two clusters both are kept, which only this machine does.
+        boolean staysThere = !context.snapshots().downloads()
+                && parameters.to().isEmpty()
+                && context.cluster().clusters().size() == 1;
+        return switch (staysThere ? Via.NODE : parameters.via()) {
             case TUNNEL -> stream(parameters, context, chosen.get());
             case NODE -> keepOnHost(parameters, context, chosen.get());
         };
@@ -272,7 +280,7 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
     private static StepPlan keepOnHost(Parameters parameters, StepContext context, String chosen) {
         var facts = context.cluster().of(chosen);
         var member = facts.member().orElseThrow();
-        var folder = member.data().path() + ".runbook-" + context.run().id();
+        var folder = DataLayout.of(member, context.run()).workFolder();
         var target = parameters.to().orElse(folder + "/saved.db");
         var outputs = Map.<String, Object>of("path", target);
         if (!context.host().equals(chosen)) {
@@ -285,11 +293,24 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                     chosen,
                     "no-etcdctl",
                     "no etcdctl on the host and no ctr to run the image's",
-                    "install etcdctl there, or use via: tunnel, with which `to` is a file on this machine"));
+                    "install etcdctl there, or use via: tunnel (and no --no-download), with which `to` is a"
+                            + " file on this machine"));
         }
         var actions = new Actions(context.state());
         if (parameters.to().isEmpty()) {
-            RunFolder.ensure(actions, folder);
+            // Beside it a restore needs its snapshot, and the data that is made of that.
+            long needed = member.data().databaseBytes()
+                    + member.data().walBytes()
+                    + 2 * context.snapshots().largest();
+            if (member.data().freeBytes() < needed && !parameters.allow().contains("no-space")) {
+                return StepPlan.Refused.because(Problem.on(
+                        chosen,
+                        "no-space",
+                        "with the snapshot in " + folder + " the run needs " + Sizes.of(needed) + " there, and "
+                                + Sizes.of(member.data().freeBytes()) + " are free",
+                        "free space there, or save it on this machine: via: tunnel, and no --no-download"));
+            }
+            RunFolder.ensure(actions, folder, member.data().attributes());
         }
         actions.add(new EtcdDataAction.SaveSnapshot(tool.get(), member.access(), target, time(context, chosen)));
         return new StepPlan.Planned(actions.list(), outputs, List.of(), List.of(), List.of(), false);

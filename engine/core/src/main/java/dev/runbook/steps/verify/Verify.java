@@ -70,7 +70,14 @@ public final class Verify extends NamedStepType<Verify.Parameters> {
             @Doc("Limits for each member's own metrics: conditions in CEL over db_size, db_in_use and quota (bytes);"
                     + " fsync_p99, commit_p99 and peer_rtt_p99 (durations); leader_changes, slow_applies,"
                     + " proposals_failed, proposals_pending and alarms (whole numbers).")
-            List<Limit> metrics) {}
+            List<Limit> metrics) {
+        public Parameters {
+            if (hashKv && (members == Members.QUORUM || !etcd)) {
+                throw new IllegalArgumentException(
+                        "hash_kv compares all members: it needs etcd: true and members: all");
+            }
+        }
+    }
 
     public Verify() {
         super(

@@ -209,8 +209,9 @@ final class VerifyPlanning {
                 .filter(host -> context.cluster().of(host).member().isPresent())
                 .toList();
         if (configured.getFirst().equals(context.host())) {
+            boolean unpredicted = restored.filter(spec -> spec.hash().isEmpty()).isPresent();
             await(
-                    parameters.hashKv()
+                    parameters.hashKv() || unpredicted
                             ? new Probe.MembersAgree(access(configured))
                             : Probe.agreement(access(configured), context.largestData()));
         }

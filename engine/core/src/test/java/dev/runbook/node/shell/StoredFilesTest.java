@@ -113,6 +113,13 @@ class StoredFilesTest {
 
         Files.delete(folder.resolve("sent"));
         assertThat(perform(bytes, 1, source)).isInstanceOf(ActionResult.Done.class);
+
+        Files.delete(folder.resolve("sent"));
+        Files.delete(source);
+        assertThat(perform(bytes, 1, source))
+                .isInstanceOf(ActionResult.Failed.class)
+                .asString()
+                .contains("it does not come from s3://bucket/prod/a.zst", "apply without --no-download");
     }
 
     private record Addresses(Address one) implements BackupWriter {

@@ -1,4 +1,4 @@
-package dev.runbook.load.source;
+package dev.runbook.step;
 
 import dev.runbook.model.Problem;
 import dev.runbook.model.StoredFile;
@@ -33,6 +33,16 @@ public interface RemoteFiles {
 
     /** Where a fetched file came from, if hosts can fetch the same bytes there. */
     default Optional<StoredFile> storedAt(Path local) {
+        return Optional.empty();
+    }
+
+    /** Whether databases come to this machine. If not, a backup stays in its store, and a safety snapshot on its host. */
+    default boolean downloads() {
+        return true;
+    }
+
+    /** What its manifest says of a snapshot that stays in its store, once that is fetched. */
+    default Optional<SnapshotFacts> described(Path local) {
         return Optional.empty();
     }
 
