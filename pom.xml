@@ -27,7 +27,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Tests that need a real fleet of containers run in the profile "fleet" only; those that vary what another one proves
-         need the profile "thorough" too. Those with the tag "scenarios" try a run in many ways to fail, and take minutes. -->
+         need the profile "thorough" too. Those with the tag "slow" start the program or servers, or try a run in many ways to fail. -->
     <test.groups/>
     <test.excludedGroups>fleet | thorough</test.excludedGroups>
 

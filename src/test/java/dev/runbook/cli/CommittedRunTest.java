@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A run that was committed, on a host that has a {@code /var/lib} of its own. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class CommittedRunTest {
     @TempDir
     private Path folder;

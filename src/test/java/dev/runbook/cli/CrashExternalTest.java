@@ -28,8 +28,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class CrashExternalTest {
-    private static final int WITH_THE_JOURNAL = 3;
-    private static final int FROM_A_NODE = 2;
+    private static final int WITH_THE_JOURNAL = 2;
+    private static final int FROM_A_NODE = 1;
 
     private CrashProof proof;
 

@@ -78,6 +78,7 @@ class DisruptionExternalTest {
     }
 
     @TestFactory
+    @Tag("thorough")
     Stream<DynamicTest> aNodeIsCutOffFromTheOtherMembers() {
         return walk(
                 "disruption.partitions",
@@ -186,6 +187,7 @@ class DisruptionExternalTest {
     }
 
     @Test
+    @Tag("thorough")
     void ofTwoControllersAtOnceExactlyOneRuns() {
         members().awaitSettled();
         var clusters = members().clusterIds().values();
@@ -201,6 +203,7 @@ class DisruptionExternalTest {
 
     /** The controller is paused, another one takes the run over and rolls it back, and then the first one resumes. */
     @Test
+    @Tag("thorough")
     void aPausedControllerThatResumesChangesNothing() {
         members().awaitSettled();
         var before = ControlPlaneState.of(members());

@@ -116,6 +116,7 @@ public class FaultsExternalTest {
 
     /** The same node twice: refused by the pre-flight checks, and if the operator allows it, rolled back after the real failure. */
     @Test
+    @Tag("thorough")
     void rollsBackWhenTheDiskIsFull(@TempDir Path folder) {
         var node = proof.controlPlane().fleet().node("etcd2");
         proof.controlPlane().awaitSettled();

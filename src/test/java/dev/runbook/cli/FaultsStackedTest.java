@@ -45,6 +45,14 @@ public class FaultsStackedTest {
     private static Stream<InjectedFault> moreFaults() {
         return Stream.of(
                 InjectedFault.inStep(
+                                "the kubelet refuses a manifest",
+                                "cp1",
+                                START,
+                                "printf '\\t[' >>" + PARKED,
+                                START,
+                                "wait until container etcd runs")
+                        .limited(START, "12s"),
+                InjectedFault.inStep(
                         "a program fails while everything is stopped",
                         "cp3",
                         SWITCH,
@@ -100,23 +108,14 @@ public class FaultsStackedTest {
     }
 
     private static Stream<InjectedFault> faults() {
-        return Stream.of(
-                InjectedFault.inStep(
-                                "the kubelet refuses a manifest",
-                                "cp1",
-                                START,
-                                "printf '\\t[' >>" + PARKED,
-                                START,
-                                "wait until container etcd runs")
-                        .limited(START, "12s"),
-                InjectedFault.inStep(
-                                "a byte of a restored value is wrong",
-                                "cp2",
-                                START,
-                                "LC_ALL=C sed -i 's/\"right\"/\"wrong\"/' /var/lib/etcd/member/snap/db",
-                                PROVE,
-                                "HashKV")
-                        .limited(PROVE, "12s"));
+        return Stream.of(InjectedFault.inStep(
+                        "a byte of a restored value is wrong",
+                        "cp2",
+                        START,
+                        "LC_ALL=C sed -i 's/\"right\"/\"wrong\"/' /var/lib/etcd/member/snap/db",
+                        PROVE,
+                        "HashKV")
+                .limited(PROVE, "12s"));
     }
 
     @ParameterizedTest
@@ -134,6 +133,7 @@ public class FaultsStackedTest {
 
     /** What it does not end, the runtime does; systemd wakes it up and stops it. */
     @Test
+    @Tag("thorough")
     void completesAlthoughAKubeletHangs(@TempDir Path folder) {
         var runbook = proof.runbook().before(STOP_API, InjectedFault.injection("cp2", "pkill -STOP -x kubelet"));
         proof.completes(runbook, folder, _ -> {});

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Configurations that are found in the field, on real systemd and etcd; each test restores the fleet's own. */
 @Tag("fleet")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class FieldConfigurationsTest {
@@ -62,7 +63,6 @@ class FieldConfigurationsTest {
 
     /** The line of CentOS and RHEL: its settings are in the environment file, and edited only there. */
     @Test
-    @Tag("thorough")
     void aShellLineIsRestoredByItsEnvironmentFile() {
         var members = ControlPlanes.external(DebianSuite.TRIXIE);
         var program = new Program(folder.resolve("state"));

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Real members that run and are hard to ask, or are not there: none of them is taken for a member that is down. */
 @Tag("fleet")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 @SuppressWarnings("NullAway.Init") // set before every test
@@ -88,7 +89,6 @@ class HardToAskExternalTest {
     }
 
     @Test
-    @Tag("thorough")
     void aHungMemberIsNamedWithTheTimeThatWasWaited() {
         var snapshot = members.backUp(program, folder.resolve("backup.db"), Login.SRE);
         last().exec("systemctl kill -s STOP etcd").require("hang etcd");
@@ -128,7 +128,6 @@ class HardToAskExternalTest {
 
     /** etcd 3.5.5 and later: members keep the hash of the compaction, and one that is restarted computes another. */
     @Test
-    @Tag("thorough")
     void anIdleClusterAfterACompactionAndARestartAgrees() {
         members.writeNew("compacted");
         var revision = Long.toString(members.revision());
@@ -143,7 +142,6 @@ class HardToAskExternalTest {
     }
 
     @Test
-    @Tag("thorough")
     void aMemberWhoseCertificateIsNotTrustedRefusesARestore() {
         var snapshot = members.backUp(program, folder.resolve("backup.db"), Login.SRE);
         last().exec("cd /etc/etcd/pki && cp -p ca.crt ca.kept && cat peer.crt >ca.crt")

@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Inventories as people have them, through the whole program: without hosts, with settings that are not used, with a vault. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class InventoryTest {
     private static final String SIMULATED =
             Program.home().resolve("inventory/simulated.yml").toString();

@@ -13,12 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** With --json every command prints only lines of the documented schema on standard output. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class JsonLinesTest {
     private static final Schema SCHEMA = schema();
 

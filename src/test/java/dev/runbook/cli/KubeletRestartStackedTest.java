@@ -68,6 +68,7 @@ class KubeletRestartStackedTest {
     }
 
     @Test
+    @Tag("thorough")
     void kubeletsRestartedBetweenTwoControllersDoNotStopAResume(@TempDir Path folder) throws InterruptedException {
         var controlPlane = proof.controlPlane();
         controlPlane.awaitSettled();

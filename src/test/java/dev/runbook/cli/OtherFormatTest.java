@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A run that an earlier version of the program began: its journal is refused with the reason, and hides no other run. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class OtherFormatTest {
     private static final String OLD = "20261121-093144-2b0c";
 

@@ -32,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The predictions from a snapshot file before a restore match the members after it: hashes, and lost objects. */
 @Tag("fleet")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class PredictionTest {
@@ -42,7 +43,6 @@ class PredictionTest {
 
     @ParameterizedTest
     @CsvSource({"TRIXIE, 1000", "BOOKWORM, none"})
-    @Tag("thorough")
     void soDoesOneOfAnotherVersionOrRevision(DebianSuite suite, String bump, @TempDir Path folder) throws BadSnapshot {
         matches(suite, bump, false, folder);
     }

@@ -11,11 +11,10 @@ import dev.runbook.fleet.Login;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Backup, restore, and the rollback of a restore, on members under systemd: of the oldest release and of the newest. Most other
@@ -25,9 +24,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class RestoreExternalTest {
-    @ParameterizedTest
-    @CsvSource({"BOOKWORM, SRE", "FORKY, OPS"})
-    void restoresABackupAndRollsBack(DebianSuite suite, Login login, @TempDir Path folder) {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theOldestRelease() {
+        restoresABackupAndRollsBack(DebianSuite.BOOKWORM, Login.SRE);
+    }
+
+    @Test
+    @Tag("thorough")
+    void theNewestRelease() {
+        restoresABackupAndRollsBack(DebianSuite.FORKY, Login.OPS);
+    }
+
+    private void restoresABackupAndRollsBack(DebianSuite suite, Login login) {
         var members = ControlPlanes.external(suite);
         var program = new Program(folder.resolve("state"));
         members.awaitHealthy();

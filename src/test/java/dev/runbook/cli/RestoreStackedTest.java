@@ -156,6 +156,7 @@ class RestoreStackedTest {
 
     /** Recreates a namespace without a restore, by an API server. */
     @Test
+    @Tag("thorough")
     void extractedObjectsRecreateTheNamespace() throws IOException {
         var first = controlPlane.fleet().nodes().getFirst();
         var path = "/api/v1/namespaces/" + before + "/configmaps/";

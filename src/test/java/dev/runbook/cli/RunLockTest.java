@@ -12,12 +12,14 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The runs of one machine: one controller a run, whatever is left of a journal, and the runs of other inventories. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class RunLockTest {
     @TempDir
     private Path folder;

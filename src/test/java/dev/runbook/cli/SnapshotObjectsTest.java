@@ -14,12 +14,14 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The objects of a real snapshot, most of them in protobuf, and which commands show the values of its Secret. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class SnapshotObjectsTest {
     private static final List<String> PASSWORD = List.of("hunter2", "aHVudGVyMg");
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** What would keep real members from starting again, or from serving, while they still run as if nothing were wrong. */
 @Tag("fleet")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -127,7 +128,6 @@ class StartAgainExternalTest {
         """;
 
     @Test
-    @Tag("thorough")
     void restoresASnapshotWithAnAcceptedAlarm(@TempDir Path folder) throws IOException {
         var full = Files.write(
                 folder.resolve("full.db"),

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The exit codes of {@code runbook validate}, and the refusal of a runbook that breaks a rule. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class ValidateTest {
     private static final String STACKED = inventory("stacked.yml");
 

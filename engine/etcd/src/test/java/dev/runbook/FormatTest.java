@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Every source file looks as one formatter makes it. A test and no Maven plugin, since a plugin would run in Maven's own
  * JVM, whose compiler need not know Java 25. {@code mvn -pl engine/etcd test -Dtest=FormatTest -Dformat=write} formats.
  */
+@Tag("slow")
 class FormatTest {
     private final Formatter formatter = Formatter.createFormatter(JavaFormatterOptions.builder()
             .style(JavaFormatterOptions.Style.PALANTIR)

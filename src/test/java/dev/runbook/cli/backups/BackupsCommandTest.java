@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Backups of a real cluster in a folder, as an operator and as a monitoring job read them. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class BackupsCommandTest {
     private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 

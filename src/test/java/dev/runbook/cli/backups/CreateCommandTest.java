@@ -20,12 +20,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A real etcd with TLS, backed up without SSH, and its backup on a second site. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class CreateCommandTest {
     /** With --auto-tls etcd makes it itself. */
     private static final String CERTIFICATE = "data/fixtures/client/cert.pem";

@@ -74,6 +74,7 @@ class DrillExternalTest {
     }
 
     @Test
+    @Tag("thorough")
     void aRehearsalWhoseControllerIsLostIsRolledBack() {
         var members = ControlPlanes.external(DebianSuite.FORKY);
         var program = new Program(folder.resolve("state"));

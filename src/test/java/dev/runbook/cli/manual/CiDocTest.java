@@ -30,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The job files of docs/ci.md, executed line by line in a checkout of their own. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @SuppressWarnings("NullAway.Init") // set before every test
+@Tag("slow")
 class CiDocTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^ *(?:run:|-) runbook (.+)$");
 

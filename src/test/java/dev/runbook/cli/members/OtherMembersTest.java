@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A restore makes the cluster of the inventory, whatever members the snapshot is of: on simulated nodes. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class OtherMembersTest {
     @TempDir
     private Path folder;

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A page in a real browser, where one is installed: nothing is blocked or missing, all fits, and the keyboard is enough. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class BrowserTest {
     private static final int TAB = 9;
     private static final int ENTER = 13;

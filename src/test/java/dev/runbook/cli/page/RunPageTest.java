@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Pages of runs that ended in different ways. They remain in {@code target/pages}, to be looked at. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 public class RunPageTest {
     @TempDir
     private Path folder;

@@ -20,12 +20,14 @@ import dev.runbook.survey.SnapshotLibrary;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code runbook prove NAME} begins with a cluster and with values that the runbook can be planned with. */
+@Tag("slow")
 class ProveByNameTest {
     @TempDir
     private Path folder;

@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** {@code runbook schedule render}: what it checks before a run at night would find it. */
 @ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
 class ScheduleCommandTest {
     @TempDir
     private Path folder;

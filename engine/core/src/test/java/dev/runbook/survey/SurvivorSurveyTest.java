@@ -31,12 +31,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Data of a real member that was killed right after its last answer, while its database had none of its writes. */
 @Timeout(120)
+@Tag("slow")
 class SurvivorSurveyTest {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final int WRITES = 30;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A controller dies at every kind of journal record, and right then a host has a trouble of its own. Whether the run is resumed or
  * rolled back, at first with that trouble and then without: every host ends with all of it, or with nothing.
  */
-@Tag("scenarios")
+@Tag("slow")
 class EveryRecordTest {
     private static final List<String> MADE = List.of("one", "two", "three");
 

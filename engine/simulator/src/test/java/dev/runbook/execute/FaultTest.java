@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every action of a restore, on every host, goes wrong in every way, one at a time. */
-@Tag("scenarios")
+@Tag("slow")
 class FaultTest {
     private static final Set<Fault> FAULTS = EnumSet.range(Fault.REFUSED, Fault.FAILED_AFTER);
     private static final Set<Fault> LOST_LINKS = EnumSet.of(Fault.LOST_BEFORE, Fault.LOST_AFTER, Fault.LOST_GOES_ON);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A kubelet that is restarted in an outage removes no pod before an API server answers it: nothing in a run may wait for it
  * to.
  */
-@Tag("scenarios")
+@Tag("slow")
 class KubeletRestartTest {
     @TempDir
     private Path folder;

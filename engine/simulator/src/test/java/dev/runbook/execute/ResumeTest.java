@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A run that its controller left at any point is resumed by another one, as if nothing had happened. */
-@Tag("scenarios")
+@Tag("slow")
 class ResumeTest {
     @TempDir
     private Path folder;

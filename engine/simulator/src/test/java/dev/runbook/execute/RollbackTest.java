@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A rollback, done a second time: by a controller that has only the journal, and after a fault of its own. */
-@Tag("scenarios")
+@Tag("slow")
 class RollbackTest {
     private static final Set<Fault> LOST_LINKS = EnumSet.range(Fault.LOST_BEFORE, Fault.LOST_GOES_ON);
     private static final Set<Fault> FAULTS = EnumSet.range(Fault.REFUSED, Fault.LOST_GOES_ON);

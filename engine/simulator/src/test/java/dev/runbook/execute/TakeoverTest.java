@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A controller without any state takes a run over from its nodes, wherever the first one was lost. */
-@Tag("scenarios")
+@Tag("slow")
 class TakeoverTest {
     @TempDir
     private Path folder;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runbooks that change members while the others serve keep the invariants in every scenario. */
-@Tag("scenarios")
+@Tag("slow")
 class MemberRunbooksTest {
     @TempDir
     private Path folder;

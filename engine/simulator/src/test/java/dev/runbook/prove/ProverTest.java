@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shipped runbooks keep the invariants in every scenario. */
-@Tag("scenarios")
+@Tag("slow")
 class ProverTest {
     @TempDir
     private Path folder;

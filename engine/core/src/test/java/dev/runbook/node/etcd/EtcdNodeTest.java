@@ -40,12 +40,14 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members through a tunnel, snapshots and restores, with a real etcd behind a real sshd. */
 @Timeout(90)
+@Tag("slow")
 class EtcdNodeTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

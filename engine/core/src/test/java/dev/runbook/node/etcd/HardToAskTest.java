@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A healthy member that is hard to ask: a real etcd behind a real sshd that forwards nothing, or with other certificates. */
 @Timeout(120)
+@Tag("slow")
 class HardToAskTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 

@@ -34,12 +34,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is said to crictl, ctr and systemctl, and what is made of their answers and of their silence. */
 @Timeout(30)
+@Tag("slow")
 class FakeProgramsTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 

@@ -7,8 +7,10 @@ import dev.runbook.node.shell.ShellNodeContractTest;
 import dev.runbook.node.shell.wire.Transport;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
 /** With the sh of Red Hat's family, which is bash, whatever this machine's is. */
+@Tag("slow")
 class LocalNodeWithBashTest extends ShellNodeContractTest {
     @Override
     protected Transport.Opener opener() throws Exception {

@@ -28,12 +28,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hosts that fetch a file from the one that has it; all are this machine. */
 @Timeout(60)
+@Tag("slow")
 class SharedFilesTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

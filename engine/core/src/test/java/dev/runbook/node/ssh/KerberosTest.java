@@ -18,12 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A login with a ticket of a real Kerberos KDC and nothing else: what the system's {@code ssh} is there for. */
 @Timeout(60)
+@Tag("slow")
 class KerberosTest {
     @TempDir
     private Path folder;

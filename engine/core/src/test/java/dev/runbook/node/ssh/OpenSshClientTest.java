@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The way, the login and the trust of the system's {@code ssh}, against real sshds: a host and two jump hosts. */
+@Tag("slow")
 class OpenSshClientTest extends ConfiguredHosts {
     OpenSshClientTest() {
         super(Connection.Ssh.Client.OPENSSH);

@@ -1,8 +1,10 @@
 package dev.runbook.node.ssh;
 
 import dev.runbook.model.Connection;
+import org.junit.jupiter.api.Tag;
 
 /** The same contract with the system's {@code ssh}. */
+@Tag("slow")
 class OpenSshNodeTest extends SshNodeTest {
     @Override
     protected Connection.Ssh.Client client() {

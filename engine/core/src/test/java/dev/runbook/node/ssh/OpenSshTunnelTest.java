@@ -1,7 +1,9 @@
 package dev.runbook.node.ssh;
 
 import dev.runbook.model.Connection;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class OpenSshTunnelTest extends SshTunnelTest {
     @Override
     protected Connection.Ssh.Client client() {

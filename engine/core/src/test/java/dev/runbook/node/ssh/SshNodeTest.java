@@ -28,12 +28,14 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The contract over a real sshd, and what happens when that is cut. One class after the other has the server. */
 @ResourceLock("the sshd of SshNodeTest")
+@Tag("slow")
 class SshNodeTest extends ShellNodeContractTest {
     @TempDir
     static Path folder;

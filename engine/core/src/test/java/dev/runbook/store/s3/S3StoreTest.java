@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** On servers that are not AWS. */
 @ParameterizedClass
 @EnumSource(S3Server.Maker.class)
+@Tag("slow")
 class S3StoreTest extends StoreContractTest {
     @TempDir
     static Path folder;

@@ -23,10 +23,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the real etcd on the PATH; Debian 12 has 3.4.23. */
+@Tag("slow")
 class EtcdReaderTest {
     @TempDir
     private Path folder;
