@@ -24,6 +24,18 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         NESTED_CONTAINERS
     }
 
+    /** By name. On a machine that lacks SYS_RESOURCE, Docker 20.10 starts no container with ALL, and Docker 26.1 refuses to drop it. */
+    private static final Capability[] NESTING = {
+        Capability.SYS_ADMIN,
+        Capability.NET_ADMIN,
+        Capability.SYS_PTRACE,
+        Capability.SYS_NICE,
+        Capability.SYSLOG,
+        Capability.DAC_READ_SEARCH,
+        Capability.IPC_LOCK,
+        Capability.LINUX_IMMUTABLE
+    };
+
     NodeContainer(
             String image, NodePlan plan, FleetNetwork network, Map<String, String> labels, Privileges privileges) {
         super(DockerImageName.parse(image));
@@ -57,8 +69,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
                 host.withCapAdd(Capability.SYS_ADMIN, Capability.NET_ADMIN)
                         .withTmpFs(Map.of("/run", "", "/run/lock", "", "/tmp", "exec"));
             case NESTED_CONTAINERS ->
-                host.withCapAdd(Capability.ALL)
-                        .withCapDrop(Capability.SYS_RESOURCE)
+                host.withCapAdd(NESTING)
                         .withSecurityOpts(List.of("seccomp=unconfined", "apparmor=unconfined"))
                         .withDeviceCgroupRules(List.of("a *:* rwm"))
                         .withTmpFs(Map.of("/run", "exec", "/run/lock", "", "/tmp", "exec"));

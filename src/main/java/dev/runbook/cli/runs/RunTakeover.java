@@ -227,13 +227,11 @@ final class RunTakeover {
         return found;
     }
 
-    /** A run that continues forward needs all files that it may still have to send, but for those that hosts fetch from a store. */
+    /** A run that continues forward needs all files that it may still have to send. */
     static void requireFiles(EarlierRun run) throws UsageError {
         for (var send : PathRelocation.toBeSent(run.state())) {
-            boolean sendable = Files.isReadable(send.source())
-                    ? LocalFileHash.sha256(send.source()).equals(send.sha256())
-                    : send.stored().isPresent();
-            if (!sendable) {
+            if (!Files.isReadable(send.source())
+                    || !LocalFileHash.sha256(send.source()).equals(send.sha256())) {
                 throw new UsageError(missing(run.run(), send));
             }
         }
