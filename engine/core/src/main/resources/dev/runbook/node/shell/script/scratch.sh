@@ -133,9 +133,9 @@ rb_start_scratch_member() { # folder name memory-bytes seconds program...
     fi
 }
 
-# What a member's log says that shows why it ended: of a panic the first line, not the last of its trace.
+# What a member's log says that shows why it ended: of a panic the first line, not the last of its trace. Mere warnings have a field "error" too.
 rb_scratch_words() { # name
-    rb_words=$(grep -s -m 1 -i -e panic -e fatal -e '"error"' "$rb_scratch/$1.log" || tail -n 1 "$rb_scratch/$1.log") ||
+    rb_words=$(grep -s -m 1 -E '"level":"(panic|fatal)"|^(panic|fatal)| C [|] ' "$rb_scratch/$1.log" || tail -n 1 "$rb_scratch/$1.log") ||
         rb_words=
     rb_words=$(printf '%.600s' "${rb_words:-it has no log}")
 }
