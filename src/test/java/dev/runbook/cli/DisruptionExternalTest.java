@@ -78,7 +78,6 @@ class DisruptionExternalTest {
     }
 
     @TestFactory
-    @Tag("thorough")
     Stream<DynamicTest> aNodeIsCutOffFromTheOtherMembers() {
         return walk(
                 "disruption.partitions",
@@ -203,7 +202,6 @@ class DisruptionExternalTest {
 
     /** The controller is paused, another one takes the run over and rolls it back, and then the first one resumes. */
     @Test
-    @Tag("thorough")
     void aPausedControllerThatResumesChangesNothing() {
         members().awaitSettled();
         var before = ControlPlaneState.of(members());

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * to.
  */
 @Tag("fleet")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -57,7 +58,6 @@ class KubeletRestartStackedTest {
     }
 
     @Test
-    @Tag("thorough")
     void kubeletsThatAreKeptAndRestartedDoNotStopARollback(@TempDir Path folder) {
         proof.failsAndRollsBack(
                 failingProof()
@@ -68,7 +68,6 @@ class KubeletRestartStackedTest {
     }
 
     @Test
-    @Tag("thorough")
     void kubeletsRestartedBetweenTwoControllersDoNotStopAResume(@TempDir Path folder) throws InterruptedException {
         var controlPlane = proof.controlPlane();
         controlPlane.awaitSettled();
@@ -94,7 +93,6 @@ class KubeletRestartStackedTest {
 
     /** A machine that starts with its member's manifest in place, and no API server anywhere. */
     @Test
-    @Tag("thorough")
     void aNodeThatLosesItsPowerRollsBack(@TempDir Path folder) {
         var runbook = failingProof().runbook().apply(proof.runbook());
         proof.rollsBack(runbook, folder, running -> {

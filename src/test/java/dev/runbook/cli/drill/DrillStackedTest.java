@@ -17,6 +17,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A rehearsal on a kubeadm node, which has etcd and its tools in an image only. */
 @Tag("fleet")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class DrillStackedTest {

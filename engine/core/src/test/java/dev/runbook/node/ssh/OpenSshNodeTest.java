@@ -4,7 +4,7 @@ import dev.runbook.model.Connection;
 import org.junit.jupiter.api.Tag;
 
 /** The same contract with the system's {@code ssh}. */
-@Tag("slow")
+@Tag("thorough")
 class OpenSshNodeTest extends SshNodeTest {
     @Override
     protected Connection.Ssh.Client client() {
