@@ -92,6 +92,7 @@ public final class PlanPreparation {
     private LocalFiles files = new LocalFileReader();
     private final boolean strict;
     private SnapshotLibrary snapshots = new SnapshotLibrary();
+    private boolean downloads = true;
     private ConnectionOptions connections = new ConnectionOptions();
 
     public PlanPreparation(ReportCollector reporting, Clock clock) {
@@ -112,6 +113,7 @@ public final class PlanPreparation {
         }
         connections = options;
         var remote = request.surroundings().remote();
+        downloads = remote.downloads();
         snapshots = new SnapshotLibrary(remote);
         files = new LocalFileReader(remote::archivesBeside);
         SnapshotAhead.read(request, snapshots, reporting.terminal());
@@ -161,7 +163,16 @@ public final class PlanPreparation {
 
     /** Before the first connection: a snapshot that is missing or compressed is a mistake in the command, not of a host. */
     private List<Problem> fileProblems(Loaded.Ok loaded) {
-        return InputFiles.problems(loaded, snapshots, files);
+        var problems = InputFiles.problems(loaded, snapshots, files);
+        boolean restoresFromAStore = snapshots.leavesOneInItsStore()
+                && loaded.steps().stream()
+                        .anyMatch(step -> step.call().type().name().equals("restore"));
+        return downloads || restoresFromAStore || !problems.isEmpty()
+                ? problems
+                : List.of(Problem.ofCall(
+                        "not-downloaded",
+                        "--no-download is for a restore of a backup in S3, and this is none",
+                        "leave it out"));
     }
 
     private Result plan(Request request, Loaded.Ok loaded, NodeSet opened, RunIdentity run) throws UsageError {

@@ -102,6 +102,7 @@ record RollbackRun(EarlierRunCommand.Session session) {
     /** As {@code host:path}. */
     private static Optional<String> savedOnHost(EarlierRun earlier) {
         return steps(earlier).stream()
+                .takeWhile(step -> !step.type().equals("restore"))
                 .flatMap(step -> step.actions().entrySet().stream())
                 .flatMap(host -> host.getValue().stream()
                         .flatMap(action -> action instanceof EtcdDataAction.SaveSnapshot save

@@ -46,6 +46,15 @@ class RealSizeTest {
             var before = members.writeNew("before");
             run(members.apply(Program.shipped("backup.yml"), Login.ROOT, "to=" + store), ExitCode.DONE);
             var after = members.writeNew("after");
+            assertThat(run(
+                                    members.apply(
+                                            Program.shipped("drill.yml"),
+                                            Login.ROOT,
+                                            "snapshot=" + store,
+                                            "--no-download"),
+                                    ExitCode.BAD_INPUT)
+                            .stderr())
+                    .contains("[not-downloaded]");
 
             var restored = run(members.apply(RESTORE, Login.OPS, "snapshot=" + store, "--no-download"), ExitCode.DONE);
 

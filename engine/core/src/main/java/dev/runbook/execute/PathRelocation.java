@@ -72,7 +72,7 @@ public record PathRelocation(Path from, Path to, Map<String, Path> files) {
         return path.startsWith(from) ? to.resolve(from.relativize(path).toString()) : path;
     }
 
-    /** Files that are still to be sent, or may be. */
+    /** Files that are still to be sent from this machine, or may be. */
     public static List<TransferAction.SendFile> toBeSent(RunState state) {
         var sends = new ArrayList<TransferAction.SendFile>();
         state.plan().stream().flatMap(plan -> plan.steps().stream()).forEach(step -> {
@@ -80,6 +80,7 @@ public record PathRelocation(Path from, Path to, Map<String, Path> files) {
             step.actions().forEach((host, actions) -> {
                 for (int index = 0; index < actions.size(); index++) {
                     if (actions.get(index) instanceof TransferAction.SendFile send
+                            && send.needsSource()
                             && (begun == null || isOpen(begun.status(host, index)))) {
                         sends.add(send);
                     }

@@ -5,8 +5,9 @@ package dev.runbook.model;
  *
  * @param store URL of the store
  * @param object its name there
+ * @param downloaded whether the plan was made from a copy on this machine, which a host is sent that does not reach the store
  */
-public record StoredFile(String store, String object) {
+public record StoredFile(String store, String object, boolean downloaded) {
     /** The store without its options. */
     @Override
     public String toString() {

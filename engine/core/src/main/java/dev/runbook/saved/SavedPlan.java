@@ -74,7 +74,7 @@ public record SavedPlan(
 
     private List<Problem> changedSources(LocalFiles files) {
         return actions(TransferAction.SendFile.class)
-                .filter(send -> send.stored().isEmpty() || files.exists(send.source()))
+                .filter(TransferAction.SendFile::needsSource)
                 .filter(send -> files.read(send.source())
                         .filter(file -> file.sha256().equals(send.sha256()))
                         .isEmpty())

@@ -21,8 +21,8 @@ public interface Snapshots {
      */
     Prediction predict(Path path, OptionalLong bump);
 
-    /** As {@link RemoteFiles#downloads}. */
-    boolean downloads();
+    /** Whether of a backup that was asked for so far only the manifest is read, as over a slow link. */
+    boolean leavesOneInItsStore();
 
     /** Bytes of the largest good file that was read so far; 0 for none. */
     long largest();

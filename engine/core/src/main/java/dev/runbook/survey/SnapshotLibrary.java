@@ -58,8 +58,8 @@ public final class SnapshotLibrary implements Snapshots {
     }
 
     @Override
-    public boolean downloads() {
-        return remote.downloads();
+    public boolean leavesOneInItsStore() {
+        return entries.values().stream().anyMatch(Entry.Described.class::isInstance);
     }
 
     @Override
@@ -147,6 +147,9 @@ public final class SnapshotLibrary implements Snapshots {
     }
 
     private Filling sumUp(Path path) {
+        if (entry(path) instanceof Entry.Described) {
+            return new Filling(0, List.of());
+        }
         try {
             var uses = SpaceUse.of(keys(path));
             return new Filling(

@@ -214,8 +214,8 @@ public final class SamplePlans {
         }
 
         @Override
-        public boolean downloads() {
-            return library.downloads();
+        public boolean leavesOneInItsStore() {
+            return library.leavesOneInItsStore();
         }
 
         @Override

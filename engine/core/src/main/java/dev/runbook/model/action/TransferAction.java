@@ -55,6 +55,11 @@ public sealed interface TransferAction extends Action {
             this(source, path, size, sha256, attributes, Optional.empty(), Optional.empty());
         }
 
+        /** Whether this machine must have the file. */
+        public boolean needsSource() {
+            return stored.map(StoredFile::downloaded).orElse(true);
+        }
+
         @Override
         public String describe() {
             return "send " + source.getFileName() + " to " + path + " (" + size + " bytes"

@@ -66,13 +66,12 @@ final class ControllerActions {
      */
     Optional<String> send(TransferAction.SendFile send, LongConsumer moved, Consumer<String> waits) throws ShellLost {
         try {
-            boolean here = send.stored().isEmpty() || Files.exists(send.source());
-            if (here && Files.size(send.source()) != send.size()) {
+            if (send.needsSource() && Files.size(send.source()) != send.size()) {
                 return Optional.of(send.source() + " has changed: it had " + send.size() + " bytes");
             }
             try (var shell = node.openBulkShell()) {
                 var notLoaded = load(send, shell, moved, waits);
-                if (notLoaded.isPresent() && !here) {
+                if (notLoaded.isPresent() && !send.needsSource()) {
                     return notLoaded.map(
                             why -> why + "; and this machine has no copy to send: apply without --no-download");
                 }

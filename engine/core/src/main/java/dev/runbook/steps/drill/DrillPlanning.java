@@ -96,7 +96,10 @@ final class DrillPlanning {
                     "use a file that `etcdctl snapshot save` wrote; for a copied member/snap/db give -e"
                             + " skip_hash_check=true"));
         }
-        if (!context.snapshots().downloads()) {
+        if (context.snapshots()
+                .stored(snapshot.path())
+                .filter(file -> !file.downloaded())
+                .isPresent()) {
             problems.add(Problem.ofCall(
                     "not-downloaded",
                     "a rehearsal compares its members with the snapshot, which it must read for that",

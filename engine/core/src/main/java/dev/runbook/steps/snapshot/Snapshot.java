@@ -1,5 +1,6 @@
 package dev.runbook.steps.snapshot;
 
+import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.ServedCluster;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.model.Problem;
@@ -150,7 +151,7 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
             return backUp(parameters, parameters.to().get(), context, chosen.get());
         }
         // Of two clusters both are kept, which only this machine does.
-        boolean staysThere = !context.snapshots().downloads()
+        boolean staysThere = context.snapshots().leavesOneInItsStore()
                 && parameters.to().isEmpty()
                 && context.cluster().clusters().size() == 1;
         return switch (staysThere ? Via.NODE : parameters.via()) {
@@ -297,22 +298,36 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                             + " file on this machine"));
         }
         var actions = new Actions(context.state());
+        var noSpace = noSpace(context, member).filter(_ -> parameters.to().isEmpty());
+        if (noSpace.isPresent() && !parameters.allow().contains(noSpace.get().code())) {
+            return StepPlan.Refused.because(noSpace.get());
+        }
         if (parameters.to().isEmpty()) {
-            // Beside it a restore needs its snapshot, and the data that is made of that.
-            long needed = member.data().databaseBytes()
-                    + member.data().walBytes()
-                    + 2 * context.snapshots().largest();
-            if (member.data().freeBytes() < needed && !parameters.allow().contains("no-space")) {
-                return StepPlan.Refused.because(Problem.on(
-                        chosen,
-                        "no-space",
-                        "with the snapshot in " + folder + " the run needs " + Sizes.of(needed) + " there, and "
-                                + Sizes.of(member.data().freeBytes()) + " are free",
-                        "free space there, or save it on this machine: via: tunnel, and no --no-download"));
-            }
             RunFolder.ensure(actions, folder, member.data().attributes());
         }
         actions.add(new EtcdDataAction.SaveSnapshot(tool.get(), member.access(), target, time(context, chosen)));
-        return new StepPlan.Planned(actions.list(), outputs, List.of(), List.of(), List.of(), false);
+        return new StepPlan.Planned(
+                actions.list(),
+                outputs,
+                List.of(),
+                List.of(),
+                noSpace.map(Problem::asWarning).stream().toList(),
+                false);
+    }
+
+    /** Beside it a restore needs its snapshot, and the data that is made of that. */
+    private static Optional<Problem> noSpace(StepContext context, MemberFacts member) {
+        var data = member.data();
+        long needed =
+                data.databaseBytes() + data.walBytes() + 2 * context.snapshots().largest();
+        return data.freeBytes() >= needed
+                ? Optional.empty()
+                : Optional.of(Problem.on(
+                        context.host(),
+                        "no-space",
+                        "with a snapshot beside " + data.path() + " the run needs " + Sizes.of(needed) + " there, and "
+                                + Sizes.of(data.freeBytes()) + " are free",
+                        "free space there (`runbook runs clean` removes what finished runs retain, and asks"
+                                + " first), or save it on this machine: via: tunnel, and no --no-download"));
     }
 }

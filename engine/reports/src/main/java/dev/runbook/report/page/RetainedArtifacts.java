@@ -3,6 +3,7 @@ package dev.runbook.report.page;
 import dev.runbook.execute.RetainedFolders;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.report.ActionRecord;
@@ -73,9 +74,14 @@ final class RetainedArtifacts {
                 .flatMap(step -> data.history().actions(step.index()).getOrDefault(host, List.of()).stream());
     }
 
-    /** What an action moved into the folder, unless it was moved back, or is a file that the run had written. */
+    /** What an action saved or moved into the folder, unless it was moved back, or is a file that the run had written. */
     private static Optional<Artifact> original(ActionRecord record, String folder, List<String> written) {
         boolean inDoubt = record.state().equals("in doubt");
+        if (record.action() instanceof EtcdDataAction.SaveSnapshot save
+                && DONE.contains(record.state())
+                && save.path().startsWith(folder + "/")) {
+            return Optional.of(new Artifact(save.path(), "snapshot of the cluster, taken in this run"));
+        }
         return inDoubt || DONE.contains(record.state())
                 ? moved(record.action(), folder + "/")
                         .filter(move -> !written.contains(move.from()))
