@@ -81,9 +81,10 @@ class EtcdReaderTest {
                     .ignoringFields("compactRevision")
                     .isEqualTo(reader.hashKv(0));
             etcd.etcdctl("put", "/b", "zz");
-            etcd.etcdctl("compact", "5");
+            etcd.etcdctl("put", "/b", "z");
+            etcd.etcdctl("compact", "6");
             etcd.etcdctl("put", "/b", "zzz");
-            assertThat(failure(() -> reader.hashKv(4))).isEqualTo(new EtcdFailure.Compacted(4));
+            assertThat(failure(() -> reader.hashKv(5))).isEqualTo(new EtcdFailure.Compacted(5));
         }
     }
 
