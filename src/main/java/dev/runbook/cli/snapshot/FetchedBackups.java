@@ -100,7 +100,7 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
             var object = BackupFetch.objectOf(found.backup(), manifest);
             if (manifest.stored().recipients().isEmpty()
                     && store.address(object).isPresent()) {
-                origins.put(local, new StoredFile(location.store(), object, downloads));
+                origins.put(local, new StoredFile(location.store(), object, Optional.of(downloads)));
             }
             var name = found.backup().name().stem();
             if (downloads) {

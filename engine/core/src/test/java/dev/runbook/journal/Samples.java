@@ -85,7 +85,7 @@ final class Samples {
                 (name.equals("paths") ? "/a folder/" : "") + "a text for " + name + ": \"quotes\", ümläuts, \n";
             case "int", "Integer" -> 3;
             case "long" -> 4294967295L;
-            case "boolean" -> true;
+            case "boolean", "Boolean" -> true;
             case "Path" -> Path.of("/backups/etcd.db");
             case "Duration" -> Duration.ofMillis(90_500);
             case "Instant" -> Instant.parse("2026-01-02T03:04:05.678Z");

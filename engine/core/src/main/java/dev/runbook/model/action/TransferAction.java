@@ -57,7 +57,7 @@ public sealed interface TransferAction extends Action {
 
         /** Whether this machine must have the file. */
         public boolean needsSource() {
-            return stored.map(StoredFile::downloaded).orElse(true);
+            return stored.filter(StoredFile::staysThere).isEmpty();
         }
 
         @Override

@@ -10,6 +10,7 @@ import dev.runbook.model.MemberSpec;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
 import dev.runbook.model.ScratchFolder;
+import dev.runbook.model.StoredFile;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
@@ -98,7 +99,7 @@ final class DrillPlanning {
         }
         if (context.snapshots()
                 .stored(snapshot.path())
-                .filter(file -> !file.downloaded())
+                .filter(StoredFile::staysThere)
                 .isPresent()) {
             problems.add(Problem.ofCall(
                     "not-downloaded",

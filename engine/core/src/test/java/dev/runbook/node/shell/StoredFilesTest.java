@@ -79,7 +79,7 @@ class StoredFilesTest {
                     bytes.length,
                     Hashes.sha256(bytes),
                     new Attributes("0600", 0, 0),
-                    Optional.of(new StoredFile("s3://bucket/prod", "a.zst", Files.exists(source))),
+                    Optional.of(new StoredFile("s3://bucket/prod", "a.zst", Optional.of(Files.exists(source)))),
                     Optional.empty());
             return node.perform(new Batch("r1", 1, 1, List.of(send)), (_, _) -> {})
                     .results()
