@@ -2,13 +2,13 @@ package dev.runbook.node.ssh;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.runbook.etcd.client.LocalEtcd;
 import dev.runbook.model.Connection;
 import dev.runbook.model.Secret;
 import dev.runbook.node.shell.Pauses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,15 +43,9 @@ public final class TestSshd implements AutoCloseable {
         keygen(folder.resolve("host"), "ed25519", "");
         keygen(folder.resolve("id"), "ed25519", "");
         Files.copy(folder.resolve("id.pub"), folder.resolve("authorized_keys"));
-        var sshd = new TestSshd(folder, freePort());
+        var sshd = new TestSshd(folder, LocalEtcd.freePort());
         sshd.write(sshd.knownHosts(), sshd.hostLine("[127.0.0.1]:" + sshd.port));
         return sshd;
-    }
-
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private Process launch() throws IOException {

@@ -12,9 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A real etcd on the loopback interface, with its data in a folder of the test; close stops it. */
 public final class LocalEtcd implements AutoCloseable {
+    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+
     public final Path folder;
     public final int clientPort;
     final String peerUrl;
@@ -32,9 +36,10 @@ public final class LocalEtcd implements AutoCloseable {
         LocalPrograms.run(folder, "kill", "-" + name, Long.toString(process.pid()));
     }
 
+    /** Each one once: the kernel offers a port again until its server has started. */
     public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+            return GIVEN.add(socket.getLocalPort()) ? socket.getLocalPort() : freePort();
         }
     }
 
