@@ -111,7 +111,8 @@ record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) imple
                                 "--command-timeout=3s"),
                         Stream.of(arguments))
                 .toList());
-        return node.exec(Duration.ofSeconds(30), command);
+        // Longer than any --command-timeout among the arguments, which replaces the one above.
+        return node.exec(Duration.ofMinutes(6), command);
     }
 
     @Override

@@ -118,9 +118,10 @@ public record ControlPlane(Fleet fleet, String restoreRunbook) {
         });
     }
 
+    /** A member reads its whole database for that. */
     public Map<String, String> hashes(long revision) {
         return onEach(node -> field(
-                fleet.etcdctl(node, "endpoint", "hashkv", "--rev=" + revision, "-w", "json")
+                fleet.etcdctl(node, "endpoint", "hashkv", "--rev=" + revision, "-w", "json", "--command-timeout=5m")
                         .require("hash of " + node.name()),
                 "hash"));
     }
