@@ -58,17 +58,21 @@ final class StepEstimate {
 
     /** The phases in which members read all that the steps restore. */
     static Map<OutagePhase, Duration> reading(List<OutageStep> steps) {
-        long bytes = steps.stream()
+        var restored = steps.stream()
                 .filter(step -> step.type().equals("restore"))
                 .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
-                .mapToLong(action -> action instanceof TransferAction.SendFile send ? send.size() : 0)
-                .max()
-                .orElse(0);
+                .filter(TransferAction.SendFile.class::isInstance)
+                .map(TransferAction.SendFile.class::cast)
+                .toList();
+        long bytes =
+                restored.stream().mapToLong(TransferAction.SendFile::size).max().orElse(0);
+        // Without a predicted HashKV, members are asked for theirs one after the other.
+        long inTurn = restored.stream().filter(send -> !send.needsSource()).count();
         return Map.of(
                 OutagePhase.START_MEMBERS,
                 Duration.ofSeconds(bytes / STARTS),
                 OutagePhase.VERIFY,
-                Duration.ofSeconds(bytes / HASHES));
+                Duration.ofSeconds(Math.max(1, inTurn) * bytes / HASHES));
     }
 
     static Duration of(OutageStep step) {

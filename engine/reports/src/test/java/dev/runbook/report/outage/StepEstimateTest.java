@@ -1,0 +1,42 @@
+package dev.runbook.report.outage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.model.Attributes;
+import dev.runbook.model.StoredFile;
+import dev.runbook.model.action.Action;
+import dev.runbook.model.action.TransferAction;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StepEstimateTest {
+    @Test
+    void membersReadTheirDataAtOnce() {
+        assertThat(twoGigabytesOnThreeHosts(true))
+                .containsEntry(OutagePhase.START_MEMBERS, Duration.ofSeconds(20))
+                .containsEntry(OutagePhase.VERIFY, Duration.ofSeconds(8));
+    }
+
+    @Test
+    void membersOfABackupThatWasNotReadAreHashedInTurn() {
+        assertThat(twoGigabytesOnThreeHosts(false))
+                .containsEntry(OutagePhase.START_MEMBERS, Duration.ofSeconds(20))
+                .containsEntry(OutagePhase.VERIFY, Duration.ofSeconds(24));
+    }
+
+    private static Map<OutagePhase, Duration> twoGigabytesOnThreeHosts(boolean downloaded) {
+        List<Action> send = List.of(new TransferAction.SendFile(
+                Path.of("/backup.db"),
+                "/var/lib/etcd/snapshot.db",
+                2_000_000_000,
+                "0".repeat(64),
+                Attributes.PRIVATE_FILE,
+                Optional.of(new StoredFile("s3://backups", "a.db.zst", Optional.of(downloaded))),
+                Optional.empty()));
+        return StepEstimate.reading(List.of(new OutageStep("restore", Map.of("cp1", send, "cp2", send, "cp3", send))));
+    }
+}
