@@ -83,6 +83,13 @@ class JournalTest {
         Golden.assertMatches("dev/runbook/journal/everything.jsonl", text.toString());
     }
 
+    /** Unlike the file above this one is never written anew: a run may be resumed after runbook was upgraded. */
+    @Test
+    void whatAnEarlierVersionWroteIsRead() throws IOException {
+        var earlier = Path.of("src/test/resources/dev/runbook/journal/earlier.jsonl");
+        assertThat(JournalFile.read(earlier)).hasSameSizeAs(Files.readAllLines(earlier));
+    }
+
     @Test
     void nothingThatIsJournaledCanHoldASecret() {
         assertThat(typesIn(RunEvent.class, new HashSet<>()))
