@@ -164,7 +164,7 @@ public final class PlanPreparation {
     /** Before the first connection: a snapshot that is missing or compressed is a mistake in the command, not of a host. */
     private List<Problem> fileProblems(Loaded.Ok loaded) {
         var problems = InputFiles.problems(loaded, snapshots, files);
-        boolean restoresFromAStore = snapshots.leavesOneInItsStore()
+        boolean restoresFromAStore = !snapshots.unread().isEmpty()
                 && loaded.steps().stream()
                         .anyMatch(step -> step.call().type().name().equals("restore"));
         return downloads || restoresFromAStore || !problems.isEmpty()

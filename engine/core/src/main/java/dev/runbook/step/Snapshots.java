@@ -21,8 +21,8 @@ public interface Snapshots {
      */
     Prediction predict(Path path, OptionalLong bump);
 
-    /** Whether of a backup that was asked for so far only the manifest is read, as over a slow link. */
-    boolean leavesOneInItsStore();
+    /** Of the backups that were asked for so far, those that stay in their store: only the manifest is read, as over a slow link. */
+    List<Path> unread();
 
     /** Bytes of the largest good file that was read so far; 0 for none. */
     long largest();

@@ -166,6 +166,12 @@ public final class SiteSurvey {
 
     private NewSite ofBackup(Path snapshot, Optional<String> given)
             throws ConfigProblem, IOException, NodeUnreachable, BadSnapshot {
+        if (snapshots.unread().contains(snapshot)) {
+            return NewSite.refused(List.of(Problem.ofCall(
+                    "not-downloaded",
+                    "new hosts are made after the objects in the backup, which must be read for that",
+                    "leave out --no-download")));
+        }
         var store = snapshots.keys(snapshot);
         var old = oldHosts(snapshot);
         var model = old.getFirst();

@@ -58,8 +58,10 @@ public final class SnapshotLibrary implements Snapshots {
     }
 
     @Override
-    public boolean leavesOneInItsStore() {
-        return entries.values().stream().anyMatch(Entry.Described.class::isInstance);
+    public List<Path> unread() {
+        return entries.keySet().stream()
+                .filter(path -> entries.get(path) instanceof Entry.Described)
+                .toList();
     }
 
     @Override

@@ -214,8 +214,8 @@ public final class SamplePlans {
         }
 
         @Override
-        public boolean leavesOneInItsStore() {
-            return library.leavesOneInItsStore();
+        public List<Path> unread() {
+            return library.unread();
         }
 
         @Override

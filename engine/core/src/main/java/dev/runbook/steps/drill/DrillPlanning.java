@@ -10,7 +10,6 @@ import dev.runbook.model.MemberSpec;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
 import dev.runbook.model.ScratchFolder;
-import dev.runbook.model.StoredFile;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
@@ -97,10 +96,7 @@ final class DrillPlanning {
                     "use a file that `etcdctl snapshot save` wrote; for a copied member/snap/db give -e"
                             + " skip_hash_check=true"));
         }
-        if (context.snapshots()
-                .stored(snapshot.path())
-                .filter(StoredFile::staysThere)
-                .isPresent()) {
+        if (context.snapshots().unread().contains(snapshot.path())) {
             problems.add(Problem.ofCall(
                     "not-downloaded",
                     "a rehearsal compares its members with the snapshot, which it must read for that",

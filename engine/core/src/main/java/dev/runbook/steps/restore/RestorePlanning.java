@@ -40,6 +40,7 @@ final class RestorePlanning {
     private final Restore.Parameters parameters;
     private final StepContext context;
     private final SnapshotFacts snapshot;
+    private final boolean unread;
     private final List<Problem> problems = new ArrayList<>();
     private final List<Problem> warnings = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
@@ -48,6 +49,7 @@ final class RestorePlanning {
         this.parameters = parameters;
         this.context = context;
         this.snapshot = snapshot;
+        this.unread = context.snapshots().unread().contains(snapshot.path());
     }
 
     StepPlan plan() {
@@ -85,14 +87,14 @@ final class RestorePlanning {
         warnings.addAll(MissingMembers.of(context, cluster.members().size()));
         RestoreProblems.alarms(context, snapshot).map(Problem::asWarning).ifPresent(warnings::add);
         var spec = spec(member.get(), cluster, bump);
-        if (spec.hash().isEmpty() && context.host().equals(context.stepHosts().getFirst())) {
-            unread();
+        if (unread && context.host().equals(context.stepHosts().getFirst())) {
+            checkUnread();
         }
         return problems.isEmpty() ? planned(member.get(), tool.get(), spec) : new StepPlan.Refused(problems);
     }
 
     /** Of a backup that stays in its store; the same for every host. */
-    private void unread() {
+    private void checkUnread() {
         if (!parameters.share()) {
             problem(
                     "not-downloaded",
@@ -182,8 +184,8 @@ final class RestorePlanning {
                 snapshot.size(),
                 snapshot.sha256(),
                 Attributes.PRIVATE_FILE,
-                fetches() || spec.hash().isEmpty() ? context.snapshots().stored(snapshot.path()) : Optional.empty(),
-                sharedAt(member).filter(_ -> spec.hash().isPresent())));
+                fetches() || unread ? context.snapshots().stored(snapshot.path()) : Optional.empty(),
+                sharedAt(member)));
         actions.add(new EtcdDataAction.RestoreData(
                 tool.tool(),
                 layout.uploaded(),
@@ -230,7 +232,7 @@ final class RestorePlanning {
 
     /** Where the other members reach this one. */
     private Optional<String> sharedAt(MemberFacts member) {
-        return fetches() && context.stepHosts().size() > 1
+        return fetches() && !unread && context.stepHosts().size() > 1
                 ? member.peerUrls().stream().findFirst().map(url -> new PeerUrl(url).host())
                 : Optional.empty();
     }

@@ -151,7 +151,7 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
             return backUp(parameters, parameters.to().get(), context, chosen.get());
         }
         // Of two clusters both are kept, which only this machine does.
-        boolean staysThere = context.snapshots().leavesOneInItsStore()
+        boolean staysThere = !context.snapshots().unread().isEmpty()
                 && parameters.to().isEmpty()
                 && context.cluster().clusters().size() == 1;
         return switch (staysThere ? Via.NODE : parameters.via()) {
