@@ -11,11 +11,15 @@ import dev.runbook.load.inventory.Host;
 import dev.runbook.model.NodeState;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Question;
+import dev.runbook.model.action.Action;
+import dev.runbook.model.action.Await;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.NeededFacts;
 import dev.runbook.step.RunIdentity;
 import dev.runbook.step.Snapshots;
+import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -246,11 +250,21 @@ public final class Planner {
                 step.id()
                         .ifPresent(id -> outputs.computeIfAbsent(id, _ -> new LinkedHashMap<>())
                                 .put(host, planned.outputs()));
-                plans.put(host, new HostPlan(planned.actions(), planned.notes(), planned.diffs()));
+                plans.put(
+                        host,
+                        new HostPlan(withTimeToRollBack(planned.actions(), context), planned.notes(), planned.diffs()));
                 planned.question().ifPresent(questions::add);
                 yield planned.commits();
             }
         };
+    }
+
+    /** Here and not in the step types, because neither one of them nor a step's timeout may give a rollback up while members still read. */
+    private static List<Action> withTimeToRollBack(List<Action> actions, StepContext context) {
+        var reading = Duration.ofSeconds(context.largestData() / StepContext.SLOWEST_DISK);
+        return actions.stream()
+                .map(action -> action instanceof Await wait ? wait.allowingInRollback(reading) : action)
+                .toList();
     }
 
     /** Outputs of earlier steps; a host on which a step did not run gets those of the step's first host. */

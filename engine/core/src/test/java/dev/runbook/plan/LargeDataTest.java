@@ -88,9 +88,39 @@ class LargeDataTest {
                 .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
     }
 
-    private Plan plan(String name) throws IOException {
-        var plans = new SamplePlans(folder, name.contains("external") ? SampleFacts.external() : SampleFacts.stacked())
+    /** A member of 8 GB was still reading its old data when its rollback was given up after two minutes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"restore.yml", "restore-external.yml"})
+    void aRollbackWaitsWhateverTheTimeoutOfAStep(String name) throws IOException {
+        var plan =
+                SamplePlans.planned(plans(name).shippedBut(name, "    stop-etcd:", "    timeout: 30s\n    stop-etcd:"));
+
+        assertThat(actions(plan)
+                        .filter(action ->
+                                action instanceof Await && action.direction().backward()))
+                .isNotEmpty()
+                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
+    }
+
+    @Test
+    void aMemberThatIsStartedAsAServiceHasTimeToRead() throws IOException {
+        var plan = plans("external").planned("""
+            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {service: {name: etcd, state: restarted}}
+            """);
+
+        assertThat(actions(plan).filter(Await.class::isInstance))
+                .isNotEmpty()
+                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
+    }
+
+    private SamplePlans plans(String name) throws IOException {
+        return new SamplePlans(folder, name.contains("external") ? SampleFacts.external() : SampleFacts.stacked())
                 .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
+    }
+
+    private Plan plan(String name) throws IOException {
+        var plans = plans(name);
         return SamplePlans.planned(plans.shipped(name, plans.snapshotValue()));
     }
 

@@ -38,6 +38,14 @@ public record Await(Probe probe, Duration deadline, Direction direction) impleme
                 : new Compensation.Nothing("it only waits");
     }
 
+    /** What only a rollback waits for, with time for members to read their data on top of the least. Any other wait as it is. */
+    public Await allowingInRollback(Duration reading) {
+        var least = LEAST_BACKWARD.plus(reading);
+        return direction.forward() || backwardDeadline().compareTo(least) >= 0
+                ? this
+                : new Await(probe, least, direction);
+    }
+
     private Duration backwardDeadline() {
         return deadline.compareTo(LEAST_BACKWARD) < 0 ? LEAST_BACKWARD : deadline;
     }

@@ -59,7 +59,9 @@ public final class Service extends NamedStepType<Service.Parameters> {
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var unit = parameters.unit();
-        var deadline = context.timeoutOr(Duration.ofMinutes(2));
+        var deadline = context.timeoutOr(
+                Duration.ofMinutes(2),
+                unit.equals(ControlPlaneComponent.unit(ControlPlaneComponent.ETCD)) ? context.largestData() : 0);
         var actions = new Actions(context.state());
         // A unit that is known to be in the state already gets no action: the undo of a stop in doubt would start it.
         if (Boolean.valueOf(parameters.state() == State.STARTED)
