@@ -49,8 +49,8 @@ class Bench:
 
     def compare(self, work, delay, tools, check):
         """Calls them in turns, so that a machine whose speed changes is the same for all. The others are compared with the first one."""
-        words = self.given.tools.split(",")
-        rows = [Row(work, delay, tool.name, [], "") for tool in tools if any(word in tool.name for word in words)]
+        words = self.given.tools.lower().split(",")
+        rows = [Row(work, delay, tool.name, [], "") for tool in tools if any(word in tool.name.lower() for word in words)]
         self.rows += rows
         for _ in range(self.given.repetitions):
             for row in rows:
