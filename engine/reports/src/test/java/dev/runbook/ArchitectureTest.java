@@ -1,5 +1,6 @@
 package dev.runbook;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -7,6 +8,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.runbook.node.shell.wire.Channel;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +161,19 @@ class ArchitectureTest {
                                         || call.getName().equals("getenv"))))
                 .andShould()
                 .accessField(System.class, "out")
+                .check(ENGINE);
+    }
+
+    /** A read from a pipe keeps its carrier thread, of which there is one for each processor: all other virtual threads may starve. */
+    @Test
+    void noVirtualThreadReadsFromAProgram() {
+        noClasses()
+                .should()
+                .callMethodWhere(describe(
+                        "starts virtual threads", call -> call.getName().contains("Virtual")))
+                .andShould()
+                .dependOnClassesThat()
+                .belongToAnyOf(Process.class, Channel.class)
                 .check(ENGINE);
     }
 

@@ -51,7 +51,7 @@ public final class FleetImages {
                 .start();
         process.getOutputStream().close();
         List<String> lines = new ArrayList<>();
-        Thread reader = Thread.ofVirtual().start(() -> read(process, lines, progress));
+        Thread reader = Thread.ofPlatform().daemon().start(() -> read(process, lines, progress));
         try {
             if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroy);

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
  * @param patience for the operator to unlock the password manager
  */
 record PasswordCommand(String option, String command, Duration patience) {
-    private static final Executor THREADS = task -> Thread.ofVirtual().start(task);
+    private static final Executor THREADS = task -> Thread.ofPlatform().daemon().start(task);
     private static final int LONGEST_REASON = 2000;
 
     Secret run() throws UsageError {

@@ -60,7 +60,8 @@ public final class ObjectStorage implements AutoCloseable {
             var port = PORT.matcher(line);
             if (port.find()) {
                 limit.interrupt();
-                Thread.ofVirtual().start(() -> lines.lines().forEach(_ -> {}));
+                // A virtual thread would keep its carrier for as long as the server runs.
+                Thread.ofPlatform().daemon().start(() -> lines.lines().forEach(_ -> {}));
                 return new ObjectStorage(process, "http://" + address + ":" + port.group(1));
             }
         }

@@ -16,7 +16,7 @@ final class ProxyCommand {
     private final LocalTransport machine = new LocalTransport();
     private final String command;
     private volatile String errors = "";
-    private volatile Thread listener = Thread.ofVirtual().unstarted(() -> {});
+    private volatile Thread listener = Thread.ofPlatform().unstarted(() -> {});
 
     /** @param command for the shell, without tokens */
     ProxyCommand(String command) {
@@ -39,7 +39,7 @@ final class ProxyCommand {
     Channel start() throws IOException {
         try {
             var program = machine.start("exec " + command, true);
-            listener = Thread.ofVirtual().name("proxy-command-errors").start(() -> listen(program.errors()));
+            listener = Thread.ofPlatform().daemon().name("proxy-command-errors").start(() -> listen(program.errors()));
             return program;
         } catch (NodeUnreachable e) {
             throw new IOException(e.getMessage(), e);
