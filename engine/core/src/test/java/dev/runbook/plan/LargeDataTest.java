@@ -7,6 +7,8 @@ import dev.runbook.model.Probe;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.EtcdDataAction;
+import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.ServiceAction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,6 +114,45 @@ class LargeDataTest {
         assertThat(actions(plan).filter(Await.class::isInstance))
                 .isNotEmpty()
                 .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
+    }
+
+    /** systemd ends a start after 90 s, and the next one begins anew. */
+    @Test
+    void membersThatRestartInTurnHaveNoTimeLimitMeanwhile() throws IOException {
+        var plan = plans("external").planned("""
+            - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
+            - {restart-etcd: {}}
+            - {restart-etcd: {}}
+            """);
+
+        var host = plan.steps().getLast().hosts().keySet().iterator().next();
+        var actions = plan.steps().stream()
+                .skip(1)
+                .flatMap(step -> Stream.ofNullable(step.hosts().get(host)))
+                .flatMap(part -> part.actions().stream())
+                .toList();
+        assertThat(actions.stream().map(LargeDataTest::forTheTimeLimit).filter(word -> !word.isEmpty()))
+                .containsExactly(
+                        "lift", "active", "stop", "active", "limit", "lift", "active", "stop", "active", "limit");
+        assertThat(actions.stream().flatMap(LargeDataTest::retained)).doesNotHaveDuplicates();
+    }
+
+    private static String forTheTimeLimit(Action action) {
+        if (action instanceof FileAction.CreateFile file && file.content().contains("TimeoutStartSec=infinity")) {
+            return "lift";
+        } else if (action instanceof FileAction.MovePath move && move.from().endsWith("runbook-hold.conf")) {
+            return "limit";
+        } else if (action instanceof Await wait && wait.probe() instanceof Probe.UnitActive) {
+            return "active";
+        }
+        return action instanceof ServiceAction.StopUnit ? "stop" : "";
+    }
+
+    private static Stream<String> retained(Action action) {
+        if (action instanceof FileAction.CreateFile file) {
+            return Stream.of(file.aside());
+        }
+        return action instanceof FileAction.MovePath move ? Stream.of(move.to()) : Stream.of();
     }
 
     private SamplePlans plans(String name) throws IOException {

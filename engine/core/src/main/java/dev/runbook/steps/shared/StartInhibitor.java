@@ -3,6 +3,7 @@ package dev.runbook.steps.shared;
 import dev.runbook.etcd.config.ConfigProblem;
 import dev.runbook.facts.UnitFacts;
 import dev.runbook.model.Attributes;
+import dev.runbook.model.PathState;
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
@@ -59,8 +60,13 @@ public final class StartInhibitor {
         return context.largestData() > SOON_READ;
     }
 
-    private String retained(String reason) {
-        return context.run().folderIn("/etc") + "/" + unit.unit() + "." + reason + ".conf";
+    /** A run may install the drop-in more than once, and each time retains files of its own. */
+    private String retained(Actions actions, String reason) {
+        var stem = context.run().folderIn("/etc") + "/" + unit.unit();
+        while (actions.state().present(stem + ".removed.conf")) {
+            stem += ".again";
+        }
+        return stem + "." + reason + ".conf";
     }
 
     /** While it is there the unit does not start. */
@@ -79,9 +85,10 @@ public final class StartInhibitor {
         }
         actions.add(new ServiceAction.ReloadUnits(Direction.BACKWARD));
         // Of a run that removed the member and left it stopped.
-        DropInName.named(unit, NAME)
-                .forEach(earlier ->
-                        actions.add(new FileAction.MovePath(earlier, retained(RunFolder.name(earlier) + ".earlier"))));
+        DropInName.named(unit, NAME).stream()
+                .filter(earlier -> !(actions.state().paths().get(earlier) instanceof PathState.Absent))
+                .forEach(earlier -> actions.add(
+                        new FileAction.MovePath(earlier, retained(actions, RunFolder.name(earlier) + ".earlier"))));
         actions.add(new FileAction.CreateFile(
                 dropIn(),
                 """
@@ -91,7 +98,7 @@ public final class StartInhibitor {
                 %s\
                 """.formatted(held(), startsSlowly() ? UNLIMITED : ""),
                 new Attributes("0644", 0, 0),
-                retained("unprepared")));
+                retained(actions, "unprepared")));
         actions.add(new ServiceAction.ReloadUnits(Direction.FORWARD));
     }
 
@@ -106,7 +113,7 @@ public final class StartInhibitor {
             actions.add(new ServiceAction.StopUnit(unit.unit()));
         }
         actions.add(new FileAction.CreateFile(
-                held(), "held by runbook\n", new Attributes("0644", 0, 0), retained("stopped")));
+                held(), "held by runbook\n", new Attributes("0644", 0, 0), retained(actions, "stopped")));
         actions.add(new Await(new Probe.UnitInactive(unit.unit()), deadline, Direction.FORWARD));
     }
 
@@ -124,14 +131,37 @@ public final class StartInhibitor {
         // A host that reboots without the file starts the unit by itself, so a rollback must stop the unit even
         // where this run did not start it.
         actions.add(new ServiceAction.StopUnit(unit.unit(), Direction.BACKWARD));
-        actions.add(new FileAction.MovePath(held(), retained("released")));
+        actions.add(new FileAction.MovePath(held(), retained(actions, "released")));
         actions.add(new ServiceAction.StartUnit(unit.unit()));
         if (startsSlowly()) {
             // Without the drop-in the unit's own limit would count from its start.
             actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.FORWARD));
         }
+        remove(actions);
+    }
+
+    /**
+     * Stops the unit, changes it, and awaits its start, without a hold. A large member has the drop-in meanwhile, in a rollback too: systemd
+     * would end it at the unit's time limit, and each further start reads the data from its beginning.
+     */
+    public void restart(Actions actions, PodRestart.Edit<ConfigProblem> change) throws ConfigProblem {
+        if (startsSlowly()) {
+            prepare(actions);
+            actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.BACKWARD));
+        }
+        // Not a restart: systemctl would wait for it, and a large member takes longer than that.
+        actions.add(new ServiceAction.StopUnit(unit.unit()));
+        change.add();
+        actions.add(new ServiceAction.StartUnit(unit.unit()));
+        actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.FORWARD));
+        if (startsSlowly()) {
+            remove(actions);
+        }
+    }
+
+    private void remove(Actions actions) {
         actions.add(new ServiceAction.ReloadUnits(Direction.BACKWARD));
-        actions.add(new FileAction.MovePath(dropIn(), retained("removed")));
+        actions.add(new FileAction.MovePath(dropIn(), retained(actions, "removed")));
         actions.add(new ServiceAction.ReloadUnits(Direction.FORWARD));
     }
 }

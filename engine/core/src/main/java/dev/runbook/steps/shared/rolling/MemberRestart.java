@@ -7,7 +7,6 @@ import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
-import dev.runbook.model.action.ServiceAction;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.Actions;
@@ -16,6 +15,7 @@ import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.OriginalMember;
 import dev.runbook.steps.shared.PodRestart;
 import dev.runbook.steps.shared.StartAgain;
+import dev.runbook.steps.shared.StartInhibitor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,13 +59,8 @@ public final class MemberRestart {
             before(actions, api.isPresent());
             switch (member.source()) {
                 case MemberSource.StaticPod _ -> pod.around(actions, edit);
-                case MemberSource.Unit unit -> {
-                    // Not a restart: systemctl would wait for it, and a large member takes longer than that.
-                    actions.add(new ServiceAction.StopUnit(unit.unit()));
-                    edit.add();
-                    actions.add(new ServiceAction.StartUnit(unit.unit()));
-                    actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.FORWARD));
-                }
+                case MemberSource.Unit unit ->
+                    new StartInhibitor(context, unit.unit(), deadline).restart(actions, edit);
             }
             actions.add(runs(
                     change.release()
