@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** A file on its way to the {@code .part} file of a node: compressed, and without what an interrupted attempt has left there. */
+/** A file on its way to the {@code .part} file of a node: compressed where that helps, and without what an interrupted attempt has left there. */
 final class FileSending {
     /** The unit in which a node counts what is there. */
     private static final long PIECE = 1 << 20;
@@ -44,7 +44,7 @@ final class FileSending {
             return Optional.of(part.why());
         }
         var said = part.mark("measured").orElseThrow().text().split(" ", 3);
-        var packing = send.size() < PIECE ? Packing.NONE : Packing.valueOf(said[0].toUpperCase(Locale.ROOT));
+        var packing = packing(Packing.valueOf(said[0].toUpperCase(Locale.ROOT)));
         long there = Long.parseLong(said[1]) * PIECE;
         boolean same = there > 0
                 && there <= send.size()
@@ -66,6 +66,12 @@ final class FileSending {
         });
         var outcome = outcome(1);
         return outcome.status() == 0 ? Optional.empty() : Optional.of(outcome.why());
+    }
+
+    private Packing packing(Packing offered) throws IOException {
+        // A host passes on what is still coming only where it comes packed.
+        boolean worthIt = send.size() >= PIECE && (send.sharedAt().isPresent() || offered.shrinks(send.source()));
+        return worthIt ? offered : Packing.NONE;
     }
 
     private ScriptResult outcome(int index) throws ShellLost {

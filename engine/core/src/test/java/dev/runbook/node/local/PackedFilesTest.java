@@ -40,6 +40,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node has zstd, gzip or neither of them. */
@@ -55,12 +56,27 @@ class PackedFilesTest {
         var source = Files.write(folder.resolve("source"), bytes);
         // What is there of an earlier attempt counts only where it is the same.
         Files.write(folder.resolve("sent.part"), new byte[2_000_000]);
-        try (var node = node(programs, NoMembers.INSTANCE)) {
+        try (var node = node(programs, "/dev/null", NoMembers.INSTANCE)) {
             var send = new TransferAction.SendFile(
                     source, folder + "/sent", bytes.length, Hashes.sha256(bytes), new Attributes("0600", 0, 0));
             assertThat(perform(node, send)).isInstanceOf(ActionResult.Done.class);
         }
         assertThat(folder.resolve("sent")).hasBinaryContent(bytes);
+    }
+
+    /** The node's programs unpack nothing, so a file arrives only where it travels as it is. */
+    @ParameterizedTest
+    @CsvSource({"0, true", "2000000, false"})
+    void onlyWhatShrinksIsPacked(int zerosAtItsEnd, boolean arrives) throws Exception {
+        var bytes = new byte[8_000_000];
+        new Random(2).nextBytes(bytes);
+        Arrays.fill(bytes, bytes.length - zerosAtItsEnd, bytes.length, (byte) 0);
+        var source = Files.write(folder.resolve("source"), bytes);
+        try (var node = node("zstd gzip", "/bin/true", NoMembers.INSTANCE)) {
+            var send = new TransferAction.SendFile(
+                    source, folder + "/sent", bytes.length, Hashes.sha256(bytes), new Attributes("0600", 0, 0));
+            assertThat(perform(node, send) instanceof ActionResult.Done).isEqualTo(arrives);
+        }
     }
 
     @ParameterizedTest
@@ -72,7 +88,7 @@ class PackedFilesTest {
         var database = Files.write(folder.resolve("db"), bytes).toString();
         var access = new EtcdAccess("127.0.0.1", 1, Optional.empty());
         var target = folder.resolve("come");
-        try (var node = node(programs, new DatabaseAlone())) {
+        try (var node = node(programs, "/dev/null", new DatabaseAlone())) {
             var stream =
                     new TransferAction.StreamSnapshot(access, Optional.of(database), target, Duration.ofSeconds(20));
             assertThat(perform(node, stream)).isInstanceOf(ActionResult.Done.class);
@@ -80,13 +96,13 @@ class PackedFilesTest {
         assertThat(target).hasBinaryContent(bytes);
     }
 
-    private ShellNode node(String missing, MemberDialer members) throws Exception {
+    private ShellNode node(String missing, String inTheirPlace, MemberDialer members) throws Exception {
         assumeThat(new ProcessBuilder("unshare", "--mount", "true").start().waitFor())
                 .as("this user may make namespaces")
                 .isZero();
         var settings = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(3));
         var node = new ShellNode(
-                "cp1", "root", new Become.No(), () -> new Without(missing, new LocalTransport()), settings, members);
+                "cp1", "root", new Become.No(), () -> new Without(missing, inTheirPlace, new LocalTransport()), settings, members);
         node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
         return node;
     }
@@ -119,10 +135,10 @@ class PackedFilesTest {
     }
 
     /** This machine without some of its programs. */
-    private record Without(String programs, Transport machine) implements Transport {
+    private record Without(String programs, String inTheirPlace, Transport machine) implements Transport {
         @Override
         public Channel start(String command, boolean bulk) throws NodeUnreachable {
-            var hidden = "for each in " + programs + "; do mount --bind /dev/null \"$(command -v $each)\"; done; ";
+            var hidden = "for each in " + programs + "; do mount --bind " + inTheirPlace + " \"$(command -v $each)\"; done; ";
             return machine.start("exec unshare --mount sh -c " + ShellQuote.word(hidden + command), bulk);
         }
 
