@@ -151,11 +151,14 @@ final class StepReader {
     private void unknown(Entry entry) {
         List<String> known = new ArrayList<>(catalog.names());
         known.addAll(COMMON);
-        var hint = DidYouMean.nearest(entry.name(), known)
-                .map(name -> "did you mean " + name + "?")
-                .orElse(DidYouMean.hint(entry.name(), catalog.names()));
-        problems.accept(Problem.at(
-                entry.key().position(), "unknown-step", "there is no step type \"" + entry.name() + "\"", hint));
+        var nearest = DidYouMean.nearest(entry.name(), known);
+        var hint =
+                nearest.map(name -> "did you mean " + name + "?").orElse(DidYouMean.hint(entry.name(), catalog.names()));
+        var at = entry.key().position();
+        problems.accept(
+                nearest.filter(COMMON::contains).isPresent()
+                        ? Problem.at(at, "unknown-field", "a step has no field \"" + entry.name() + "\"", hint)
+                        : Problem.at(at, "unknown-step", "there is no step type \"" + entry.name() + "\"", hint));
     }
 
     private boolean isNewId(Scalar id) {
