@@ -152,8 +152,8 @@ final class StepReader {
         List<String> known = new ArrayList<>(catalog.names());
         known.addAll(COMMON);
         var nearest = DidYouMean.nearest(entry.name(), known);
-        var hint =
-                nearest.map(name -> "did you mean " + name + "?").orElse(DidYouMean.hint(entry.name(), catalog.names()));
+        var hint = nearest.map(name -> "did you mean " + name + "?")
+                .orElse(DidYouMean.hint(entry.name(), catalog.names()));
         var at = entry.key().position();
         problems.accept(
                 nearest.filter(COMMON::contains).isPresent()

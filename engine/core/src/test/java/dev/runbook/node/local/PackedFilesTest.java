@@ -102,7 +102,12 @@ class PackedFilesTest {
                 .isZero();
         var settings = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(3));
         var node = new ShellNode(
-                "cp1", "root", new Become.No(), () -> new Without(missing, inTheirPlace, new LocalTransport()), settings, members);
+                "cp1",
+                "root",
+                new Become.No(),
+                () -> new Without(missing, inTheirPlace, new LocalTransport()),
+                settings,
+                members);
         node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
         return node;
     }
@@ -138,7 +143,8 @@ class PackedFilesTest {
     private record Without(String programs, String inTheirPlace, Transport machine) implements Transport {
         @Override
         public Channel start(String command, boolean bulk) throws NodeUnreachable {
-            var hidden = "for each in " + programs + "; do mount --bind " + inTheirPlace + " \"$(command -v $each)\"; done; ";
+            var hidden = "for each in " + programs + "; do mount --bind " + inTheirPlace
+                    + " \"$(command -v $each)\"; done; ";
             return machine.start("exec unshare --mount sh -c " + ShellQuote.word(hidden + command), bulk);
         }
 
