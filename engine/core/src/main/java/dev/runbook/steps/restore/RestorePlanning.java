@@ -22,7 +22,7 @@ import dev.runbook.steps.shared.NoMember;
 import dev.runbook.steps.shared.RestoreProblems;
 import dev.runbook.steps.shared.RestoreTool;
 import dev.runbook.steps.shared.RunFolder;
-import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.UnitControl;
 import dev.runbook.steps.shared.rolling.NextRelease;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -209,7 +209,7 @@ final class RestorePlanning {
                                 .map(_ -> member.walDir().orElseThrow().path()))));
         if (member.source() instanceof MemberSource.Unit unit && context.later(Effect.MEMBER_STOPPED)) {
             // systemd's reload would be part of the outage otherwise.
-            new StartInhibitor(context, unit.unit(), context.timeoutOr(Duration.ofMinutes(2))).prepare(actions);
+            new UnitControl(context, unit.unit(), context.timeoutOr(Duration.ofMinutes(2))).prepare(actions);
         }
         notes.add("member " + spec.memberId() + " of cluster " + spec.clusterId() + ", at revision " + spec.revision());
         return new StepPlan.Planned(

@@ -13,7 +13,7 @@ import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneEffects;
 import dev.runbook.steps.shared.ManifestParking;
-import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.UnitControl;
 import java.time.Duration;
 import java.util.ArrayList;
 
@@ -45,9 +45,9 @@ public final class StartApiserver extends NamedStepType<StartApiserver.Parameter
                 .map(folder -> new ManifestParking(context, folder, deadline))
                 .ifPresent(parking -> new PodsStart(context, parking, deadline).add(actions));
         for (var part : ControlPlaneComponent.unitsOf(facts)) {
-            var inhibitor = new StartInhibitor(context, ControlPlaneComponent.unit(part), deadline);
-            if (inhibitor.inhibits(actions)) {
-                inhibitor.start(actions);
+            var control = new UnitControl(context, ControlPlaneComponent.unit(part), deadline);
+            if (control.inhibits(actions)) {
+                control.start(actions);
                 started.add(new Probe.UnitActive(ControlPlaneComponent.unit(part)));
             }
         }

@@ -18,7 +18,7 @@ import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneEffects;
 import dev.runbook.steps.shared.DataLayout;
 import dev.runbook.steps.shared.ManifestParking;
-import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.UnitControl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -108,13 +108,13 @@ public final class StartEtcd extends NamedStepType<StartEtcd.Parameters> {
     }
 
     private static boolean startUnit(StepContext context, Actions actions, String unit, Duration deadline) {
-        var inhibitor = new StartInhibitor(context, unit, deadline);
-        if (!inhibitor.inhibits(actions)) {
+        var control = new UnitControl(context, unit, deadline);
+        if (!control.inhibits(actions)) {
             return false;
         }
         var order = new StartOrder(context);
         order.before(deadline).ifPresent(actions::add);
-        inhibitor.start(actions);
+        control.start(actions);
         actions.add(new Await(new Probe.UnitActive(unit), deadline, Direction.FORWARD));
         order.after(deadline).ifPresent(actions::add);
         return true;

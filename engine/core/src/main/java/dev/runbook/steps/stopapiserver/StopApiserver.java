@@ -17,7 +17,7 @@ import dev.runbook.steps.shared.ControlPlaneEffects;
 import dev.runbook.steps.shared.ManifestParking;
 import dev.runbook.steps.shared.OriginalMember;
 import dev.runbook.steps.shared.StartAgain;
-import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.UnitControl;
 import dev.runbook.steps.shared.rolling.ReadyBefore;
 import java.time.Duration;
 import java.util.List;
@@ -81,9 +81,9 @@ public final class StopApiserver extends NamedStepType<StopApiserver.Parameters>
             parking.awaitEnd(actions, pods);
         });
         for (var part : ControlPlaneComponent.unitsOf(facts)) {
-            var inhibitor = new StartInhibitor(context, ControlPlaneComponent.unit(part), deadline);
-            if (!inhibitor.inhibits(actions)) {
-                inhibitor.stop(actions);
+            var control = new UnitControl(context, ControlPlaneComponent.unit(part), deadline);
+            if (!control.inhibits(actions)) {
+                control.stop(actions);
             }
         }
         if (actions.isEmpty()) {

@@ -19,7 +19,7 @@ import dev.runbook.steps.shared.MemberSilence;
 import dev.runbook.steps.shared.NoMember;
 import dev.runbook.steps.shared.OriginalMember;
 import dev.runbook.steps.shared.StartAgain;
-import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.UnitControl;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,11 +69,11 @@ public final class StopEtcd extends NamedStepType<StopEtcd.Parameters> {
         switch (member.get().source()) {
             case MemberSource.StaticPod _ -> stopPod(context, member.get(), actions, deadline);
             case MemberSource.Unit unit -> {
-                var inhibitor = new StartInhibitor(context, unit.unit(), deadline);
-                inhibitor.prepare(actions);
+                var control = new UnitControl(context, unit.unit(), deadline);
+                control.prepare(actions);
                 OriginalMember.await(context, member.get()).ifPresent(actions::add);
                 StopOrder.before(context, deadline).ifPresent(actions::add);
-                inhibitor.stop(actions);
+                control.stop(actions);
             }
         }
         actions.add(new Await(new Probe.LockFree(member.get().database()), deadline, Direction.FORWARD));

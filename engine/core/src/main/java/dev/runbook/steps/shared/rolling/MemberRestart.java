@@ -15,7 +15,7 @@ import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.OriginalMember;
 import dev.runbook.steps.shared.PodRestart;
 import dev.runbook.steps.shared.StartAgain;
-import dev.runbook.steps.shared.StartInhibitor;
+import dev.runbook.steps.shared.UnitControl;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,8 +59,7 @@ public final class MemberRestart {
             before(actions, api.isPresent());
             switch (member.source()) {
                 case MemberSource.StaticPod _ -> pod.around(actions, edit);
-                case MemberSource.Unit unit ->
-                    new StartInhibitor(context, unit.unit(), deadline).restart(actions, edit);
+                case MemberSource.Unit unit -> new UnitControl(context, unit.unit(), deadline).restart(actions, edit);
             }
             actions.add(runs(
                     change.release()

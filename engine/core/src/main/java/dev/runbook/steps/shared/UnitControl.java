@@ -14,12 +14,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Stops a systemd unit and inhibits its start, across reboots too, by a drop-in with the condition that a file of this run is not there,
+ * Stops, starts and restarts a systemd unit. After a stop it inhibits its start, across reboots too, by a drop-in with the condition that a file of this run is not there,
  * and by that file. The unit itself is not changed, so enabled stays enabled. systemd has to reload its unit files for a drop-in, which takes
  * from half a second to seconds on a busy host; for the file it need not, so that the outage has no reload in it where the drop-in was
  * prepared before.
  */
-public final class StartInhibitor {
+public final class UnitControl {
     private static final String NAME = "runbook-hold.conf";
 
     /** Bytes that a slow disk reads twice, as etcd does when it starts, within the 90 s after which systemd ends a unit without a limit of its own. */
@@ -35,11 +35,11 @@ public final class StartInhibitor {
     private final Duration deadline;
 
     /**
-     * Inhibitor of one unit.
+     * Control of one unit.
      *
      * @param unit one that the host has
      */
-    public StartInhibitor(StepContext context, String unit, Duration deadline) {
+    public UnitControl(StepContext context, String unit, Duration deadline) {
         this.context = context;
         this.unit = Optional.ofNullable(context.facts().units().get(unit)).orElseThrow();
         this.deadline = deadline;
