@@ -46,8 +46,10 @@ public record Notice(
      */
     public record Moved(long bytes, OptionalLong total, OptionalLong bytesPerSecond) {
         String text() {
+            // While the node checks what has arrived, 0 B/s would read as a connection that stalls.
+            boolean moves = bytesPerSecond.isPresent() && bytes < total.orElse(Long.MAX_VALUE);
             return Amounts.bytes(bytes, total)
-                    + (bytesPerSecond.isPresent() ? ", " + Sizes.of(bytesPerSecond.getAsLong()) + "/s" : "")
+                    + (moves ? ", " + Sizes.of(bytesPerSecond.getAsLong()) + "/s" : "")
                     + left();
         }
 

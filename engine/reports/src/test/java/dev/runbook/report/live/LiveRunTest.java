@@ -180,6 +180,15 @@ class LiveRunTest {
     }
 
     @Test
+    void whatHasArrivedDoesNotSeemToStall() {
+        var transcript = new LiveTranscript().step(0, "restore", "m1");
+        transcript.begins(0, "m1", 2, SEND);
+        transcript.at(1).moves("m1", 135_000_000, OptionalLong.of(135_000_000));
+        transcript.at(11);
+        assertThat(transcript.run().due().getFirst().line()).endsWith("135 MB of 135 MB, 100 %");
+    }
+
+    @Test
     void programsReadTheSame() {
         var transcript = new LiveTranscript().step(0, "restore", "m1", "m2");
         transcript.begins(0, "m1", 2, SEND).begins(0, "m2", 1, GONE).sees("m2", "container 5be0 runs");
