@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.cli.snapshot.AftercareText;
 import dev.runbook.cli.snapshot.DiffView;
+import dev.runbook.cli.terminal.SoFar;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.aftercare.Consequence;
 import dev.runbook.etcd.aftercare.ConsequenceFinder;
@@ -16,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** What a restore would delete, restore and revert, shown before the confirmation. A failure here is shown and blocks nothing. */
 final class RestoreImpact {
     private final PlanPreparation.Result.Ready ready;
+    private final LongAdder read = new LongAdder();
     private Map<Consequence, List<String>> consequences = Map.of();
     private Supplier<List<String>> reading = List::of;
     private List<String> lines = List.of();
@@ -39,7 +42,7 @@ final class RestoreImpact {
     }
 
     /**
-     * Begins to compare, which takes a member a moment, while the plan is printed. Programs run {@code runbook snapshot diff --live
+     * Begins to compare, which takes a member seconds for each gigabyte, while the plan is printed. Programs run {@code runbook snapshot diff --live
      * --json} instead.
      *
      * @param written whether a page or a saved plan contains it, so that it is needed with --json, too
@@ -52,7 +55,9 @@ final class RestoreImpact {
 
     /** Shows it to the operator. */
     void show(Terminal terminal, boolean details) {
-        lines = reading.get();
+        try (var _ = SoFar.comparing(terminal, read)) {
+            lines = reading.get();
+        }
         if (!terminal.json()) {
             terminal.lines(details ? lines : overview.orElse(lines));
         }
@@ -89,7 +94,7 @@ final class RestoreImpact {
             var view = ready.snapshots().keys(snapshot);
             lines.add(DiffView.age(view, snapshot.toString()));
             var aftercare = new ConsequenceFinder(view);
-            switch (LiveDiff.count(ready.fleet(), ready.plan().facts(), view, change -> {
+            switch (LiveDiff.count(ready.fleet(), ready.plan().facts(), view, read, change -> {
                 counts.accept(change);
                 aftercare.accept(change);
             })) {

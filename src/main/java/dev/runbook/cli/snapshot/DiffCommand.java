@@ -6,6 +6,7 @@ import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.SoFar;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.etcd.bbolt.BadSnapshot;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,8 +114,10 @@ final class DiffCommand implements Callable<Integer> {
         if (cluster.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
-        try (var opened = cluster.get()) {
-            return switch (LiveDiff.compare(opened.fleet(), opened.facts(), old, view)) {
+        var read = new LongAdder();
+        try (var opened = cluster.get();
+                var _ = SoFar.comparing(terminal, read)) {
+            return switch (LiveDiff.compare(opened.fleet(), opened.facts(), old, read, view)) {
                 case LiveDiff.Result.Compared(var host, var revision, var mirrorPods) -> {
                     boolean lost = view.showTotals(mirrorPods::contains);
                     terminal.note("compared with " + host + " at revision " + revision);

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
@@ -60,17 +61,20 @@ public final class LiveDiff {
     /**
      * Compares the keys.
      *
+     * @param read counts the keys of the cluster as they come
      * @throws BadSnapshot when the snapshot turns out to be damaged
      */
-    public static Result compare(NodeSet fleet, ClusterFacts facts, StoreView snapshot, Consumer<KeyChange> changes)
+    public static Result compare(
+            NodeSet fleet, ClusterFacts facts, StoreView snapshot, LongAdder read, Consumer<KeyChange> changes)
             throws BadSnapshot {
-        return compare(fleet, facts, snapshot, changes, StoreDiff::end);
+        return compare(fleet, facts, snapshot, read, changes, StoreDiff::end);
     }
 
     /** The same for who only counts, in a fraction of the time where a restore brings back millions of keys. */
-    public static Result count(NodeSet fleet, ClusterFacts facts, StoreView snapshot, Consumer<KeyChange> changes)
+    public static Result count(
+            NodeSet fleet, ClusterFacts facts, StoreView snapshot, LongAdder read, Consumer<KeyChange> changes)
             throws BadSnapshot {
-        return compare(fleet, facts, snapshot, changes, StoreDiff::endUnsorted);
+        return compare(fleet, facts, snapshot, read, changes, StoreDiff::endUnsorted);
     }
 
     private interface Ending {
@@ -78,7 +82,12 @@ public final class LiveDiff {
     }
 
     private static Result compare(
-            NodeSet fleet, ClusterFacts facts, StoreView snapshot, Consumer<KeyChange> changes, Ending ending)
+            NodeSet fleet,
+            ClusterFacts facts,
+            StoreView snapshot,
+            LongAdder read,
+            Consumer<KeyChange> changes,
+            Ending ending)
             throws BadSnapshot {
         var newest = facts.hosts().entrySet().stream()
                 .flatMap(entry -> entry.getValue().member().stream()
@@ -100,7 +109,10 @@ public final class LiveDiff {
             changes.accept(change);
         });
         try (var reader = fleet.node(host).openMember(access)) {
-            long revision = reader.visitKeys(0, "", key -> accept(diff, key));
+            long revision = reader.visitKeys(0, "", key -> {
+                read.increment();
+                accept(diff, key);
+            });
             ending.of(diff);
             return new Result.Compared(host, revision, mirrorPods(reader, pods));
         } catch (MemberUnreachable | NodeUnreachable e) {

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,12 +69,14 @@ class LiveDiffTest {
         facts.hosts().keySet().forEach(host -> nodes.put(host, node));
 
         try (var file = SnapshotFile.open(SampleSnapshots.file("etcd-3.5.16-mixed", folder))) {
+            var read = new LongAdder();
             var before = StoreView.latest(file);
-            assertThat(LiveDiff.compare(new NodeSet(nodes), facts, before, _ -> {}))
+            assertThat(LiveDiff.compare(new NodeSet(nodes), facts, before, read, _ -> {}))
                     .isInstanceOfSatisfying(
                             LiveDiff.Result.Compared.class,
                             compared -> assertThat(compared.mirrorPods())
                                     .containsExactly("/registry/pods/kube-system/etcd-cp3"));
+            assertThat(read.sum()).isPositive();
         }
     }
 }
