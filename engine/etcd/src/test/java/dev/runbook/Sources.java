@@ -18,13 +18,6 @@ final class Sources {
         return ROOMS.stream().flatMap(room -> below(room, ".java").stream()).toList();
     }
 
-    /** Without tests. */
-    static List<Path> javaOfTheProgram() {
-        return java().stream()
-                .filter(file -> file.toString().contains("/main/java/"))
-                .toList();
-    }
-
     /** Files below a folder, or the file itself, without what builds made. */
     static List<Path> below(String folder, String... endings) {
         try (Stream<Path> files = Files.walk(TOP.resolve(folder))) {
