@@ -1,6 +1,9 @@
 # shellcheck shell=sh
 # Programs of another Debian release beside this machine's own. Needs apt, no root, and changes nothing that is installed.
 
+# shellcheck disable=SC2034 # read by the scripts that source this file
+cache=${RUNBOOK_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/runbook}
+
 # unpack SUITE FOLDER PACKAGE...: puts the packages there with all that they depend on, and sets root.
 unpack() {
     suite=$1 folder=$2
@@ -12,7 +15,7 @@ unpack() {
         >"$folder/sources.list"
     # Without a status file apt takes nothing for installed, so that the programs' own libraries come, too.
     apt() {
-        apt-get -q -q -o Dir::Etc::sourcelist="$folder/sources.list" -o Dir::Etc::sourceparts=/dev/null \
+        apt-get -q -q -o Acquire::Retries=3 -o Dir::Etc::sourcelist="$folder/sources.list" -o Dir::Etc::sourceparts=/dev/null \
             -o Dir::State="$folder/state" -o Dir::Cache="$folder/cache" -o Dir::State::status=/dev/null \
             -o Debug::NoLocking=1 "$@" >&2
     }

@@ -1,7 +1,6 @@
 package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -23,7 +22,7 @@ class CommittedRunTest {
     private Path folder;
 
     private Path inventory() throws IOException {
-        assumeThat(new ProcessBuilder("unshare", "--mount", "true")
+        assertThat(new ProcessBuilder("unshare", "--mount", "true")
                         .start()
                         .onExit()
                         .join()

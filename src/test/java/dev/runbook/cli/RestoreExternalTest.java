@@ -28,6 +28,7 @@ class RestoreExternalTest {
     private Path folder;
 
     @Test
+    @Tag("smoke")
     void theOldestRelease() {
         restoresABackupAndRollsBack(DebianSuite.BOOKWORM, Login.SRE);
     }

@@ -1,7 +1,6 @@
 package dev.runbook.cli.backups;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -41,7 +40,6 @@ class CreateCommandTest {
 
     @BeforeEach
     void startEtcd() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/etcd")), "etcd is not installed");
         store = SampleStore.make(folder);
         endpoint = "https://127.0.0.1:" + freePort();
         var peer = "http://127.0.0.1:" + freePort();

@@ -1,19 +1,19 @@
 package dev.runbook.cli.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.runbook.cli.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** The Ansible role, on this machine into a folder of its own; by its text alone where Ansible is not installed. */
+/** Runs the Ansible role on localhost, with a temporary directory as its target. */
 class AnsibleRoleTest {
     private static final Path ROLES = Program.home().resolve("src/dist/ansible");
 
@@ -37,8 +37,8 @@ class AnsibleRoleTest {
     }
 
     @Test
+    @Tag("slow")
     void installsTheArchiveWithThisHashOnly() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/ansible-playbook")), "Ansible is not installed");
         var archive = SmallArchive.in(folder);
 
         var refused = install(archive, "0".repeat(64));

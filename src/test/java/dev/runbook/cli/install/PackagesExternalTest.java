@@ -1,7 +1,6 @@
 package dev.runbook.cli.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
@@ -9,7 +8,6 @@ import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.FleetImages;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +17,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each package on a machine without Java, where it was built: {@code mvn -Pdist package} comes before. */
+/** Installs each package in a container without Java. The Maven profile {@code dist} runs this after it builds them. */
+@Tag("package")
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
@@ -35,7 +34,7 @@ class PackagesExternalTest {
         "tar.gz, tar -xzf /dist/*.tar.gz -C /opt && ln -s /opt/runbook-*/bin/runbook /usr/local/bin/"
     })
     void restoresWithoutJava(String kind, String install) throws IOException, InterruptedException {
-        assumeTrue(Files.isRegularFile(PACKAGES.resolve("SHA256SUMS")), "no packages were built");
+        assertThat(PACKAGES.resolve("SHA256SUMS")).as("the packages were built").isRegularFile();
         var members = ControlPlanes.external(DebianSuite.TRIXIE);
         members.awaitHealthy();
         var clusters = members.clusterIds().values();

@@ -1,7 +1,6 @@
 package dev.runbook.cli.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -58,7 +57,7 @@ class ManualTest {
     /** A package puts the file in a folder of fpath, from where zsh loads it when the first word is completed. */
     @Test
     void zshCompletesCommandsAndOptions() throws IOException, InterruptedException {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/zsh")), "zsh is not installed");
+        assertThat(Path.of("/usr/bin/zsh")).isExecutable();
         writeCompletion("zsh", "_runbook");
         Files.writeString(folder.resolve("typed.zsh"), """
             fpath=($PWD $fpath); autoload -U compinit; compinit -u -D

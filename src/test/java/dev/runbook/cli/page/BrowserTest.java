@@ -1,7 +1,6 @@
 package dev.runbook.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.cli.testing.ControlPlanes;
@@ -28,7 +27,7 @@ class BrowserTest {
     @Test
     void theKeyboardIsEnough() throws IOException, UsageError, InterruptedException {
         var program = Chromium.program();
-        assumeTrue(program.isPresent(), "no chromium is installed");
+        assertThat(program).as("chromium is on the PATH").isPresent();
         var events = new SimulatedRuns(folder).restore("browser", _ -> {});
         var file =
                 Files.writeString(folder.resolve("run.html"), RunPage.of(events, Optional.empty(), Optional.empty()));

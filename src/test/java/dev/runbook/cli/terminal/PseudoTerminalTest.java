@@ -1,7 +1,6 @@
 package dev.runbook.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,7 @@ class PseudoTerminalTest {
 
     private String run(String before, String arguments, Map<String, String> variables)
             throws IOException, InterruptedException {
-        assumeThat(Files.isExecutable(Path.of("/usr/bin/script"))).isTrue();
+        assertThat(Files.isExecutable(Path.of("/usr/bin/script"))).isTrue();
         var java = Path.of(System.getProperty("java.home"), "bin", "java");
         // A build in the background of a script hands its ignored SIGINT down.
         var command = "stty rows 20 cols 60; " + before + "exec env --default-signal=INT " + java

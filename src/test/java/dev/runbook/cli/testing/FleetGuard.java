@@ -17,11 +17,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.opentest4j.TestAbortedException;
 
 /**
  * A test that fails hands its fleet on whole or not at all: after a failure the fleet is examined, and where it is not
- * healthy or still locked, the later tests of the class are aborted with that reason, and the next class gets a new fleet.
+ * healthy or still locked, the later tests of the class fail with that reason, and the next class gets a new fleet.
  */
 public final class FleetGuard implements InvocationInterceptor, BeforeAllCallback, AfterAllCallback {
     /** Two cores serve two control planes: beside a third one, real members miss the program's deadlines. */
@@ -85,13 +84,11 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
             var reason = broken(controlPlane);
             if (reason.isPresent()) {
                 invocation.skip();
-                throw new TestAbortedException("not run: " + reason.get());
+                throw new AssertionError("not run: " + reason.get());
             }
         }
         try {
             invocation.proceed();
-        } catch (TestAbortedException e) {
-            throw e;
         } catch (Throwable e) {
             ownFleets(context).forEach(controlPlane -> examine(controlPlane, context.getDisplayName(), e));
             throw e;

@@ -137,7 +137,7 @@ class KubernetesScheduleTest {
 
     @Test
     void shellcheckFindsNothing() throws Exception {
-        LocalPrograms.assume("shellcheck");
+        LocalPrograms.require("shellcheck");
         var script = Path.of("src/main/resources/dev/runbook/schedule/each-cluster.sh");
         assertThat(LocalPrograms.run(Path.of("."), "shellcheck", "-s", "sh", script.toString()))
                 .isEmpty();

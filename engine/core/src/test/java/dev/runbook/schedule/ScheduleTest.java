@@ -32,7 +32,7 @@ class ScheduleTest {
 
     @Test
     void systemdFindsNothingToSay() throws Exception {
-        LocalPrograms.assume("systemd-analyze");
+        LocalPrograms.require("systemd-analyze");
         for (var unit : SystemdSchedule.render(Schedules.nightly("Mon..Fri 02:30", Optional.empty()))
                 .entrySet()) {
             Files.writeString(folder.resolve(unit.getKey()), unit.getValue());

@@ -31,7 +31,7 @@ class AgeProgramsTest {
 
     @BeforeEach
     void makeKeysAndData() throws IOException, InterruptedException {
-        LocalPrograms.assume("age", "age-keygen", "zstd", "script");
+        LocalPrograms.require("age", "age-keygen", "zstd", "script");
         first = publicKey("first.txt");
         second = publicKey("second.txt");
         // Longer than a block of age when compressed, and with text that compresses.

@@ -82,7 +82,7 @@ class SealFailureTest {
 
     @Test
     void theWindowIsTooLong() throws IOException, InterruptedException {
-        LocalPrograms.assume("zstd");
+        LocalPrograms.require("zstd");
         LocalPrograms.run(folder, "sh", "-c", "seq 1000 | zstd --long=30 -o long.zst");
         assertThat(failure(() -> read(Files.readAllBytes(folder.resolve("long.zst")), Identities.NONE)))
                 .startsWith("UNSUPPORTED: prod.db was compressed with a longer window than can be read here");

@@ -30,7 +30,7 @@ class SshSignatureTest {
 
     @BeforeEach
     void writeMessage() throws IOException {
-        LocalPrograms.assume("ssh-keygen");
+        LocalPrograms.require("ssh-keygen");
         Files.write(folder.resolve("message"), MESSAGE);
     }
 

@@ -53,7 +53,7 @@ class SurvivorSurveyTest {
 
     @BeforeEach
     void loseTheMember() throws Exception {
-        LocalPrograms.assume("etcd", "etcdctl");
+        LocalPrograms.require("etcd", "etcdctl");
         scratch = new ScratchFolder(folder.toString(), "r1");
         var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
         node = new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())

@@ -44,7 +44,7 @@ class BackupMetricsTest {
 
     @Test
     void prometheusReadsTheTextAndTheAlertsFire() throws Exception {
-        LocalPrograms.assume("promtool");
+        LocalPrograms.require("promtool");
         var resources = Path.of("src/test/resources/backup").toAbsolutePath();
         assertThat(LocalPrograms.run(resources, "sh", "-c", "promtool check metrics <metrics.prom"))
                 .isEmpty();

@@ -35,7 +35,7 @@ class DirectMembersTest {
 
     @BeforeEach
     void makeCertificates() throws Exception {
-        LocalPrograms.assume("etcd", "openssl");
+        LocalPrograms.require("etcd", "openssl");
         TestPki.create(folder);
         reached = Optional.of(members("client"));
     }

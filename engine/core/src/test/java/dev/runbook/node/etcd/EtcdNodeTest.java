@@ -63,7 +63,7 @@ class EtcdNodeTest {
 
     @BeforeEach
     void start() throws Exception {
-        LocalPrograms.assume("etcd", "etcdctl", "openssl");
+        LocalPrograms.require("etcd", "etcdctl", "openssl");
         sshd = TestSshd.start(folder.resolve("sshd"));
         // As a login's profile has them, for people.
         sshd.configure("SetEnv ETCDCTL_ENDPOINTS=localhost:2379 ETCDCTL_CACERT=/ca.crt ETCDCTL_WRITE_OUT=table");

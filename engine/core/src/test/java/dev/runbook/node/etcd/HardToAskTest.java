@@ -61,7 +61,7 @@ class HardToAskTest {
 
     @BeforeEach
     void start() throws Exception {
-        LocalPrograms.assume("etcd", "openssl", "bash");
+        LocalPrograms.require("etcd", "openssl", "bash");
         sshd = TestSshd.start(folder.resolve("sshd"));
         sshd.configure(noStartupFiles());
         pki = TestPki.create(folder);
@@ -128,7 +128,7 @@ class HardToAskTest {
     @ParameterizedTest
     @ValueSource(strings = {"bash", "python3"})
     void eachProgramConnectsAlone(String program) throws Exception {
-        LocalPrograms.assume(program);
+        LocalPrograms.require(program);
         sshd.configure("AllowTcpForwarding no", environment(program));
         assertEverythingIsAnswered("by-" + program + ".db");
     }

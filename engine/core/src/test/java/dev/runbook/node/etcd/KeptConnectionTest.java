@@ -58,7 +58,7 @@ class KeptConnectionTest {
 
     @Test
     void oneServesUntilTheNodeIsClaimedOrTheMemberIsGone(@TempDir Path folder) throws Exception {
-        LocalPrograms.assume("etcd");
+        LocalPrograms.require("etcd");
         var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
         var counted = new Counted(new JetcdMembers(), new AtomicInteger());
         var factory = new NodeFactory(SshSettings.usual(folder), shell, counted);

@@ -36,7 +36,7 @@ class RenewedLeasesTest {
 
     @Test
     void whatRenewsNoneIsReportedAndFailsNothing(@TempDir Path folder) throws Exception {
-        LocalPrograms.assume("etcd", "etcdctl");
+        LocalPrograms.require("etcd", "etcdctl");
         var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
         try (var etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "leases")
                         .ready();

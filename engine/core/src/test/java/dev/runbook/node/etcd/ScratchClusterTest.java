@@ -59,7 +59,7 @@ class ScratchClusterTest {
 
     @BeforeEach
     void open() throws Exception {
-        LocalPrograms.assume("etcd", "etcdctl", "openssl");
+        LocalPrograms.require("etcd", "etcdctl", "openssl");
         scratch = new ScratchFolder(folder.toString(), "r1");
         var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
         node = new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())

@@ -1,7 +1,6 @@
 package dev.runbook.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Attributes;
@@ -66,7 +65,7 @@ class FullDiskTest {
 
     @BeforeEach
     void open() throws Exception {
-        assumeThat(Files.isWritable(Path.of("/proc/1/mem")))
+        assertThat(Files.isWritable(Path.of("/proc/1/mem")))
                 .as("only root may mount a small disk")
                 .isTrue();
         disk = Files.createDirectory(temporary.resolve("disk"));

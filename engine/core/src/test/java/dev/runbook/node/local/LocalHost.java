@@ -1,7 +1,6 @@
 package dev.runbook.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.model.Connection.Become;
 import dev.runbook.node.Node;
@@ -53,7 +52,7 @@ public final class LocalHost implements AutoCloseable {
 
     /** A host that runs; its disk is in a folder of that name, and outlives its power. */
     public static LocalHost start(Path folder, String name) throws IOException {
-        assumeThat(run("unshare", "--mount", "--pid", "--fork", "true"))
+        assertThat(run("unshare", "--mount", "--pid", "--fork", "true"))
                 .as("this user may make namespaces")
                 .isZero();
         var host = new LocalHost(name, Files.createDirectory(folder.resolve(name)));

@@ -1,6 +1,6 @@
 package dev.runbook.node.local;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.node.shell.FirstInPath;
 import dev.runbook.node.shell.ShellNodeContractTest;
@@ -15,7 +15,7 @@ class LocalNodeWithBashTest extends ShellNodeContractTest {
     @Override
     protected Transport.Opener opener() throws Exception {
         var bash = Path.of("/bin/bash");
-        assumeThat(bash).exists();
+        assertThat(bash).exists();
         var folder = Files.createDirectories(temporary.resolve("bash"));
         if (!Files.exists(folder.resolve("sh"))) {
             Files.createSymbolicLink(folder.resolve("sh"), bash);

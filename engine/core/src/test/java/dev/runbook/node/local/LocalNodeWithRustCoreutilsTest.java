@@ -1,16 +1,18 @@
 package dev.runbook.node.local;
 
+import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.node.shell.FirstInPath;
 import dev.runbook.node.shell.ShellNodeContractTest;
 import dev.runbook.node.shell.wire.Transport;
-import java.nio.file.Path;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 
-/** With the coreutils of Ubuntu 26.04, whatever this machine's are: {@code -Dcoreutils=$(fleet/coreutils forky)}. */
-@EnabledIfSystemProperty(named = "coreutils", matches = ".+")
+/** Runs the node contract with the Rust coreutils, which Ubuntu 26.04 uses. */
+@Tag("thorough")
 class LocalNodeWithRustCoreutilsTest extends ShellNodeContractTest {
     @Override
-    protected Transport.Opener opener() {
-        return () -> new FirstInPath(Path.of(System.getProperty("coreutils", "")), new LocalTransport());
+    protected Transport.Opener opener() throws IOException {
+        var coreutils = LocalPrograms.fromDebian("coreutils", "forky");
+        return () -> new FirstInPath(coreutils, new LocalTransport());
     }
 }

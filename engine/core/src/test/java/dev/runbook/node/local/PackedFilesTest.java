@@ -1,7 +1,6 @@
 package dev.runbook.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.etcd.client.DatabaseFile;
 import dev.runbook.etcd.client.SnapshotProgress;
@@ -97,7 +96,7 @@ class PackedFilesTest {
     }
 
     private ShellNode node(String missing, String inTheirPlace, MemberDialer members) throws Exception {
-        assumeThat(new ProcessBuilder("unshare", "--mount", "true").start().waitFor())
+        assertThat(new ProcessBuilder("unshare", "--mount", "true").start().waitFor())
                 .as("this user may make namespaces")
                 .isZero();
         var settings = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(3));

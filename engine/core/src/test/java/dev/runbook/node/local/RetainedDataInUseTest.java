@@ -1,7 +1,6 @@
 package dev.runbook.node.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.model.Connection.Become;
 import dev.runbook.node.Claim;
@@ -41,7 +40,7 @@ class RetainedDataInUseTest {
 
     @BeforeEach
     void open() throws Exception {
-        assumeThat(Files.isWritable(Path.of("/proc/1/mem")))
+        assertThat(Files.isWritable(Path.of("/proc/1/mem")))
                 .as("only root may make a mount namespace")
                 .isTrue();
         for (var folder : List.of("etc", "opt", "var")) {

@@ -43,7 +43,7 @@ class HttpsProbeTest {
 
     @Test
     void anApiServerServesWhoHasRightsBeforeItIsReady() throws Exception {
-        LocalPrograms.assume("openssl");
+        LocalPrograms.require("openssl");
         var pki = TestPki.create(folder);
         var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(asksForCertificates(pki));

@@ -1,7 +1,6 @@
 package dev.runbook.node.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Answer;
@@ -203,7 +202,7 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
     void aFullDiskLeavesTheOldFileAndStopsNoUndo() throws Exception {
         var small = Files.createDirectories(temporary.resolve("small"));
         var mount = new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=768k", "none", small.toString()).start();
-        assumeThat(mount.waitFor()).as("a small file system can be mounted").isZero();
+        assertThat(mount.waitFor()).as("a small file system can be mounted").isZero();
         var outside = node;
         try (var inside = new ShellNode(
                 "cp1",
@@ -247,7 +246,7 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
         var here = Files.createDirectories(work.resolve("here"));
         // A bind mount has the same device number; rename(2) refuses all the same, and mv would copy.
         var mount = new ProcessBuilder("mount", "--bind", here.toString(), there.toString()).start();
-        assumeThat(mount.waitFor()).as("a bind mount can be made").isZero();
+        assertThat(mount.waitFor()).as("a bind mount can be made").isZero();
         try {
             make(folder() + "/file", "x");
             refused(new FileAction.MovePath(folder() + "/file", there + "/file"), "different file systems or mounts");

@@ -1,7 +1,6 @@
 package dev.runbook.node.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.model.Connection;
@@ -63,10 +62,7 @@ class KerberosTest {
 
     @Test
     void aTicketIsEnough() throws Exception {
-        LocalPrograms.assume("krb5kdc", "kdb5_util", "kadmin.local", "kinit");
-        assumeThat(TestSshd.takes("GSSAPIAuthentication yes"))
-                .as("since forky, Debian has it in openssh-server-gssapi")
-                .isTrue();
+        LocalPrograms.require("krb5kdc", "kdb5_util", "kadmin.local", "kinit");
         int port;
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -98,7 +94,8 @@ class KerberosTest {
         run("kadmin.local", "-q", "addprinc -randkey host/localhost");
         run("kadmin.local", "-q", "ktadd -k " + folder + "/keytab host/localhost");
         var kdc = process("krb5kdc", "-n").start();
-        try (var sshd = TestSshd.start(folder.resolve("sshd"))) {
+        // Always the installed server: newer Debian releases package GSSAPI support separately.
+        try (var sshd = TestSshd.start(folder.resolve("sshd"), TestSshd.INSTALLED)) {
             Files.writeString(folder.resolve("known"), sshd.hostLine("[localhost]:" + sshd.port()));
             sshd.startUnder("env", "KRB5_CONFIG=" + folder + "/krb5.conf", "KRB5_KTNAME=" + folder + "/keytab");
             sshd.configure("GSSAPIAuthentication yes", "GSSAPIStrictAcceptorCheck no", "PubkeyAuthentication no");

@@ -2,8 +2,8 @@ package dev.runbook.node.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.model.Connection;
 import dev.runbook.model.Query;
 import dev.runbook.node.Node;
@@ -83,7 +83,7 @@ class SshConnectionTest {
 
     @Test
     void anIpv6AddressIsAHost() throws Exception {
-        assumeThat(Path.of("/proc/net/if_inet6"))
+        assertThat(Path.of("/proc/net/if_inet6"))
                 .as("this machine has IPv6")
                 .content()
                 .contains("00000000000000000000000000000001");
@@ -201,13 +201,13 @@ class SshConnectionTest {
     /** The default of OpenSSH 10; repeated, because half of all secrets begin with a one and some with a zero. */
     @Test
     void aServerThatAllowsPostQuantumKeyExchangeAlone() throws Exception {
-        var setting = "KexAlgorithms mlkem768x25519-sha256";
-        assumeThat(TestSshd.takes(setting))
-                .as("OpenSSH 9.9 or newer; see -Dsshd")
-                .isTrue();
-        sshd.configure(setting);
-        for (int i = 0; i < 10; i++) {
-            connects(sshd.settings(), sshd.connection());
+        // The algorithm needs OpenSSH 9.9 or newer, which Debian 12 does not have.
+        var program = LocalPrograms.fromDebian("sshd", "trixie");
+        try (var recent = TestSshd.start(folder.resolve("recent"), program)) {
+            recent.configure("KexAlgorithms mlkem768x25519-sha256");
+            for (int i = 0; i < 10; i++) {
+                connects(recent.settings(), recent.connection());
+            }
         }
         sshd.newHostKey("ed25519");
         refused(sshd.settings(), sshd.connection()).contains("shows another host key");

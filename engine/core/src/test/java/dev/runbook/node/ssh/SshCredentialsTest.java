@@ -3,7 +3,6 @@ package dev.runbook.node.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.model.Connection;
 import dev.runbook.model.Secret;
@@ -187,9 +186,7 @@ class SshCredentialsTest {
     @ParameterizedTest
     @ValueSource(strings = {"PasswordAuthentication", "KbdInteractiveAuthentication"})
     void aPasswordIsGivenInEitherWay(String way) throws Exception {
-        assumeThat(sshd.takePasswords(way, "s3cret-1"))
-                .as("mount namespaces and PAM")
-                .isTrue();
+        sshd.takePasswords(way, "s3cret-1");
         connects(sshd.settings(), withoutKeys(Optional.of(new Secret("s3cret-1"))));
         assertThat(refused(sshd.settings(), withoutKeys(Optional.of(new Secret("s3cret-2")))))
                 .contains("a password")

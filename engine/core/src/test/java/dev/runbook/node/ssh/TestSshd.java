@@ -1,8 +1,9 @@
 package dev.runbook.node.ssh;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.client.LocalEtcd;
+import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.model.Connection;
 import dev.runbook.model.Secret;
 import dev.runbook.node.shell.Pauses;
@@ -19,9 +20,9 @@ import java.util.Optional;
 
 /** OpenSSH's own server on a port of the loopback, with keys of its own, for as long as a test runs. */
 public final class TestSshd implements AutoCloseable {
-    /** Another version of OpenSSH than this machine's: {@code -Dsshd=PATH}. */
-    private static final String PROGRAM = System.getProperty("sshd", "/usr/sbin/sshd");
+    static final Path INSTALLED = Path.of("/usr/sbin/sshd");
 
+    private final Path program;
     private final Path folder;
     private final int port;
     private Process server;
@@ -29,21 +30,27 @@ public final class TestSshd implements AutoCloseable {
     private String more = "";
     private List<String> around = List.of();
 
-    private TestSshd(Path folder, int port) throws IOException {
+    private TestSshd(Path program, Path folder, int port) throws IOException {
+        this.program = program;
         this.folder = folder;
         this.port = port;
         this.server = launch();
     }
 
+    /** Starts the installed server, or the server of the Debian release that {@code -Dsshd.release} names. */
     public static TestSshd start(Path folder) throws IOException {
-        assumeThat(Path.of(PROGRAM)).exists();
-        assumeThat(Files.isWritable(Path.of("/run"))).as("sshd can be started").isTrue();
+        var release = System.getProperty("sshd.release");
+        return start(folder, release == null ? INSTALLED : LocalPrograms.fromDebian("sshd", release));
+    }
+
+    static TestSshd start(Path folder, Path program) throws IOException {
+        assertThat(program).as("sshd is installed").isExecutable();
         Files.createDirectories(Path.of("/run/sshd"));
         Files.createDirectories(folder);
         keygen(folder.resolve("host"), "ed25519", "");
         keygen(folder.resolve("id"), "ed25519", "");
         Files.copy(folder.resolve("id.pub"), folder.resolve("authorized_keys"));
-        var sshd = new TestSshd(folder, LocalEtcd.freePort());
+        var sshd = new TestSshd(program, folder, LocalEtcd.freePort());
         sshd.write(sshd.knownHosts(), sshd.hostLine("[127.0.0.1]:" + sshd.port));
         return sshd;
     }
@@ -66,24 +73,13 @@ public final class TestSshd implements AutoCloseable {
                         // The start-up files of a shell on this machine are none of a test's business.
                         + "SetEnv HOME=" + folder + "\n");
         var command = new ArrayList<>(around);
-        command.addAll(List.of(PROGRAM, "-D", "-e", "-f", folder + "/config"));
+        command.addAll(List.of(program.toString(), "-D", "-e", "-f", folder + "/config"));
         var process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile())
                 .start();
         Pauses.until(this::answers);
         return process;
-    }
-
-    /** Whether this version knows a setting or an algorithm, and was built with it. */
-    static boolean takes(String setting) throws IOException {
-        var key = Files.createTempDirectory("sshd").resolve("key");
-        keygen(key, "ed25519", "");
-        var process = new ProcessBuilder(PROGRAM, "-T", "-f", "/dev/null", "-h", key.toString(), "-o", setting)
-                .redirectErrorStream(true)
-                .start();
-        var said = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-        return process.onExit().join().exitValue() == 0 && !said.contains("Unsupported option");
     }
 
     private boolean answers() {
@@ -176,10 +172,8 @@ public final class TestSshd implements AutoCloseable {
     /**
      * Starts it again so that root can log in with a password. The machine's own stay as they are: the server alone sees other
      * files in their places.
-     *
-     * @return whether this machine can do that
      */
-    boolean takePasswords(String way, String password) throws IOException {
+    void takePasswords(String way, String password) throws IOException {
         var shadow = folder.resolve("shadow");
         var pam = folder.resolve("pam");
         Files.writeString(
@@ -191,17 +185,8 @@ public final class TestSshd implements AutoCloseable {
             mount --bind %3$s /etc/pam.d/sshd
             exec "$@"
             """.formatted(password, shadow, pam));
-        var wrapper = List.of("unshare", "-m", "sh", script.toString());
-        try {
-            var tried = new ArrayList<>(wrapper);
-            tried.add("true");
-            run(tried.toArray(String[]::new));
-        } catch (IOException impossible) {
-            return false;
-        }
-        around = wrapper;
+        around = List.of("unshare", "-m", "sh", script.toString());
         configure("UsePAM yes", way + " yes");
-        return true;
     }
 
     /** Has the host key signed for a name, and shows the certificate from now on. */

@@ -55,7 +55,7 @@ class StartSurveyTest {
 
     @BeforeEach
     void open() throws Exception {
-        LocalPrograms.assume("openssl");
+        LocalPrograms.require("openssl");
         pki = Files.createDirectory(folder.resolve("pki"));
         TestPki.create(pki);
         Files.writeString(folder.resolve("controller.conf"), "users:\n- user:\n    client-key: /pki/client.key\n");

@@ -79,7 +79,7 @@ class ConsequenceFinderTest {
 
     @Test
     void everyConsequenceIsFound() throws Exception {
-        LocalPrograms.assume("etcd", "etcdctl");
+        LocalPrograms.require("etcd", "etcdctl");
         try (var etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "aftercare")
                 .ready()) {
             put(etcd, THEN);

@@ -35,7 +35,7 @@ class EtcdReaderTest {
 
     @BeforeEach
     void etcd() {
-        LocalPrograms.assume("etcd", "etcdctl");
+        LocalPrograms.require("etcd", "etcdctl");
     }
 
     @Test
@@ -211,7 +211,7 @@ class EtcdReaderTest {
 
     @Test
     void bothSidesCheckTls() throws Exception {
-        LocalPrograms.assume("openssl");
+        LocalPrograms.require("openssl");
         TestPki pki = TestPki.create(folder);
         pki.openssl("rsa -in client.key -traditional -out client1.key");
         TlsMaterial good = TlsMaterial.mutual(pki.pem("ca.crt"), pki.pem("client.crt"), pki.pem("client1.key"));

@@ -50,7 +50,7 @@ class HistoriesTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aSnapshotReadsAsInEtcd(int seed) throws Exception {
-        LocalPrograms.assume("etcd", "etcdctl");
+        LocalPrograms.require("etcd", "etcdctl");
         Random random = new Random(seed);
         try (LocalEtcd etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "histories")
                         .ready();

@@ -53,11 +53,24 @@ public final class LocalEtcd implements AutoCloseable {
     public static LocalEtcd start(
             Path folder, String name, String dataDir, Map<String, String> peers, String token, String... more)
             throws IOException {
+        return start(Path.of("etcd"), folder, name, dataDir, peers, token, more);
+    }
+
+    /** Starts one member of a cluster with the given etcd binary. */
+    static LocalEtcd start(
+            Path binary,
+            Path folder,
+            String name,
+            String dataDir,
+            Map<String, String> peers,
+            String token,
+            String... more)
+            throws IOException {
         int port = freePort();
         String scheme = more.length > 0 && more[0].startsWith("--cert-file") ? "https" : "http";
         String client = scheme + "://127.0.0.1:" + port;
         String peerUrl = peers.getOrDefault(name, "");
-        List<String> command = new ArrayList<>(List.of("etcd", "--name=" + name, "--data-dir=" + dataDir));
+        List<String> command = new ArrayList<>(List.of(binary.toString(), "--name=" + name, "--data-dir=" + dataDir));
         command.add("--listen-client-urls=" + client);
         command.add("--advertise-client-urls=" + client);
         command.add("--listen-peer-urls=" + peerUrl);

@@ -1,7 +1,7 @@
 package dev.runbook.etcd.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,13 +9,33 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** Programs of this machine; a test is skipped when a program it needs is not installed. */
+/** Finds and runs the programs that tests need on the local machine. */
 public final class LocalPrograms {
     private LocalPrograms() {}
 
-    public static void assume(String... names) {
+    /** Fails the test unless every program is on the PATH. */
+    public static void require(String... names) {
         for (String name : names) {
-            assumeTrue(installed(name), name + " is not installed");
+            assertThat(installed(name))
+                    .as("%s is on the PATH (./test installs it)", name)
+                    .isTrue();
+        }
+    }
+
+    /**
+     * Unpacks a program from another Debian release into the cache, unless it is already there.
+     *
+     * @param script the script in {@code fleet/}: sshd, etcd or coreutils
+     * @return the path that the script prints
+     */
+    public static synchronized Path fromDebian(String script, String release) throws IOException {
+        Path top = Path.of("../..").toAbsolutePath().normalize();
+        try {
+            String output = run(top, top.resolve("fleet").resolve(script).toString(), release);
+            return Path.of(output.lines().toList().getLast());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while unpacking " + script + " from Debian " + release, e);
         }
     }
 

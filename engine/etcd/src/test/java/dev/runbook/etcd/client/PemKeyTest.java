@@ -17,7 +17,7 @@ class PemKeyTest {
 
     @BeforeEach
     void openssl() {
-        LocalPrograms.assume("openssl");
+        LocalPrograms.require("openssl");
     }
 
     @Test

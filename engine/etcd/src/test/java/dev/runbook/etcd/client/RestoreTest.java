@@ -6,6 +6,7 @@ import dev.runbook.etcd.ExpectedRestore;
 import dev.runbook.etcd.identity.InitialCluster;
 import dev.runbook.etcd.snapshot.RestoredStore;
 import dev.runbook.etcd.snapshot.SnapshotFile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,23 +17,30 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uses the real etcd on the PATH, whose etcdutl must support a bump: 3.5.10 or later. */
+/** Uses etcd from Debian 13, because a revision bump needs etcdutl 3.5.10 or later. */
+@Tag("slow")
 class RestoreTest {
     private static final int KEYS = 12;
 
     @TempDir
     private Path folder;
 
+    private static Path binary(String name) throws IOException {
+        return LocalPrograms.fromDebian("etcd", "trixie").resolve(name);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void threeMembersReportWhatWasPredicted(long seed) throws Exception {
-        LocalPrograms.assume("etcd", "etcdctl", "etcdutl");
+        LocalPrograms.require("etcdctl");
         Path file = folder.resolve("saved.db");
-        try (LocalEtcd etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "before")
+        try (LocalEtcd etcd = LocalEtcd.start(
+                                binary("etcd"), folder, "m1", "data", Map.of("m1", LocalEtcd.newPeerUrl()), "before")
                         .ready();
                 EtcdReader reader = etcd.reader()) {
             change(etcd, reader, new Random(seed));
@@ -74,7 +82,7 @@ class RestoreTest {
     private void restore(InitialCluster cluster, Map.Entry<String, String> peer, long bump) throws Exception {
         LocalPrograms.run(
                 folder,
-                "etcdutl",
+                binary("etcdutl").toString(),
                 "snapshot",
                 "restore",
                 "saved.db",
@@ -91,7 +99,7 @@ class RestoreTest {
         List<LocalEtcd> members = new ArrayList<>();
         try {
             for (String name : peers.keySet()) {
-                members.add(LocalEtcd.start(folder, name, name, peers, "after"));
+                members.add(LocalEtcd.start(binary("etcd"), folder, name, name, peers, "after"));
             }
             for (LocalEtcd member : members) {
                 try (EtcdReader reader = member.ready().reader()) {

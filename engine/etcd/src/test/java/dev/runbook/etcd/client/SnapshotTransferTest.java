@@ -71,7 +71,7 @@ class SnapshotTransferTest {
     /** All values are replaced, and their pages used again, while the file is copied: without the transaction the copy is torn. */
     @Test
     void aLargeDatabaseIsCopiedFromItsFileWhileItIsWrittenTo() throws Exception {
-        LocalPrograms.assume("etcd");
+        LocalPrograms.require("etcd");
         try (var etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "before")
                         .ready();
                 var reader = etcd.reader();

@@ -1,9 +1,9 @@
 package dev.runbook.node.shell.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.runbook.Golden;
+import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.model.Connection.Become;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Query;
@@ -11,7 +11,6 @@ import dev.runbook.model.Secret;
 import dev.runbook.model.action.Action;
 import dev.runbook.node.Batch;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -59,7 +58,7 @@ class RenderingTest {
 
     @Test
     void shellcheckFindsNothing() throws Exception {
-        assumeThat(onPath("shellcheck")).as("shellcheck is installed").isTrue();
+        LocalPrograms.require("shellcheck");
         var script = "#!/bin/sh\nrb_nonce=\n" + Prelude.script(ShellSettings.usual()) + "\n" + rendered();
         var process = new ProcessBuilder("shellcheck", "-s", "sh", "-")
                 .redirectErrorStream(true)
@@ -76,15 +75,5 @@ class RenderingTest {
         var sudo = LoginCommand.render(new Become.Sudo("root", Optional.of(new Secret("hunter2"))), "TOKEN");
         assertThat(sudo).doesNotContain("\n", "!", "hunter2", "'\\''");
         assertThat(LoginCommand.render(new Become.No(), "TOKEN")).doesNotContain("\n", "!", "'\\''");
-    }
-
-    private static boolean onPath(String program) {
-        try {
-            return new ProcessBuilder(program, "--version").start().waitFor() == 0;
-        } catch (IOException absent) {
-            return false;
-        } catch (InterruptedException e) {
-            throw new UncheckedIOException(new IOException(e));
-        }
     }
 }

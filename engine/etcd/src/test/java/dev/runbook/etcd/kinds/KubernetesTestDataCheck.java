@@ -13,17 +13,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Uses a folder of Kubernetes' own test data, {@code staging/src/k8s.io/api/testdata/VERSION}, in which every field of
- * every kind is filled: NAME.pb must decode to NAME.json. Run with {@code -Dkubernetes.testdata=DIR}.
+ * every kind is filled: NAME.pb must decode to NAME.json. The data is not in this repository, so the class name keeps
+ * it out of the suite. Run it with {@code -Dtest=KubernetesTestDataCheck -Dkubernetes.testdata=DIR}.
  */
-@EnabledIfSystemProperty(named = "kubernetes.testdata", matches = ".+")
-class KubernetesTestDataTest {
+class KubernetesTestDataCheck {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private static final String ABSENT = "nothing";
@@ -34,7 +33,9 @@ class KubernetesTestDataTest {
         List<String> noSchema = new ArrayList<>();
         Map<String, String> undecoded = new TreeMap<>();
         Map<String, String> different = new TreeMap<>();
-        Path folder = Path.of(System.getProperty("kubernetes.testdata"));
+        String directory = System.getProperty("kubernetes.testdata");
+        assertThat(directory).as("-Dkubernetes.testdata=DIR").isNotBlank();
+        Path folder = Path.of(directory);
         try (var files = Files.newDirectoryStream(folder, "*.pb")) {
             for (Path file : files) {
                 String name = file.getFileName().toString().replace(".pb", "");
