@@ -20,16 +20,16 @@
     <module>engine</module>
     <module>fleet</module>
     <module>src</module>
+    <module>demo</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Tests that need a real fleet of containers run in the profile "fleet" only; those that vary what another one proves
-         need the profile "thorough" too. Those with the tag "slow" start the program or servers, or try a run in many ways to fail. -->
-    <test.groups/>
-    <test.excludedGroups>fleet | thorough</test.excludedGroups>
+    <!-- JUnit tag expressions, see CONTRIBUTING.md. The default selects the tests of the quick suite. -->
+    <test.groups>!(slow | fleet)</test.groups>
+    <test.excludedGroups>package | thorough</test.excludedGroups>
 
     <jackson.version>3.2.4</jackson.version>
     <sshj.version>0.41.2</sshj.version>
@@ -356,15 +356,23 @@
 
   <profiles>
     <profile>
-      <id>fleet</id>
+      <!-- A class that is named with -Dtest runs even if it is slow or needs a fleet. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
       <properties>
-        <test.excludedGroups>thorough</test.excludedGroups>
+        <test.groups/>
       </properties>
     </profile>
     <profile>
+      <!-- Adds the tests that take hours. -->
       <id>thorough</id>
       <properties>
-        <test.excludedGroups/>
+        <test.groups/>
+        <test.excludedGroups>package</test.excludedGroups>
       </properties>
     </profile>
   </profiles>

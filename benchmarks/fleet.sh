@@ -12,7 +12,7 @@ trap 'exit 130' INT TERM
 start_fleet() {
     "$runbook" --version
     : >"$work/fleet"
-    "$(cat "$top/src/target/jdk")/bin/java" -cp "$top/src/target/lib/*" dev.runbook.fleet.FleetMain "$@" </dev/null >"$work/fleet" 2>&1 &
+    "$(cat "$top/src/target/jdk")/bin/java" -cp "$top/src/target/lib/*:$top/demo/target/lib/*" dev.runbook.fleet.FleetMain "$@" </dev/null >"$work/fleet" 2>&1 &
     running=$!
     until fleet=$(sed -n 's/^directory: //p' "$work/fleet" | grep .); do
         kill -0 "$running" || { cat "$work/fleet"; exit 1; }

@@ -80,10 +80,8 @@ class CliArchitectureTest {
     }
 
     @Test
-    void onlyTheDemoMakesContainers() {
+    void doesNotDependOnTheTestFleet() {
         noClasses()
-                .that()
-                .resideOutsideOfPackage(CLI + ".demo..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("dev.runbook.fleet..")

@@ -6,9 +6,14 @@ import com.palantir.javaformat.java.Formatter;
 import com.palantir.javaformat.java.FormatterException;
 import com.palantir.javaformat.java.JavaFormatterOptions;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,23 +22,40 @@ import org.junit.jupiter.api.Test;
  * JVM, whose compiler need not know Java 25. {@code mvn -pl engine/etcd test -Dtest=FormatTest -Dformat=write} formats.
  */
 @Tag("slow")
+@Tag("smoke")
 class FormatTest {
+    /** Hashes of the files that passed in the previous run. Formatting every file takes about a minute. */
+    private static final Path CACHE = Path.of("target/formatted.sha256");
+
     private final Formatter formatter = Formatter.createFormatter(JavaFormatterOptions.builder()
             .style(JavaFormatterOptions.Style.PALANTIR)
             .build());
 
     @Test
-    void everyFileIsFormatted() throws IOException {
+    void everyFileIsFormatted() throws IOException, NoSuchAlgorithmException {
         var write = "write".equals(System.getProperty("format"));
         var other = new ArrayList<Path>();
+        var cached = Files.exists(CACHE) ? Set.copyOf(Files.readAllLines(CACHE)) : Set.<String>of();
+        var passed = new ArrayList<String>();
         for (var file : Sources.java()) {
-            if (!formatted(file, write)) {
+            if (cached.contains(hash(file)) || formatted(file, write)) {
+                passed.add(hash(file));
+            } else {
                 other.add(Sources.TOP.relativize(file));
             }
         }
+        Files.write(CACHE, passed);
         assertThat(other)
                 .as("run: mvn -pl engine/etcd test -Dtest=FormatTest -Dformat=write")
                 .isEmpty();
+    }
+
+    /** Hashes the file and the path of the formatter's jar, which contains the formatter's version. */
+    private static String hash(Path file) throws IOException, NoSuchAlgorithmException {
+        var digest = MessageDigest.getInstance("SHA-256");
+        var jar = Formatter.class.getProtectionDomain().getCodeSource().getLocation();
+        digest.update(jar.toString().getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest.digest(Files.readAllBytes(file)));
     }
 
     private boolean formatted(Path file, boolean write) throws IOException {

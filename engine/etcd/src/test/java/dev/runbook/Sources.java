@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 final class Sources {
     static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
 
-    private static final List<String> ROOMS = List.of("engine", "fleet", "src");
+    private static final List<String> ROOMS = List.of("engine", "fleet", "src", "demo");
 
     private Sources() {}
 

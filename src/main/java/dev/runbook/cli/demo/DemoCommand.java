@@ -1,24 +1,18 @@
 package dev.runbook.cli.demo;
 
-import dev.runbook.cli.apply.ApplyRun;
-import dev.runbook.cli.apply.RunStore;
-import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.ShippedFiles;
 import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.CalledName;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.fleet.DebianSuite;
-import dev.runbook.fleet.Fleet;
-import dev.runbook.fleet.FleetException;
+import dev.runbook.load.Request;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,11 +22,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
-        description = "Starts three real etcd members in containers on this machine, or simulated ones, backs them up,"
-                + " writes a key, restores, and shows the result.")
+        description =
+                "Backs up three etcd members, makes a change, restores the backup, and shows the result. In a source"
+                        + " checkout the members run in containers. In the installed package they are simulated.")
 public final class DemoCommand implements Callable<Integer> {
-    static final String BEFORE = "/registry/configmaps/default/written-before-the-snapshot";
-    static final String AFTER = "/registry/configmaps/default/written-after-the-snapshot";
+    /** The key that the demo writes before the backup. */
+    public static final String BEFORE = "/registry/configmaps/default/written-before-the-snapshot";
+
+    /** The key that the demo writes after the backup. */
+    public static final String AFTER = "/registry/configmaps/default/written-after-the-snapshot";
 
     @Option(
             names = "--install",
@@ -40,9 +38,16 @@ public final class DemoCommand implements Callable<Integer> {
     boolean install;
 
     @Option(
+            names = "--kubernetes",
+            description =
+                    "Use a real kubeadm cluster in containers: delete a namespace, and get it back with a restore."
+                            + " Takes several minutes.")
+    boolean kubernetes;
+
+    @Option(
             names = "--simulate",
             description =
-                    "Use simulated nodes, which takes a second or two. The default if no container engine answers.")
+                    "Use simulated nodes, which takes a few seconds. The default if no container engine is running.")
     boolean simulate;
 
     @Mixin
@@ -50,95 +55,57 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.ofProcess(output);
-        var home = ShippedFiles.home();
-        if (simulate) {
-            return new SimulatedDemo(terminal, home).show().number();
-        }
-        if (install && !setUp(home)) {
-            return ExitCode.PREFLIGHT.number();
-        }
-        if (!Fleet.engineAnswers()) {
-            terminal.note("No container engine answers here, so the demo uses simulated nodes. For real etcd members"
-                    + " in containers: " + CalledName.text() + " demo --install (as root on Debian).");
-            return new SimulatedDemo(terminal, home).show().number();
-        }
-        terminal.line(terminal.style().bold("1. Three nodes") + " with sshd, systemd and a TLS member of etcd each");
-        try (var fleet = Fleet.external(DebianSuite.TRIXIE, 3, progress -> terminal.line("   " + progress))) {
-            return show(terminal, home, fleet).number();
-        } catch (FleetException e) {
-            terminal.note("runbook: " + e.getMessage());
-            terminal.note("The demo needs a container engine. `" + CalledName.text()
-                    + " demo --install` installs and starts one on Debian (as root).");
-            return ExitCode.PREFLIGHT.number();
-        }
+        return show(Terminal.ofProcess(output)).number();
     }
 
-    private static boolean setUp(Path home) throws IOException, InterruptedException {
-        var setup = new ProcessBuilder(home.resolve("fleet/setup").toString())
+    private ExitCode show(Terminal terminal) throws UsageError, IOException, InterruptedException {
+        var simulated = new SimulatedDemo(terminal, ShippedFiles.home());
+        if (simulate) {
+            if (kubernetes) {
+                throw new UsageError("--kubernetes starts a real cluster and cannot be combined with --simulate");
+            }
+            return simulated.show();
+        }
+        var containers = ServiceLoader.load(ContainerDemo.class).findFirst();
+        if (containers.isEmpty()) {
+            var reason = "this package does not include the demo on containers";
+            if (install || kubernetes) {
+                throw new UsageError(reason + "\nhint: run `./runbook demo" + (install ? " --install" : "")
+                        + (kubernetes ? " --kubernetes" : "") + "` in a source checkout, or `" + CalledName.text()
+                        + " demo --simulate` here");
+            }
+            terminal.note("Using simulated nodes, because " + reason + ".");
+            return simulated.show();
+        }
+        if (install && !installEngine()) {
+            return ExitCode.PREFLIGHT;
+        }
+        var demo = containers.get();
+        if (demo.isEngineRunning()) {
+            return kubernetes ? demo.showKubernetes(terminal) : demo.showEtcd(terminal);
+        }
+        var hint = "hint: as root on Debian, `" + CalledName.text() + " demo --install"
+                + (kubernetes ? " --kubernetes" : "") + "` installs and starts Docker";
+        if (kubernetes) {
+            terminal.note("runbook: no container engine is running");
+            terminal.note(hint);
+            return ExitCode.PREFLIGHT;
+        }
+        terminal.note("Using simulated nodes, because no container engine is running.");
+        terminal.note(hint);
+        return simulated.show();
+    }
+
+    private static boolean installEngine() throws IOException, InterruptedException {
+        var setup = new ProcessBuilder(
+                        ShippedFiles.home().resolve("fleet/setup").toString())
                 .inheritIO()
                 .start();
         return setup.waitFor() == 0;
     }
 
-    private ExitCode show(Terminal terminal, Path home, Fleet fleet) throws UsageError, IOException {
-        var style = terminal.style();
-        // The demo's runs end with its nodes, and `runbook runs` does not list them.
-        var run = new ApplyRun(
-                ReportCollector.none(terminal, Clock.systemUTC()),
-                Clock.systemUTC(),
-                RunStore.at(fleet.directory().resolve("state")));
-        var connections = ConnectionOptions.trusting(fleet.directory().resolve("known_hosts"));
-        var inventories = List.of(fleet.inventory());
-        fleet.put(BEFORE, "{}");
-
-        terminal.line("");
-        terminal.line(
-                style.bold("2. A snapshot") + ": runbook apply runbooks/backup.yml -i INVENTORY -e to=snapshot.db");
-        var snapshot = fleet.directory().resolve("snapshot.db");
-        var backup = run.apply(
-                request(home, "backup.yml", inventories, "to=" + snapshot),
-                connections,
-                new ApplyRun.Settings(true, false, false));
-        if (backup != ExitCode.DONE) {
-            return backup;
-        }
-
-        terminal.line("");
-        terminal.line(style.bold("3. A change") + " that the restore must remove: " + AFTER);
-        fleet.put(AFTER, "{}");
-
-        terminal.line("");
-        terminal.line(style.bold("4. The restore")
-                + ": runbook apply runbooks/restore-external.yml -i INVENTORY -e snapshot=snapshot.db");
-        var restore = run.apply(
-                request(home, "restore-external.yml", inventories, "snapshot=" + snapshot),
-                connections,
-                new ApplyRun.Settings(true, true, true));
-        if (restore != ExitCode.DONE) {
-            return restore;
-        }
-
-        terminal.line("");
-        terminal.line(style.bold("5. The keys of every member now"));
-        boolean restored = true;
-        for (var node : fleet.nodes()) {
-            boolean before = fleet.get(node, BEFORE).isPresent();
-            boolean after = fleet.get(node, AFTER).isPresent();
-            restored &= before && !after;
-            terminal.line(
-                    "   " + node.name() + ": " + (before ? "has" : "LACKS") + " what was written before the snapshot, "
-                            + (after ? "STILL HAS" : "no longer has") + " what was written after it");
-        }
-        terminal.line("");
-        terminal.line(
-                restored
-                        ? style.green("The restore did what the plan said.") + " Cleaning up."
-                        : style.red("The restore did not do what the plan said."));
-        return restored ? ExitCode.DONE : ExitCode.STUCK;
-    }
-
-    static dev.runbook.load.Request request(Path home, String runbook, List<Path> inventories, String value) {
+    /** Returns the request to run a shipped runbook with one {@code name=value} variable. */
+    public static Request request(Path home, String runbook, List<Path> inventories, String value) {
         return TargetOptions.request(
                 home.resolve("runbooks").resolve(runbook), inventories, List.of(value), Optional.empty(), List.of());
     }

@@ -5,7 +5,6 @@ import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.inventory.SimulatedNodes;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.TargetOptions;
-import dev.runbook.cli.terminal.CalledName;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.ScratchFolder;
@@ -105,8 +104,8 @@ final class SimulatedDemo {
         terminal.line(
                 restored
                         ? style.green("The restore did what the plan said")
-                                + ", on simulated nodes. On real etcd members in containers: "
-                                + CalledName.text() + " demo"
+                                + ", on simulated nodes. To use real etcd members, run `./runbook demo` in a source"
+                                + " checkout."
                         : style.red("The restore did not do what the plan said."));
         return restored ? ExitCode.DONE : ExitCode.STUCK;
     }

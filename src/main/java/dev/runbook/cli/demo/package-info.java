@@ -1,7 +1,6 @@
 /**
- * {@code runbook demo}: a backup and a restore on containers or on simulated nodes.
- *
- * <p>The only room that touches {@code fleet}. Uses {@code apply} as the command line does.
+ * {@code runbook demo}: a backup and a restore on simulated nodes, or on containers if the module {@code demo} is on the
+ * class path.
  */
 @NullMarked
 package dev.runbook.cli.demo;

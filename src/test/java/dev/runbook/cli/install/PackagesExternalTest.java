@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -62,10 +63,21 @@ class PackagesExternalTest {
         assertThat(members.clusterIds().values()).doesNotContainAnyElementsOf(clusters);
     }
 
+    @Test
+    void containsNoLibraryOfTheTestFleet() throws IOException, InterruptedException {
+        var listing =
+                SmallArchive.run(PACKAGES, Map.of(), "sh", "-c", "tar -tzf *.tar.gz && dpkg-deb --contents *.deb");
+
+        assertThat(listing.status()).as(listing.output()).isZero();
+        assertThat(listing.output().lines().filter(line -> line.endsWith(".jar")))
+                .anyMatch(line -> line.contains("/runbook-core-"))
+                .noneMatch(line -> line.matches(".*/(runbook-fleet|runbook-demo|testcontainers|docker-java).*"));
+    }
+
     private static String restore(String install, Path fleet) {
         return """
             set -eu
-            ! command -v java
+            if command -v java; then exit 1; fi
             %s
             apply() { runbook apply "$@" -i %2$s/inventory.yml --known-hosts %2$s/known_hosts -y; }
             apply backup -e to=/root/backup.db

@@ -1,0 +1,61 @@
+package dev.runbook.demo;
+
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.fleet.Fleet;
+
+/** Deletes a namespace after the backup. The restore brings back the namespace and its objects, with the same UIDs. */
+final class DeletedNamespaceScenario implements Scenario {
+    private static final String COLUMNS = "--output=custom-columns=KIND:.kind,NAME:.metadata.name,UID:.metadata.uid";
+
+    private String objectsAtBackup = "";
+
+    @Override
+    public void prepare(Terminal terminal, Fleet fleet) {
+        kubectl(terminal, fleet, "create", "namespace", "shop");
+        kubectl(terminal, fleet, "--namespace=shop", "create", "configmap", "prices", "--from-literal=apple=3");
+        kubectl(terminal, fleet, "--namespace=shop", "create", "service", "clusterip", "checkout", "--tcp=80");
+        objectsAtBackup = listObjects(terminal, fleet);
+    }
+
+    @Override
+    public void change(Terminal terminal, Fleet fleet) {
+        kubectl(terminal, fleet, "delete", "namespace", "shop");
+        kubectl(terminal, fleet, "get", "namespaces");
+    }
+
+    @Override
+    public String restoreRunbook() {
+        return "restore.yml";
+    }
+
+    @Override
+    public boolean verify(Terminal terminal, Fleet fleet) {
+        kubectl(terminal, fleet, "get", "namespaces");
+        return listObjects(terminal, fleet).equals(objectsAtBackup);
+    }
+
+    private static String listObjects(Terminal terminal, Fleet fleet) {
+        return kubectl(
+                terminal,
+                fleet,
+                "--namespace=shop",
+                "get",
+                "namespace/shop",
+                "configmap/prices",
+                "service/checkout",
+                "--ignore-not-found",
+                COLUMNS);
+    }
+
+    /** Runs kubectl, prints the command and its output, and returns the output. */
+    private static String kubectl(Terminal terminal, Fleet fleet, String... arguments) {
+        var command = "kubectl " + String.join(" ", arguments);
+        terminal.line("   $ " + command);
+        var output = fleet.nodes()
+                .getFirst()
+                .exec("KUBECONFIG=/etc/kubernetes/admin.conf " + command)
+                .require(command);
+        output.lines().forEach(line -> terminal.line("   " + line));
+        return output;
+    }
+}

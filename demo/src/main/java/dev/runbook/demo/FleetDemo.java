@@ -1,0 +1,104 @@
+package dev.runbook.demo;
+
+import dev.runbook.cli.apply.ApplyRun;
+import dev.runbook.cli.apply.RunStore;
+import dev.runbook.cli.demo.ContainerDemo;
+import dev.runbook.cli.demo.DemoCommand;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.ShippedFiles;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.Fleet;
+import dev.runbook.fleet.FleetException;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Starts a fleet, runs a scenario on it, and removes it. */
+public final class FleetDemo implements ContainerDemo {
+    @Override
+    public boolean isEngineRunning() {
+        return Fleet.engineAnswers();
+    }
+
+    @Override
+    public ExitCode showEtcd(Terminal terminal) throws UsageError, IOException {
+        heading(terminal, "1. Start three nodes", " with sshd, systemd and an etcd member that uses TLS");
+        return show(terminal, progress -> Fleet.external(DebianSuite.TRIXIE, 3, progress), new WrittenKeyScenario());
+    }
+
+    @Override
+    public ExitCode showKubernetes(Terminal terminal) throws UsageError, IOException {
+        heading(terminal, "1. Start a kubeadm cluster", " with three control plane nodes and one worker");
+        return show(terminal, progress -> Fleet.stacked(3, progress), new DeletedNamespaceScenario());
+    }
+
+    private static ExitCode show(Terminal terminal, Function<Consumer<String>, Fleet> start, Scenario scenario)
+            throws UsageError, IOException {
+        try (var fleet = start.apply(progress -> terminal.line("   " + progress))) {
+            return show(terminal, fleet, scenario);
+        } catch (FleetException e) {
+            terminal.note("runbook: the demo failed: " + e.getMessage());
+            return ExitCode.PREFLIGHT;
+        }
+    }
+
+    private static ExitCode show(Terminal terminal, Fleet fleet, Scenario scenario) throws UsageError, IOException {
+        // The journals are removed with the fleet, so `runbook runs` does not list these runs.
+        var run = new ApplyRun(
+                ReportCollector.none(terminal, Clock.systemUTC()),
+                Clock.systemUTC(),
+                RunStore.at(fleet.directory().resolve("state")));
+        var connections = ConnectionOptions.trusting(fleet.directory().resolve("known_hosts"));
+        var inventories = List.of(fleet.inventory());
+        var snapshot = fleet.directory().resolve("snapshot.db");
+        scenario.prepare(terminal, fleet);
+
+        terminal.line("");
+        heading(terminal, "2. Take a backup", ": runbook apply runbooks/backup.yml -i INVENTORY -e to=snapshot.db");
+        var backup = run.apply(
+                DemoCommand.request(ShippedFiles.home(), "backup.yml", inventories, "to=" + snapshot),
+                connections,
+                new ApplyRun.Settings(true, false, false));
+        if (backup != ExitCode.DONE) {
+            return backup;
+        }
+
+        terminal.line("");
+        heading(terminal, "3. Make a change", " that the restore must undo");
+        scenario.change(terminal, fleet);
+
+        terminal.line("");
+        heading(
+                terminal,
+                "4. Restore the backup",
+                ": runbook apply runbooks/" + scenario.restoreRunbook() + " -i INVENTORY -e snapshot=snapshot.db");
+        var restore = run.apply(
+                DemoCommand.request(
+                        ShippedFiles.home(), scenario.restoreRunbook(), inventories, "snapshot=" + snapshot),
+                connections,
+                new ApplyRun.Settings(true, true, true));
+        if (restore != ExitCode.DONE) {
+            return restore;
+        }
+
+        terminal.line("");
+        heading(terminal, "5. Check the result", "");
+        boolean restored = scenario.verify(terminal, fleet);
+        terminal.line("");
+        terminal.line(
+                restored
+                        ? terminal.style().green("The restore did what the plan said.") + " Removing the containers."
+                        : terminal.style().red("The restore did not do what the plan said."));
+        return restored ? ExitCode.DONE : ExitCode.STUCK;
+    }
+
+    private static void heading(Terminal terminal, String title, String details) {
+        terminal.line(terminal.style().bold(title) + details);
+    }
+}

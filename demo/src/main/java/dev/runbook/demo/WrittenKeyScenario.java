@@ -1,0 +1,42 @@
+package dev.runbook.demo;
+
+import dev.runbook.cli.demo.DemoCommand;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.fleet.Fleet;
+
+/** Writes a key to etcd after the backup. The restore removes the key from every member. */
+final class WrittenKeyScenario implements Scenario {
+    @Override
+    public void prepare(Terminal terminal, Fleet fleet) {
+        put(terminal, fleet, DemoCommand.BEFORE);
+    }
+
+    @Override
+    public void change(Terminal terminal, Fleet fleet) {
+        put(terminal, fleet, DemoCommand.AFTER);
+    }
+
+    @Override
+    public String restoreRunbook() {
+        return "restore-external.yml";
+    }
+
+    @Override
+    public boolean verify(Terminal terminal, Fleet fleet) {
+        boolean restored = true;
+        for (var node : fleet.nodes()) {
+            boolean before = fleet.get(node, DemoCommand.BEFORE).isPresent();
+            boolean after = fleet.get(node, DemoCommand.AFTER).isPresent();
+            restored &= before && !after;
+            terminal.line(
+                    "   " + node.name() + ": the key from before the backup is " + (before ? "present" : "MISSING")
+                            + ", and the later key is " + (after ? "STILL PRESENT" : "gone"));
+        }
+        return restored;
+    }
+
+    private static void put(Terminal terminal, Fleet fleet, String key) {
+        terminal.line("   $ etcdctl put " + key + " {}");
+        fleet.put(key, "{}");
+    }
+}

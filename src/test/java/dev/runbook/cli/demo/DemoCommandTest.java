@@ -1,0 +1,50 @@
+package dev.runbook.cli.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.Program;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the command without the module {@code demo} on the class path, as the packages do. */
+@Tag("slow")
+@ResourceLock(ControlPlanes.NO_FLEET)
+class DemoCommandTest {
+    @TempDir
+    private Path state;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--install", "--kubernetes"})
+    void refusesOptionsThatNeedContainers(String option) {
+        var result = new Program(state).run("demo", option).expect(ExitCode.BAD_INPUT);
+
+        assertThat(result.stderr())
+                .contains(
+                        "does not include the demo on containers",
+                        "`./runbook demo " + option + "` in a source checkout");
+        assertThat(result.stdout()).isEmpty();
+    }
+
+    @Test
+    void saysWhyItUsesSimulatedNodes() {
+        var result = new Program(state).run("demo").expect(ExitCode.DONE);
+
+        assertThat(result.stderr()).contains("Using simulated nodes, because this package does not include");
+        assertThat(result.stdout()).contains("The restore did what the plan said");
+    }
+
+    @Test
+    void refusesToSimulateKubernetes() {
+        var result =
+                new Program(state).run("demo", "--simulate", "--kubernetes").expect(ExitCode.BAD_INPUT);
+
+        assertThat(result.stderr()).contains("cannot be combined with --simulate");
+    }
+}

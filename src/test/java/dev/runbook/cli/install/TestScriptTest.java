@@ -1,0 +1,121 @@
+package dev.runbook.cli.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs a copy of {@code ./test} in a directory where scripts replace Maven and the installers. */
+class TestScriptTest {
+    private static final String REPORT = "module/target/surefire-reports/TEST-example.LazyTest.xml";
+
+    @TempDir
+    private Path checkout;
+
+    @BeforeEach
+    void createCheckout() throws IOException {
+        write("test", Files.readString(Program.home().resolve("test")));
+        write("src/dist/build-tools.sh", "require_build_tools() { :; }");
+        for (var installer : List.of("bin/apt-get", "fleet/setup", "fleet/etcd", "fleet/sshd")) {
+            writeScript(installer, ":");
+        }
+        writeScript("bin/mvn", "echo \"mvn $*\"");
+        writeScript("fleet/images/get-kubernetes", "echo /opt/kubernetes/bin");
+        write("module/RestoreTest.java", tag("kubernetes") + tag("smoke"));
+        write("module/UpgradeTest.java", tag("kubernetes"));
+        write("module/SystemdTest.java", tag("smoke"));
+        Files.createDirectories(checkout.resolve(REPORT).getParent());
+    }
+
+    @Test
+    void namesTheTestsThatNeedKubernetesWhenItIsUnavailable() throws Exception {
+        writeScript("fleet/images/get-kubernetes", "echo 'cannot resolve the host' >&2; exit 1");
+
+        var smoke = run("");
+        var all = run("", "--all");
+
+        assertThat(smoke.status()).isZero();
+        assertThat(smoke.output()).contains("& !kubernetes").endsWith("""
+            test: the tests with the tag "kubernetes" in these classes did not run:
+              RestoreTest
+            test: Kubernetes could not be installed:
+              cannot resolve the host
+            """);
+        assertThat(all.output()).contains("did not run:\n  RestoreTest\n  UpgradeTest\ntest:");
+    }
+
+    @Test
+    void failsInCiOnlyWhenKubernetesIsUnavailable() throws Exception {
+        var available = run("true", "--all");
+        writeScript("fleet/images/get-kubernetes", "exit 1");
+        var unavailable = run("true", "--all");
+
+        assertThat(available.status()).isZero();
+        assertThat(available.output()).doesNotContain("kubernetes");
+        assertThat(unavailable.status()).isEqualTo(1);
+        assertThat(unavailable.output()).endsWith("FAILED: with CI=true, every selected test must run\n");
+    }
+
+    @Test
+    void failsWhenATestWasSkipped() throws Exception {
+        writeScript("bin/mvn", "echo '<testcase name=\"a\"><skipped/></testcase>' >" + REPORT);
+
+        var result = run("", "--quick");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.output()).contains("these classes skipped tests:\n  example.LazyTest\n");
+    }
+
+    @Test
+    void ignoresTheReportsOfEarlierRuns() throws Exception {
+        write(REPORT, "<skipped/>");
+
+        assertThat(run("", "--quick").status()).isZero();
+    }
+
+    @Test
+    void failsWhenMavenFails() throws Exception {
+        writeScript("bin/mvn", "exit 1");
+
+        assertThat(run("", "--quick").status()).isEqualTo(1);
+    }
+
+    @Test
+    void rejectsAnUnknownSuite() throws Exception {
+        var result = run("", "--thorough");
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.output()).startsWith("test: unknown argument: --thorough\nUsage:");
+    }
+
+    private SmallArchive.Ended run(String ci, String... arguments) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of("./test"));
+        command.addAll(List.of(arguments));
+        var environment = Map.of("CI", ci, "PATH", checkout.resolve("bin") + ":" + System.getenv("PATH"));
+        return SmallArchive.run(checkout, environment, command.toArray(String[]::new));
+    }
+
+    private static String tag(String name) {
+        return "@Tag(\"" + name + "\")\n";
+    }
+
+    private void writeScript(String name, String commands) throws IOException {
+        write(name, "#!/bin/sh\n" + commands + "\n");
+    }
+
+    private void write(String name, String content) throws IOException {
+        var file = checkout.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, content);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+}
