@@ -1,72 +1,46 @@
-# shellcheck shell=sh disable=SC2154 # build and common.sh set cache, here, base, machine and light
-# A node where a real kubelet runs etcd, API server, controller manager and scheduler as static pods. etcd's image brings its
-# own libraries.
+# shellcheck shell=sh disable=SC2154 # build and common.sh set cache, here, machine and light
+# The images of kubeadm nodes and of etcd's static pod.
 
-pause_image=registry.k8s.io/pause:3.2
-
-# kubernetes_binaries FOLDER: puts kubelet, kubeadm, pause and our stand-ins there, built once for each recipe.
-kubernetes_binaries() {
-    kubernetes_hash=$(hash_of "$here"/kubernetes/Dockerfile "$here"/kubernetes/*/*)
-    kubernetes_file="$cache/kubernetes-1.20.2-$kubernetes_hash.tar.zst"
-    if [ ! -f "$kubernetes_file" ]; then
-        base_image bookworm
-        say "building a kubelet from Debian's source package, once (about 5 minutes on 2 cores)"
-        build_image runbook-kubernetes:build "$kubernetes_hash" "$here/kubernetes" --build-arg "BASE=$base"
-        container=$(docker create runbook-kubernetes:build unused-command)
-        docker cp "$container:/out/." - | zstd -q -3 -f -o "$kubernetes_file.part"
-        docker rm "$container" >/dev/null
-        mv "$kubernetes_file.part" "$kubernetes_file"
-        # Sources and compiler take 3 GB and are not needed again.
-        docker rmi runbook-kubernetes:build >/dev/null
-    fi
-    zstd -q -dc "$kubernetes_file" | tar -x -C "$1"
-}
-
-# The tags that DebianSuite.java names.
+# etcd_image SUITE: builds the image of etcd's static pod, with the tag that DebianSuite.java names; sets etcd_image.
 etcd_image() {
     case $1 in
-    bookworm) echo registry.k8s.io/etcd:3.4.23-0 ;;
-    trixie) echo registry.k8s.io/etcd:3.5.16-0 ;;
-    forky) echo registry.k8s.io/etcd:3.5.30-0 ;;
+    bookworm) etcd_image=registry.k8s.io/etcd:3.4.23-0 ;;
+    trixie) etcd_image=registry.k8s.io/etcd:3.5.16-0 ;;
+    forky) etcd_image=registry.k8s.io/etcd:3.5.30-0 ;;
     esac
+    light "$1"
+    etcd_hash=$light_hash-$(hash_of "$here/stacked/etcd/Dockerfile")
+    is_current "$etcd_image" "$etcd_hash" ||
+        build_image "$etcd_image" "$etcd_hash" "$here/stacked/etcd" --build-arg "NODE=$light"
 }
 
-# pod_images FOLDER SUITE: writes images.tar with the images that the manifests name.
-pod_images() {
-    light "$2"
-    etcd_image=$(etcd_image "$2")
-    build_image "$etcd_image" "$stacked_hash" "$here/stacked/etcd" --build-arg "NODE=$light"
-    mkdir "$1/links"
-    ln -s kube-apiserver "$1/links/kube-controller-manager"
-    ln -s kube-apiserver "$1/links/kube-scheduler"
-    build_image "$pause_image" "$stacked_hash" "$1" -f "$1/pause.Dockerfile"
-    set -- "$1" "$etcd_image" "$pause_image"
-    for component in kube-apiserver kube-controller-manager kube-scheduler; do
-        build_image "registry.k8s.io/$component:v1.20.2" "$stacked_hash" "$1" -f "$1/standin.Dockerfile"
-        set -- "$@" "registry.k8s.io/$component:v1.20.2"
-    done
-    folder=$1
-    shift
-    docker save -o "$folder/images.tar" "$@"
+# runtime_image: builds the image of a machine with containerd and without Kubernetes; sets runtime.
+runtime_image() {
+    runtime=runbook-machine:containerd
+    is_current "$runtime" "$stacked_hash" && return
+    machine trixie
+    say "building $runtime (about 20 s)"
+    build_image "$runtime" "$stacked_hash" "$here/stacked" --build-arg "MACHINE=$machine"
 }
 
-# stacked SUITE: the image of nodes with static pods, and etcd of that release.
+# stacked SUITE VERSION: builds the image of kubeadm nodes with that Kubernetes version and the etcd of that Debian release.
 stacked() {
-    stacked=runbook-stacked:$1
-    stacked_hash=$(hash_of "$here"/*.sh "$here"/machine/* "$here"/light/* "$here"/kubernetes/Dockerfile \
-        "$here"/kubernetes/*/* "$here"/stacked/Dockerfile "$here"/stacked/*/*)
+    stacked=runbook-kubeadm:$2-$1
+    stacked_hash=$(hash_of "$here"/*.sh "$here"/machine/* "$here"/light/* "$here"/stacked/Dockerfile "$here"/stacked/*/*)
     is_current "$stacked" "$stacked_hash" && return
-    stacked_file="$cache/stacked-$1-$stacked_hash.tar.zst"
-    load_cached "$stacked_file" "$stacked" "$stacked_hash" && return
-    work=$(mktemp -d)
-    trap 'rm -rf "$work"' EXIT
-    cp -r "$here/stacked/." "$work"
-    cp "$here"/stacked/pods/*.Dockerfile "$work"
-    kubernetes_binaries "$work"
-    say "building $stacked (about 40 s)"
-    pod_images "$work" "$1"
-    # Forky's systemd has no cgroup v1, which some machines have.
-    if [ "$1" = forky ]; then machine trixie; else machine "$1"; fi
-    build_image "$stacked" "$stacked_hash" "$work" --build-arg "MACHINE=$machine"
-    store "$stacked_file" "$stacked"
+    binaries=$(sh "$here/get-kubernetes" "$2")
+    etcd_image "$1"
+    runtime_image
+    say "building $stacked (about 20 s)"
+    # Not `docker build`: containerd needs mounts to unpack images. Doing that once here saves an import on every node.
+    builder=runbook-image-builder-$$
+    trap 'docker rm -f -v "$builder" >/dev/null' EXIT
+    docker create -i --name "$builder" --network none --cap-add SYS_ADMIN --security-opt apparmor=unconfined \
+        -v /var/lib/containerd -v "$binaries:/mnt:ro" "$runtime" fleet-prepare-image /mnt >/dev/null
+    if ! docker save "$etcd_image" | docker start -a -i "$builder" >"$cache/build.log" 2>&1; then
+        tail -n 40 "$cache/build.log" >&2
+        fail "cannot install Kubernetes $2 into $stacked; the complete log is $cache/build.log"
+    fi
+    docker commit -c 'ENTRYPOINT ["/usr/local/sbin/fleet-boot"]' -c 'CMD []' -c 'VOLUME /var/lib/kubelet' \
+        -c "LABEL dev.runbook.recipe=$stacked_hash" "$builder" "$stacked" >/dev/null
 }

@@ -76,8 +76,9 @@ record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) imple
     }
 
     @Override
-    public void start(List<FleetNode> nodes) {
+    public void start(List<FleetNode> nodes, List<FleetNode> workers, Consumer<String> progress) {
         // systemd starts etcd.service at boot.
+        awaitHealthy(nodes, Duration.ofMinutes(2));
     }
 
     @Override
@@ -116,17 +117,16 @@ record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) imple
     }
 
     @Override
-    public ExecResult api(FleetNode node, String method, String path, String body) {
-        throw new FleetException("a fleet of external etcd members has no API server");
-    }
-
-    @Override
     public boolean hasApiServers() {
         return false;
     }
 
     @Override
-    public CertificateAuthority apiAuthority() {
-        return etcdAuthority;
+    public Map<String, String> clientFiles(FleetNode first) {
+        CertificateAuthority.Issued client = etcdAuthority.issue("CN=runbook", List.of(), List.of());
+        return Map.of(
+                "etcd-ca.crt", etcdAuthority.own().certificate(),
+                "etcd-client.crt", client.certificate(),
+                "etcd-client.key", client.key());
     }
 }

@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A running control plane of several nodes; closing it removes all its containers, networks and files. */
 public final class Fleet implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
-    private static final Duration SHORT_DRAIN = Duration.ofSeconds(3);
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(20);
 
     private final String id;
@@ -22,6 +23,7 @@ public final class Fleet implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Thread hook = new Thread(this::removeAtExit, "fleet-close");
     private List<FleetNode> nodes = List.of();
+    private List<FleetNode> workers = List.of();
 
     private Fleet(String id, ControlPlaneLayout controlPlane) {
         this.id = id;
@@ -40,58 +42,65 @@ public final class Fleet implements AutoCloseable {
     }
 
     public static Fleet external(DebianSuite suite, int members, Consumer<String> progress) {
-        return start(new ExternalEtcd(suite, new CertificateAuthority("etcd-ca")), "etcd", members, progress);
+        return start(
+                new ExternalEtcd(suite, new CertificateAuthority("etcd-ca")),
+                names("etcd", members),
+                List.of(),
+                progress);
     }
 
-    /** Starts nodes where a kubelet runs etcd, API server, controller manager and scheduler as static pods. */
+    /** Starts a kubeadm cluster of the default version, with that many control plane nodes and one worker. */
     public static Fleet stacked(int members) {
         return stacked(members, line -> {});
     }
 
-    /** Its API servers end 3 s after SIGTERM; real ones, whose watches never end, take 30 s. */
     public static Fleet stacked(int members, Consumer<String> progress) {
-        return stacked(DebianSuite.TRIXIE, members, progress, Optional.of(SHORT_DRAIN));
+        return stacked(KubernetesVersion.DEFAULT, DebianSuite.TRIXIE, members, progress);
     }
 
-    /** The same with etcd of another release. */
+    /** Starts a kubeadm cluster with the etcd of another Debian release. */
     public static Fleet stacked(DebianSuite etcd, int members) {
-        return stacked(etcd, members, line -> {}, Optional.of(SHORT_DRAIN));
+        return stacked(KubernetesVersion.DEFAULT, etcd, members, line -> {});
     }
 
-    /** The same with API servers that live on after SIGTERM until they are killed, as real ones. */
-    public static Fleet stackedUntilKilled(int members) {
-        return stacked(DebianSuite.TRIXIE, members, line -> {}, Optional.empty());
+    /** Starts a kubeadm cluster. Kubernetes 1.31 and later need etcd 3.5. */
+    public static Fleet stacked(
+            KubernetesVersion kubernetes, DebianSuite etcd, int members, Consumer<String> progress) {
+        var layout = new StackedControlPlane(kubernetes, etcd, members, JoinSecrets.generate());
+        return start(layout, names("cp", members), List.of("worker1"), progress);
     }
 
     /** Starts nodes of another site: they have a container runtime with images, kubelet and kubeadm, and no configuration. */
     public static Fleet bare(int hosts) {
-        var unused = new CertificateAuthority("unused");
-        return start(
-                new StackedControlPlane(DebianSuite.TRIXIE, unused, unused, Optional.empty(), true),
-                "new",
-                hosts,
-                line -> {});
+        return bare(KubernetesVersion.DEFAULT, DebianSuite.TRIXIE, hosts, line -> {});
     }
 
-    private static Fleet stacked(
-            DebianSuite etcd, int members, Consumer<String> progress, Optional<Duration> watchDrain) {
-        var controlPlane = new StackedControlPlane(
-                etcd, new CertificateAuthority("etcd-ca"), new CertificateAuthority("kubernetes"), watchDrain, false);
-        return start(controlPlane, "cp", members, progress);
+    public static Fleet bare(KubernetesVersion kubernetes, DebianSuite etcd, int hosts, Consumer<String> progress) {
+        var layout = new StackedControlPlane(kubernetes, etcd, 0, JoinSecrets.generate());
+        return start(layout, names("new", hosts), List.of(), progress);
     }
 
-    private static Fleet start(
-            ControlPlaneLayout controlPlane, String namePrefix, int members, Consumer<String> progress) {
+    private static List<String> names(String prefix, int members) {
         if (members < 1 || members > 9) {
             throw new IllegalArgumentException("a fleet has 1 to 9 members, not " + members);
         }
+        return IntStream.rangeClosed(1, members)
+                .mapToObj(number -> prefix + number)
+                .toList();
+    }
+
+    private static Fleet start(
+            ControlPlaneLayout controlPlane,
+            List<String> memberNames,
+            List<String> workerNames,
+            Consumer<String> progress) {
         String image = controlPlane.image(progress);
         Ownership.removeOrphans();
         Fleet fleet =
                 new Fleet(HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()), controlPlane);
         Runtime.getRuntime().addShutdownHook(fleet.hook);
         try {
-            fleet.boot(image, namePrefix, members);
+            fleet.boot(image, memberNames, workerNames, progress);
             return fleet;
         } catch (RuntimeException failed) {
             try {
@@ -103,26 +112,23 @@ public final class Fleet implements AutoCloseable {
         }
     }
 
-    private void boot(String image, String namePrefix, int members) {
+    private void boot(String image, List<String> memberNames, List<String> workerNames, Consumer<String> progress) {
         Map<String, String> labels = Ownership.labels(id);
         FleetNetwork network = FleetNetwork.create("runbook-" + id, labels);
-        List<NodePlan> plans = controlPlane.prepare(directory.planNodes(namePrefix, members, network), id);
-        nodes = Parallel.map(plans, plan -> {
+        List<String> names =
+                Stream.concat(memberNames.stream(), workerNames.stream()).toList();
+        List<NodePlan> plans = controlPlane.prepare(directory.planNodes(names, network), id);
+        List<FleetNode> booted = Parallel.map(plans, plan -> {
             NodeContainer container = new NodeContainer(image, plan, network, labels, controlPlane.privileges());
             container.start();
             FleetNode node = new FleetNode(plan, network, container.getContainerId());
             node.awaitSsh(START_LIMIT);
             return node;
         });
-        directory.write(nodes, controlPlane);
-        if (controlPlane.bare()) {
-            // It starts after the images are imported.
-            nodes.forEach(
-                    node -> node.exec(START_LIMIT, "systemctl start kubelet").require("boot " + node.name()));
-        } else {
-            controlPlane.start(nodes);
-            awaitHealthy(START_LIMIT);
-        }
+        nodes = List.copyOf(booted.subList(0, memberNames.size()));
+        workers = List.copyOf(booted.subList(memberNames.size(), booted.size()));
+        controlPlane.start(nodes, workers, progress);
+        directory.write(nodes, workers, controlPlane);
     }
 
     /** A folder with inventories, known_hosts, the SSH key and client certificates; removed with the fleet. */
@@ -144,12 +150,22 @@ public final class Fleet implements AutoCloseable {
         return directory.sudoPassword();
     }
 
+    /** Returns the nodes of the control plane, which are the hosts of the inventories. */
     public List<FleetNode> nodes() {
         return nodes;
     }
 
+    /** Returns the worker of a kubeadm cluster. The inventories do not list it. */
+    public FleetNode worker() {
+        return node("worker1");
+    }
+
+    private Stream<FleetNode> allNodes() {
+        return Stream.concat(nodes.stream(), workers.stream());
+    }
+
     public FleetNode node(String name) {
-        return nodes.stream()
+        return allNodes()
                 .filter(node -> node.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new FleetException("the fleet has no node " + name));
@@ -162,12 +178,12 @@ public final class Fleet implements AutoCloseable {
 
     /** Stops the processor time of all nodes, which is much even when nothing happens. */
     public void pause() {
-        nodes.forEach(FleetNode::pause);
+        allNodes().forEach(FleetNode::pause);
     }
 
     /** Ends {@link #pause}, and waits until the members have a leader again. */
     public void resume() {
-        nodes.forEach(FleetNode::resume);
+        allNodes().forEach(FleetNode::resume);
         awaitHealthy(START_LIMIT);
     }
 
@@ -198,12 +214,14 @@ public final class Fleet implements AutoCloseable {
         return Optional.of(output.substring(key.length() + 1, output.length() - 1));
     }
 
-    /**
-     * Sends a request to a node's own API server; stacked fleets only. It serves {@code /livez}, {@code /readyz} and
-     * {@code /api/v1/namespaces/NAMESPACE/configmaps[/NAME]}; a status of 400 or higher is a failure.
-     */
+    /** Sends a request as the administrator to a kubeadm node's own API server. A status of 400 or higher is a failure. */
     public ExecResult api(FleetNode node, String method, String path, String body) {
-        return controlPlane.api(node, method, path, body);
+        return KubernetesClient.request(node, method, path, body);
+    }
+
+    /** Runs kubectl as the administrator on the first node of a kubeadm cluster, against that node's API server. */
+    public ExecResult kubectl(String... arguments) {
+        return KubernetesClient.kubectl(nodes.getFirst(), List.of(arguments));
     }
 
     @Override

@@ -28,9 +28,9 @@ record FleetDirectory(Path path, SshKey login, String sudoPassword) {
     }
 
     /** Plans bare nodes that accept these logins. */
-    List<NodePlan> planNodes(String namePrefix, int members, FleetNetwork network) {
-        return IntStream.range(0, members)
-                .mapToObj(index -> planNode(namePrefix + (index + 1), network.address(index)))
+    List<NodePlan> planNodes(List<String> names, FleetNetwork network) {
+        return IntStream.range(0, names.size())
+                .mapToObj(index -> planNode(names.get(index), network.address(index)))
                 .toList();
     }
 
@@ -45,25 +45,20 @@ record FleetDirectory(Path path, SshKey login, String sudoPassword) {
             files.put(authorized, new NodeFile(login.publicKey() + "\n", 0600));
             firstBoot.append("chown %1$s:%1$s %2$s\n".formatted(user.user(), authorized));
         }
-        return new NodePlan(name, address, SshPorts.free(), hostKey, Map.copyOf(files), firstBoot.toString());
+        return new NodePlan(name, address, hostKey, Map.copyOf(files), firstBoot.toString(), List.of());
     }
 
-    void write(List<FleetNode> nodes, ControlPlaneLayout controlPlane) {
+    void write(List<FleetNode> nodes, List<FleetNode> workers, ControlPlaneLayout controlPlane) {
         StringBuilder knownHosts = new StringBuilder();
         nodes.forEach(node -> knownHosts.append(node.plan().knownHost()));
+        workers.forEach(node -> knownHosts.append(node.plan().knownHost()));
         write("known_hosts", knownHosts.toString());
         write("id_ed25519", login.privateKey());
         write("sudo-password", sudoPassword + "\n");
         for (Login user : Login.values()) {
             write(user.inventoryFile(), FleetInventory.text(nodes, user, this, controlPlane.hasApiServers()));
         }
-        CertificateAuthority.Issued client = controlPlane.etcdAuthority().issue("CN=runbook", List.of(), List.of());
-        write("etcd-ca.crt", controlPlane.etcdAuthority().own().certificate());
-        write("etcd-client.crt", client.certificate());
-        write("etcd-client.key", client.key());
-        if (controlPlane.hasApiServers()) {
-            write("ca.crt", controlPlane.apiAuthority().own().certificate());
-        }
+        controlPlane.clientFiles(nodes.getFirst()).forEach(this::write);
     }
 
     private void write(String name, String content) {

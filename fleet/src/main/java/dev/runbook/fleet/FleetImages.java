@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The images of nodes. Recipes build a missing image, which takes minutes; later calls take none. */
 public final class FleetImages {
@@ -19,29 +20,34 @@ public final class FleetImages {
 
     /** Builds, if missing, the image of nodes that run etcd under systemd. */
     public static String ensureExternal(DebianSuite suite, Consumer<String> progress) {
-        return ensure("light", "runbook-node", suite, progress);
+        build(progress, "light", suite.debianName());
+        return "runbook-node:" + suite.debianName();
     }
 
-    /** Builds, if missing, the image of nodes where a kubelet runs static pods. */
-    public static String ensureStacked(DebianSuite suite, Consumer<String> progress) {
-        return ensure("stacked", "runbook-stacked", suite, progress);
+    /** Builds, if missing, the image of kubeadm nodes. Fails if the binaries of that version are not available. */
+    public static String ensureStacked(KubernetesVersion kubernetes, DebianSuite etcd, Consumer<String> progress) {
+        build(progress, "stacked", etcd.debianName(), kubernetes.toString());
+        return "runbook-kubeadm:" + kubernetes + "-" + etcd.debianName();
     }
 
     /** Builds the image of etcd alone, as static pods of that release have it. */
     public static String etcd(DebianSuite suite, Consumer<String> progress) {
-        ensure("etcd", "", suite, progress);
+        build(progress, "etcd", suite.debianName());
         return "registry.k8s.io/etcd:" + suite.etcdVersion() + "-0";
     }
 
-    private static String ensure(String kind, String image, DebianSuite suite, Consumer<String> progress) {
+    private static void build(Consumer<String> progress, String... arguments) {
         // First, so that the message for a missing container engine is this program's and not a script's.
         Docker.client().pingCmd().exec();
         try (ImageRecipes recipes = ImageRecipes.unpack()) {
-            run(recipes.folder(), List.of("sh", "build", kind, suite.debianName()), progress);
+            run(
+                    recipes.folder(),
+                    Stream.concat(Stream.of("sh", "build"), Stream.of(arguments))
+                            .toList(),
+                    progress);
         } catch (IOException failed) {
             throw new FleetException("cannot run the image recipe: " + failed.getMessage(), failed);
         }
-        return image + ":" + suite.debianName();
     }
 
     private static void run(Path folder, List<String> command, Consumer<String> progress) throws IOException {

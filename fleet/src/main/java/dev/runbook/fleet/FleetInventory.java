@@ -24,10 +24,9 @@ final class FleetInventory {
         for (FleetNode node : nodes) {
             text.append("""
                         %s:
-                          ansible_host: 127.0.0.1
-                          ansible_port: %d
+                          ansible_host: %s
                           etcd_address: %s
-                """.formatted(node.name(), node.sshPort(), node.address()));
+                """.formatted(node.name(), node.address(), node.address()));
         }
         if (apiServers) {
             text.append("    kube_control_plane:\n      hosts:\n");

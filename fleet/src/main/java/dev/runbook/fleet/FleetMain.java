@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 
-/** Runs a fleet for manual use: {@code external trixie 3} or {@code stacked 3}, until Enter or SIGTERM. */
+/** Runs a fleet for manual use until Enter or SIGTERM: {@code external trixie 3}, {@code stacked 3} or {@code stacked 3 1.33.4 forky}. */
 public final class FleetMain {
     private FleetMain() {}
 
@@ -23,8 +23,8 @@ public final class FleetMain {
             out.printf("directory: %s%n", fleet.directory());
             FleetNode first = fleet.nodes().getFirst();
             out.printf(
-                    "try: ssh -i %1$s/id_ed25519 -o UserKnownHostsFile=%1$s/known_hosts -p %2$d root@127.0.0.1%n",
-                    fleet.directory(), first.sshPort());
+                    "try: ssh -i %1$s/id_ed25519 -o UserKnownHostsFile=%1$s/known_hosts root@%2$s%n",
+                    fleet.directory(), first.address());
             out.println("Enter or SIGTERM removes the fleet.");
             if (System.in.read() < 0) {
                 // Without a terminal only a signal removes the fleet, through its shutdown hook.
@@ -42,14 +42,23 @@ public final class FleetMain {
                         Integer.parseInt(words[2]),
                         out::println);
             case String[] words
-            when words.length == 2 && words[0].equals("stacked") ->
-                Fleet.stacked(Integer.parseInt(words[1]), out::println);
+            when words.length >= 2 && words.length <= 4 && words[0].equals("stacked") ->
+                Fleet.stacked(kubernetes(words), etcd(words), Integer.parseInt(words[1]), out::println);
             case String[] words
-            when words.length == 2 && words[0].equals("bare") -> Fleet.bare(Integer.parseInt(words[1]));
+            when words.length >= 2 && words.length <= 4 && words[0].equals("bare") ->
+                Fleet.bare(kubernetes(words), etcd(words), Integer.parseInt(words[1]), out::println);
             case String[] words ->
                 throw new IllegalArgumentException(
-                        "usage: external bookworm|trixie|forky MEMBERS, or stacked|bare MEMBERS; found "
-                                + Arrays.toString(words));
+                        "usage: external SUITE MEMBERS, or stacked|bare MEMBERS [KUBERNETES-VERSION [SUITE]],"
+                                + " where SUITE is bookworm, trixie or forky; found " + Arrays.toString(words));
         };
+    }
+
+    private static KubernetesVersion kubernetes(String[] words) {
+        return words.length > 2 ? KubernetesVersion.parse(words[2]) : KubernetesVersion.DEFAULT;
+    }
+
+    private static DebianSuite etcd(String[] words) {
+        return words.length > 3 ? DebianSuite.valueOf(words[3].toUpperCase(Locale.ROOT)) : DebianSuite.TRIXIE;
     }
 }

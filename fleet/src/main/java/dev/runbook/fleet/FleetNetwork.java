@@ -5,7 +5,10 @@ import com.github.dockerjava.api.model.Network.Ipam;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The network of a fleet, with addresses that a node keeps when it is stopped and started. */
+/**
+ * The network of a fleet. It has no route to the outside, and so no published ports: the controller connects to the nodes'
+ * addresses through the bridge. A node keeps its address when it is stopped and started.
+ */
 record FleetNetwork(String id, String prefix) {
     private static final int TRIES = 30;
 
@@ -18,6 +21,7 @@ record FleetNetwork(String id, String prefix) {
                         .createNetworkCmd()
                         .withName(name)
                         .withLabels(labels)
+                        .withInternal(true)
                         .withIpam(new Ipam().withConfig(new Ipam.Config().withSubnet(prefix + "0/24")))
                         .exec()
                         .getId();

@@ -32,14 +32,9 @@ public final class FleetNode {
         return plan.name();
     }
 
-    /** The address for the other nodes; on Linux the machine that runs the fleet reaches it too. */
+    /** Returns the address at which the other nodes and the controller reach the node. It survives a power cut. */
     public String address() {
         return plan.address();
-    }
-
-    /** The port of sshd on 127.0.0.1; the same after {@link #kill} and {@link #start}. */
-    public int sshPort() {
-        return plan.sshPort();
     }
 
     public String containerId() {
@@ -182,11 +177,11 @@ public final class FleetNode {
     }
 
     void awaitSsh(Duration limit) {
-        Polling.until("sshd of " + name(), limit, () -> SshPorts.sshProblem(sshPort()));
+        Polling.until("sshd of " + name(), limit, () -> SshProbe.problem(address()));
     }
 
     @Override
     public String toString() {
-        return "%s (%s, ssh 127.0.0.1:%d)".formatted(name(), address(), sshPort());
+        return "%s (%s)".formatted(name(), address());
     }
 }

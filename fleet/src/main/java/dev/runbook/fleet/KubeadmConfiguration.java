@@ -1,62 +1,66 @@
 package dev.runbook.fleet;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
-
-/** Configuration for kubeadm, so that it sets up a node as on a real cluster. */
+/** The configuration files of a kubeadm node. They differ from the defaults only where a container requires it. */
 final class KubeadmConfiguration {
+    /** The control plane endpoint. Its name resolves to all control plane nodes, in place of a load balancer. */
+    static final String ENDPOINT_NAME = "api.example";
+
+    /** The first version with kubeadm's configuration format v1beta4. */
+    private static final int V1BETA4_MINOR = 31;
+
+    private static final int FIRST_POD_ADDRESS = 64;
+    private static final int POD_ADDRESSES_PER_NODE = 16;
+
     private KubeadmConfiguration() {}
 
-    /**
-     * As kubeadm of today writes it where this old one does not: members check their data against each other's at a start.
-     *
-     * @param watchDrain how long open watches keep an API server alive after SIGTERM; empty as the real one: until SIGKILL
-     */
-    static String of(NodePlan plan, NodePlan first, DebianSuite etcd, Optional<Duration> watchDrain) {
+    /** Returns the configuration for {@code kubeadm init}. */
+    static String init(NodePlan first, KubernetesVersion kubernetes, DebianSuite etcd, JoinSecrets secrets) {
         return """
-            apiVersion: kubeadm.k8s.io/v1beta2
+            apiVersion: kubeadm.k8s.io/%1$s
             kind: InitConfiguration
             localAPIEndpoint:
-              advertiseAddress: %1$s
-              bindPort: 6443
-            nodeRegistration:
-              name: %2$s
-              criSocket: /run/containerd/containerd.sock
+              advertiseAddress: %2$s
+            bootstrapTokens:
+            - token: %3$s
+            certificateKey: "%4$s"
             ---
-            apiVersion: kubeadm.k8s.io/v1beta2
+            apiVersion: kubeadm.k8s.io/%1$s
             kind: ClusterConfiguration
-            kubernetesVersion: v1.20.2
-            imageRepository: registry.k8s.io
-            controlPlaneEndpoint: %3$s:6443
-            apiServer:
-              certSANs:
-              - localhost
-              - 127.0.0.1
-              extraArgs:
-                standin-watch-drain: %4$s
+            kubernetesVersion: v%5$s
+            controlPlaneEndpoint: %6$s:6443
             etcd:
               local:
-                imageTag: %5$s-0
-                extraArgs:
-                  experimental-initial-corrupt-check: "true"
+                imageTag: %7$s-0
+            ---
+            apiVersion: kubelet.config.k8s.io/v1beta1
+            kind: KubeletConfiguration
+            # A container lacks CAP_SYS_RESOURCE and kernel modules, and shares the disk and the swap space of its host.
+            cgroupDriver: cgroupfs
+            oomScoreAdj: 0
+            maxOpenFiles: 20000
+            failSwapOn: false
+            makeIPTablesUtilChains: false
+            evictionHard:
+              nodefs.available: 0%%
+              nodefs.inodesFree: 0%%
+              imagefs.available: 0%%
+            imageGCHighThresholdPercent: 100
             """.formatted(
-                        plan.address(),
-                        plan.name(),
+                        kubernetes.minor() >= V1BETA4_MINOR ? "v1beta4" : "v1beta3",
                         first.address(),
-                        watchDrain.orElse(Duration.ZERO).toSeconds() + "s",
+                        secrets.token(),
+                        secrets.certificateKey(),
+                        kubernetes,
+                        ENDPOINT_NAME,
                         etcd.etcdVersion());
     }
 
-    /** The {@code --initial-cluster} that {@code kubeadm join} writes on a later node: the members at that moment. */
-    static String initialCluster(List<NodePlan> membersSoFar) {
-        return membersSoFar.stream()
-                .map(plan -> "%s=%s".formatted(plan.name(), peerUrl(plan)))
-                .collect(Collectors.joining(","));
-    }
-
-    static String peerUrl(NodePlan plan) {
-        return "https://" + plan.address() + ":2380";
+    /** Returns a node's CNI configuration. Each node has 16 addresses of the fleet's subnet for pods, so no routes are needed. */
+    static String podNetwork(NodePlan node, int index) {
+        String prefix = node.address().substring(0, node.address().lastIndexOf('.') + 1);
+        return """
+            {"cniVersion": "1.0.0", "name": "pods", "plugins": [{"type": "ptp",
+              "ipam": {"type": "host-local", "dataDir": "/run/cni-ipam", "subnet": "%s%d/28", "routes": [{"dst": "0.0.0.0/0"}]}}]}
+            """.formatted(prefix, FIRST_POD_ADDRESS + index * POD_ADDRESSES_PER_NODE);
     }
 }

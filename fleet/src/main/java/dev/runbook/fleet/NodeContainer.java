@@ -2,9 +2,7 @@ package dev.runbook.fleet;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Capability;
-import com.github.dockerjava.api.model.ExposedPort;
 import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.PortBinding;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +57,10 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         }
         host.withNetworkMode(network.id())
                 .withCgroupnsMode("private")
-                .withPortBindings(PortBinding.parse("127.0.0.1:" + plan.sshPort() + ":22/tcp"));
+                .withExtraHosts(plan.hosts().toArray(String[]::new))
+                // Nothing listens there, so the engine forwards no query to the outside, and unknown names fail at
+                // once.
+                .withDns("127.0.0.1");
         if (Files.exists(Path.of("/proc/net/if_inet6"))) {
             // As on machines: interfaces take IPv6 addresses, though the network gives them none.
             host.withSysctls(Map.of("net.ipv6.conf.all.disable_ipv6", "0", "net.ipv6.conf.default.disable_ipv6", "0"));
@@ -74,10 +75,6 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
                         .withDeviceCgroupRules(List.of("a *:* rwm"))
                         .withTmpFs(Map.of("/run", "exec", "/run/lock", "", "/tmp", "exec"));
         }
-        command.withHostName(plan.name()).withIpv4Address(plan.address()).withExposedPorts(sshPort());
-    }
-
-    private static ExposedPort sshPort() {
-        return ExposedPort.tcp(22);
+        command.withHostName(plan.name()).withIpv4Address(plan.address());
     }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.fleet;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -8,9 +9,15 @@ import java.util.Map;
  *
  * @param files files on its disk before the first boot, by absolute path
  * @param firstBoot lines of sh for its first boot, before systemd starts
+ * @param hosts additional entries of /etc/hosts, as NAME:ADDRESS
  */
 record NodePlan(
-        String name, String address, int sshPort, SshKey hostKey, Map<String, NodeFile> files, String firstBoot) {
+        String name,
+        String address,
+        SshKey hostKey,
+        Map<String, NodeFile> files,
+        String firstBoot,
+        List<String> hosts) {
 
     /** A file owned by root. */
     record NodeFile(String content, int mode) {}
@@ -18,11 +25,15 @@ record NodePlan(
     NodePlan with(Map<String, NodeFile> moreFiles, String moreFirstBoot) {
         Map<String, NodeFile> all = new LinkedHashMap<>(files);
         all.putAll(moreFiles);
-        return new NodePlan(name, address, sshPort, hostKey, Map.copyOf(all), firstBoot + moreFirstBoot);
+        return new NodePlan(name, address, hostKey, Map.copyOf(all), firstBoot + moreFirstBoot, hosts);
+    }
+
+    NodePlan withHosts(List<String> entries) {
+        return new NodePlan(name, address, hostKey, files, firstBoot, entries);
     }
 
     /** The node's line of known_hosts. */
     String knownHost() {
-        return "[127.0.0.1]:%d %s%n".formatted(sshPort, hostKey.publicKey());
+        return "%s %s%n".formatted(address, hostKey.publicKey());
     }
 }

@@ -3,41 +3,30 @@ package dev.runbook.fleet;
 import dev.runbook.fleet.NodePlan.NodeFile;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A stacked control plane: static pods of a real kubelet, set up by kubeadm.
+ * A cluster that {@code kubeadm init} and {@code kubeadm join} set up, with stacked etcd.
  *
- * @param etcd the release that the members' etcd is of
- * @param watchDrain how long open watches keep an API server alive after SIGTERM; empty as real ones: until SIGKILL, 30 s
- * @param bare whether nodes get nothing but their programs and images
+ * @param etcd the Debian release that provides etcd
+ * @param members the number of control plane nodes; 0 leaves all nodes unconfigured
  */
-record StackedControlPlane(
-        DebianSuite etcd,
-        CertificateAuthority etcdAuthority,
-        CertificateAuthority apiAuthority,
-        Optional<Duration> watchDrain,
-        boolean bare)
+record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int members, JoinSecrets secrets)
         implements ControlPlaneLayout {
     private static final String PKI = "/etc/kubernetes/pki";
-    private static final String PARKED = "/root/manifests";
     private static final String MANIFESTS = "/etc/kubernetes/manifests";
-    private static final Duration MEMBER_LIMIT = Duration.ofMinutes(1);
-
-    /** As after the installation of its package, the kubelet fails every 10 s. */
-    private static final String UNCONFIGURE = """
-        rm /var/lib/kubelet/config.yaml
-        sed -i s/RestartSec=2/RestartSec=10/ /etc/systemd/system/kubelet.service
-        """;
+    private static final String INIT_CONFIGURATION = "/root/kubeadm.yaml";
+    private static final Duration KUBEADM_LIMIT = Duration.ofMinutes(8);
+    private static final Duration READY_LIMIT = Duration.ofMinutes(3);
+    private static final int NODE_WITHOUT_CRICTL = 2;
 
     @Override
     public String image(Consumer<String> progress) {
-        return FleetImages.ensureStacked(etcd, progress);
+        return FleetImages.ensureStacked(kubernetes, etcd, progress);
     }
 
     @Override
@@ -47,72 +36,68 @@ record StackedControlPlane(
 
     @Override
     public List<NodePlan> prepare(List<NodePlan> plans, String fleetId) {
-        if (bare) {
-            return plans.stream().map(plan -> plan.with(Map.of(), UNCONFIGURE)).toList();
-        }
+        List<String> endpoints = plans.stream()
+                .limit(members)
+                .map(plan -> KubeadmConfiguration.ENDPOINT_NAME + ":" + plan.address())
+                .toList();
         List<NodePlan> prepared = new ArrayList<>();
         for (int index = 0; index < plans.size(); index++) {
             NodePlan plan = plans.get(index);
-            String joined = index == 0 ? "" : KubeadmConfiguration.initialCluster(plans.subList(0, index + 1));
-            prepared.add(plan.with(
-                    files(plan, plans.getFirst()), "fleet-control-plane /root/kubeadm.yaml '%s'\n".formatted(joined)));
+            Map<String, NodeFile> files = new HashMap<>();
+            files.put(
+                    "/etc/cni/net.d/10-pods.conflist",
+                    new NodeFile(KubeadmConfiguration.podNetwork(plan, index), 0644));
+            if (index == 0 && members > 0) {
+                files.put(
+                        INIT_CONFIGURATION,
+                        new NodeFile(KubeadmConfiguration.init(plan, kubernetes, etcd, secrets), 0600));
+            }
+            // The third node has only ctr, so that every test on three nodes covers both clients of the runtime.
+            prepared.add(plan.with(files, index == NODE_WITHOUT_CRICTL ? "rm /usr/bin/crictl\n" : "")
+                    .withHosts(endpoints));
         }
         return prepared;
     }
 
-    /** The certificate authorities, which all nodes share; kubeadm creates everything else on the node. */
-    private Map<String, NodeFile> files(NodePlan plan, NodePlan first) {
-        Map<String, NodeFile> files = new LinkedHashMap<>();
-        files.put("/root/kubeadm.yaml", new NodeFile(KubeadmConfiguration.of(plan, first, etcd, watchDrain), 0600));
-        files.put(PKI + "/ca.crt", new NodeFile(apiAuthority.own().certificate(), 0644));
-        files.put(PKI + "/ca.key", new NodeFile(apiAuthority.own().key(), 0600));
-        files.put(PKI + "/etcd/ca.crt", new NodeFile(etcdAuthority.own().certificate(), 0644));
-        files.put(PKI + "/etcd/ca.key", new NodeFile(etcdAuthority.own().key(), 0600));
-        return files;
-    }
-
-    /** Members join one after the other, as with kubeadm; so the manifests have partial member lists, as on real nodes. */
+    /** Skips kubeadm's preflight checks, which no container passes, and the add-ons, which have no images here. */
     @Override
-    public void start(List<FleetNode> nodes) {
-        FleetNode first = nodes.getFirst();
-        place(first, "etcd.yaml");
-        Polling.until("etcd on " + first.name(), MEMBER_LIMIT, () -> etcdProblem(first));
-        for (FleetNode node : nodes.subList(1, nodes.size())) {
-            // As a learner, so that the members so far keep their quorum while it starts.
-            awaitMember(first, node, "learner", List.of("member", "add", node.name(), "--learner"));
-            place(node, "etcd.yaml");
-            awaitMember(first, node, "voter", List.of("member", "promote"));
+    public void start(List<FleetNode> nodes, List<FleetNode> workers, Consumer<String> progress) {
+        Parallel.map(nodes, node -> node.exec("systemctl start containerd").require("containerd on " + node.name()));
+        if (members == 0) {
+            return;
         }
-        Parallel.map(nodes, node -> place(node, "*.yaml"));
-    }
-
-    /**
-     * Repeats a change of membership until the member list shows it. Members refuse changes until they have been connected
-     * for some seconds, and a request that timed out may have succeeded, so the list decides.
-     */
-    private void awaitMember(FleetNode queried, FleetNode node, String role, List<String> command) {
-        String peerUrl = KubeadmConfiguration.peerUrl(node.plan());
-        Polling.until(node.name() + " as a " + role, MEMBER_LIMIT, () -> {
-            ExecResult list = etcdctl(queried, "member", "list");
-            // Fields: ID, status, name, peer URLs, client URLs, whether it is a learner.
-            Optional<String> member =
-                    list.stdout().lines().filter(line -> line.contains(peerUrl)).findFirst();
-            if (member.filter(line -> line.endsWith(Boolean.toString(role.equals("learner"))))
-                    .isPresent()) {
-                return "";
-            }
-            List<String> arguments = new ArrayList<>(command);
-            arguments.add(
-                    member.map(line -> line.substring(0, line.indexOf(','))).orElse("--peer-urls=" + peerUrl));
-            ExecResult result = etcdctl(queried, arguments.toArray(String[]::new));
-            return result.stdout() + result.stderr() + "not yet in the list";
+        FleetNode first = nodes.getFirst();
+        progress.accept("running kubeadm init on " + first.name());
+        kubeadm(first, "init --config " + INIT_CONFIGURATION + " --upload-certs --skip-phases=preflight,addon");
+        // Without the signature, kubeadm join would sleep for 5 s between its attempts.
+        Polling.until("the signature of cluster-info", READY_LIMIT, () -> {
+            ExecResult info = KubernetesClient.request(
+                    first, "GET", "/api/v1/namespaces/kube-public/configmaps/cluster-info", "");
+            return info.stdout().contains("jws-kubeconfig-") ? "" : "not signed yet " + info.stderr();
         });
+        // etcd accepts one learner at a time, so control plane nodes join in sequence. Workers join meanwhile.
+        Parallel.map(List.of(nodes.subList(1, nodes.size()), workers), group -> {
+            for (FleetNode node : group) {
+                progress.accept("running kubeadm join on " + node.name());
+                join(node, nodes.contains(node));
+            }
+            return group;
+        });
+        awaitHealthy(nodes, READY_LIMIT);
+        KubernetesClient.kubectl(first, List.of("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=3m"))
+                .require("wait for the nodes to be Ready");
     }
 
-    private static ExecResult place(FleetNode node, String pattern) {
-        ExecResult placed = node.exec("mv %s/%s %s/".formatted(PARKED, pattern, MANIFESTS));
-        placed.require("manifests of " + node.name());
-        return placed;
+    private void join(FleetNode node, boolean controlPlane) {
+        String join = "join %s:6443 --token %s --discovery-token-unsafe-skip-ca-verification --skip-phases=preflight"
+                .formatted(KubeadmConfiguration.ENDPOINT_NAME, secrets.token());
+        String asControlPlane = " --control-plane --certificate-key %s --apiserver-advertise-address %s"
+                .formatted(secrets.certificateKey(), node.address());
+        kubeadm(node, controlPlane ? join + asControlPlane : join);
+    }
+
+    private static void kubeadm(FleetNode node, String arguments) {
+        node.exec(KUBEADM_LIMIT, "kubeadm " + arguments).require("kubeadm on " + node.name());
     }
 
     @Override
@@ -134,18 +119,13 @@ record StackedControlPlane(
             curl -sS --max-time 5 --fail --cacert etcd/ca.crt --cert etcd/healthcheck-client.crt \\
                 --key etcd/healthcheck-client.key https://127.0.0.1:2379/health >/dev/null || { echo 'etcd'; exit 1; }
             curl -sS --max-time 5 --fail --cacert ca.crt https://%2$s:6443/readyz || { echo ' API server'; exit 1; }
-            running=$(crictl ps) || exit 1
+            running=$(/usr/local/lib/fleet/crictl --timeout 20s ps) || exit 1
             for each in %3$s/*.yaml; do
                 name=${each##*/}
                 case $running in *" ${name%%.yaml} "*) ;; *) echo "no container of $name runs"; exit 1 ;; esac
             done
             """.formatted(PKI, node.address(), MANIFESTS));
         return asked.succeeded() ? "" : node.name() + ": " + asked.stdout() + asked.stderr();
-    }
-
-    private String etcdProblem(FleetNode node) {
-        ExecResult health = etcdctl(node, "endpoint", "health");
-        return health.succeeded() ? "" : node.name() + ": etcd: " + health.stdout() + health.stderr();
     }
 
     /** Runs the etcdctl of the member's container, because the node has none; in its file system, without its runtime. */
@@ -170,22 +150,21 @@ record StackedControlPlane(
     }
 
     @Override
-    public ExecResult api(FleetNode node, String method, String path, String body) {
-        List<String> command = new ArrayList<>(List.of(
-                "curl",
-                "-sS",
-                "--max-time",
-                "5",
-                "--fail",
-                "--cacert",
-                PKI + "/ca.crt",
-                "--request",
-                method,
-                "https://" + node.address() + ":6443" + path));
-        if (!body.isEmpty()) {
-            command.addAll(List.of("--header", "Content-Type: application/json", "--data-binary", body));
+    public Map<String, String> clientFiles(FleetNode first) {
+        if (members == 0) {
+            return Map.of();
         }
-        return node.exec(Duration.ofSeconds(10), ShellWords.quoted(command));
+        return Map.of(
+                "etcd-ca.crt", read(first, PKI + "/etcd/ca.crt"),
+                "etcd-client.crt", read(first, PKI + "/etcd/healthcheck-client.crt"),
+                "etcd-client.key", read(first, PKI + "/etcd/healthcheck-client.key"),
+                "admin.conf",
+                        read(first, "/etc/kubernetes/admin.conf")
+                                .replace(KubeadmConfiguration.ENDPOINT_NAME, first.address()));
+    }
+
+    private static String read(FleetNode node, String path) {
+        return node.exec("cat " + path).require("read " + path + " on " + node.name());
     }
 
     @Override

@@ -63,7 +63,7 @@ class ExternalFleetTest {
     }
 
     @Test
-    void keepsAddressPortAndDataOverAPowerCut() {
+    void keepsAddressAndDataOverAPowerCut() {
         FleetNode node = fleet.node("etcd3");
         fleet.put("before", "the cut");
 
@@ -81,12 +81,12 @@ class ExternalFleetTest {
         FleetNode node = fleet.node("etcd3");
 
         node.disconnect();
-        assertThat(SshPorts.sshProblem(node.sshPort())).isNotEmpty();
+        assertThat(SshProbe.problem(node.address())).isNotEmpty();
         node.connect();
         fleet.awaitHealthy(Duration.ofSeconds(30));
 
         node.partitionFrom(List.of(fleet.node("etcd1"), fleet.node("etcd2")));
-        assertThat(SshPorts.sshProblem(node.sshPort())).isEmpty();
+        assertThat(SshProbe.problem(node.address())).isEmpty();
         assertThat(fleet.etcdctl(node, "endpoint", "health").succeeded()).isFalse();
         node.heal();
         fleet.awaitHealthy(Duration.ofSeconds(30));
@@ -100,7 +100,7 @@ class ExternalFleetTest {
             small.put("version", DebianSuite.BOOKWORM.etcdVersion());
             directory = small.directory();
             containers = small.nodes().stream().map(FleetNode::containerId).toList();
-            assertThat(small.inventory()).content().contains("etcd1:", "ansible_port:");
+            assertThat(small.inventory()).content().contains("etcd1:", "ansible_host:");
         }
 
         assertThat(directory).doesNotExist();
@@ -121,9 +121,7 @@ class ExternalFleetTest {
                         "StrictHostKeyChecking=yes",
                         "-o",
                         "BatchMode=yes",
-                        "-p",
-                        Integer.toString(node.sshPort()),
-                        login.user() + "@127.0.0.1",
+                        login.user() + "@" + node.address(),
                         command)
                 .redirectOutput(output.toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -31,7 +31,7 @@ class StackedFleetTest {
 
     @BeforeAll
     void startFleet() {
-        fleet = Fleet.stackedUntilKilled(3);
+        fleet = Fleet.stacked(3);
     }
 
     @AfterAll

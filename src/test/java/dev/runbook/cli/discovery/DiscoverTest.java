@@ -3,7 +3,6 @@ package dev.runbook.cli.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.Program;
@@ -36,7 +35,7 @@ class DiscoverTest {
         var first = controlPlane.fleet().nodes().getFirst();
         var login = List.of(
                 "--known-hosts",
-                knownHosts(controlPlane).toString(),
+                controlPlane.fleet().directory().resolve("known_hosts").toString(),
                 "--private-key",
                 controlPlane.fleet().directory().resolve("id_ed25519").toString());
 
@@ -58,15 +57,6 @@ class DiscoverTest {
         arguments.addAll(List.of(source));
         program.run(with(arguments, login)).expect(ExitCode.DONE);
         return file;
-    }
-
-    /** The nodes at their own addresses, instead of at ports of this machine. */
-    private Path knownHosts(ControlPlane controlPlane) throws IOException {
-        var keys = Files.readString(controlPlane.fleet().directory().resolve("known_hosts"));
-        for (var node : controlPlane.fleet().nodes()) {
-            keys = keys.replace("[127.0.0.1]:" + node.sshPort(), node.address());
-        }
-        return Files.writeString(folder.resolve("known_hosts"), keys);
     }
 
     /** A plan without what is new each time: the run, the IDs that follow from its token, and the cluster's revision. */

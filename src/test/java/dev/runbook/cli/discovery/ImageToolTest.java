@@ -44,7 +44,7 @@ class ImageToolTest {
 
     @Test
     void dockerRestoresASnapshot() throws Exception {
-        FleetImages.ensureStacked(DebianSuite.TRIXIE, _ -> {});
+        FleetImages.etcd(DebianSuite.TRIXIE, _ -> {});
         var snapshot = folder.resolve("snapshot.db");
         try (var packed = Objects.requireNonNull(getClass().getResourceAsStream("/snapshot/namespace.db.gz"));
                 var unpacked = new GZIPInputStream(packed)) {

@@ -100,12 +100,11 @@ final class Sites implements AutoCloseable {
     /** With an inventory of these new hosts. */
     ProgramResult apply(Path runbook, List<FleetNode> hosts, String... values) throws IOException {
         var inventory = new StringBuilder("[all:vars]\n"
-                + "ansible_host=127.0.0.1\n"
                 + "ansible_user=ops\n"
                 + "ansible_become=true\n"
                 + "ansible_ssh_private_key_file="
                 + fresh.directory().resolve("id_ed25519") + "\n[kube_control_plane:children]\netcd\n[etcd]\n");
-        hosts.forEach(host -> inventory.append(host.name() + " ansible_port=" + host.sshPort() + "\n"));
+        hosts.forEach(host -> inventory.append(host.name() + " ansible_host=" + host.address() + "\n"));
         var arguments = new ArrayList<>(List.of(
                 "apply",
                 runbook.toString(),

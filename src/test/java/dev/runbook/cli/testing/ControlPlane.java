@@ -83,9 +83,9 @@ public record ControlPlane(Fleet fleet, String restoreRunbook) {
         if (isStacked()) {
             fleet.api(
                             fleet.nodes().getFirst(),
-                            "PUT",
-                            "/api/v1/namespaces/default/configmaps/" + name,
-                            "{\"data\":{\"it\":\"right\"}}")
+                            "POST",
+                            "/api/v1/namespaces/default/configmaps",
+                            "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"it\":\"right\"}}")
                     .require("write " + name);
         } else {
             fleet.put(key(name), "{\"it\":\"right\"}");

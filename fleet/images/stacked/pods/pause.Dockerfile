@@ -1,3 +1,0 @@
-FROM scratch
-COPY pause /pause
-ENTRYPOINT ["/pause"]

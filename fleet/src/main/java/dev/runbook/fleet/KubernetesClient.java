@@ -1,0 +1,36 @@
+package dev.runbook.fleet;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Sends requests to a control plane node's own API server, from that node and as the cluster's administrator. */
+final class KubernetesClient {
+    private static final String ADMIN_CONF = "/etc/kubernetes/admin.conf";
+
+    private KubernetesClient() {}
+
+    /** Uses curl, which takes a tenth of kubectl's processor time. A status of 400 or higher is a failure. */
+    static ExecResult request(FleetNode node, String method, String path, String body) {
+        List<String> arguments = new ArrayList<>(List.of("--request", method, server(node) + path));
+        if (!body.isEmpty()) {
+            arguments.addAll(List.of("--header", "Content-Type: application/json", "--data-binary", body));
+        }
+        return node.exec("""
+            set -e; umask 077
+            sed -n 's/^ *client-.*-data: //p' %s | base64 -d >/run/fleet-admin.pem
+            curl -sS --max-time 20 --fail-with-body --cacert /etc/kubernetes/pki/ca.crt --cert /run/fleet-admin.pem %s
+            """.formatted(ADMIN_CONF, ShellWords.quoted(arguments)));
+    }
+
+    static ExecResult kubectl(FleetNode node, List<String> arguments) {
+        return node.exec(
+                Duration.ofMinutes(5),
+                "kubectl --kubeconfig %s --server %s %s"
+                        .formatted(ADMIN_CONF, server(node), ShellWords.quoted(arguments)));
+    }
+
+    private static String server(FleetNode node) {
+        return "https://" + node.address() + ":6443";
+    }
+}

@@ -1,0 +1,25 @@
+package dev.runbook.fleet;
+
+/** A Kubernetes 1.x version. Fleets are tested with 1.29 to 1.34. */
+public record KubernetesVersion(int minor, int patch) {
+    /** The default of fleets and of the scripts in {@code fleet/images}. */
+    public static final KubernetesVersion DEFAULT = new KubernetesVersion(34, 3);
+
+    /**
+     * Parses a version such as {@code 1.34.3}.
+     *
+     * @throws IllegalArgumentException if the text has another form
+     */
+    public static KubernetesVersion parse(String text) {
+        if (!text.matches("1\\.\\d{1,3}\\.\\d{1,3}")) {
+            throw new IllegalArgumentException("expected a Kubernetes version such as 1.34.3, found " + text);
+        }
+        String[] parts = text.split("\\.", -1);
+        return new KubernetesVersion(Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
+    }
+
+    @Override
+    public String toString() {
+        return "1." + minor + "." + patch;
+    }
+}
