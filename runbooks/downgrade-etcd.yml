@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Returns etcd to an earlier release on the present data, one member after the other, while the cluster serves. No write is lost.
 #
-#   runbook rollback RUN                                                           after an upgrade by upgrade-etcd.yml
+#   runbook revert RUN                                                             after an upgrade by upgrade-etcd.yml
 #   runbook apply runbooks/downgrade-etcd.yml -i inventory/prod.yml -e version=3.6.14
 #
 #   * To an earlier patch release, or from 3.6 on by one MINOR, with etcd's own downgrade. Every member must serve.

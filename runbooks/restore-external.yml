@@ -38,7 +38,7 @@ steps:
       snapshot: ${{ inputs.snapshot }}
       allow: ${{ inputs.allow }}
 
-  # While one host saves it, the others begin the next step. After the commit, `runbook rollback RUN` restores this file.
+  # While one host saves it, the others begin the next step. After the commit, `runbook revert RUN` restores this file.
   - name: Take a safety snapshot of the current cluster
     id: before
     snapshot:

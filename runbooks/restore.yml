@@ -37,7 +37,7 @@ steps:
       allow: ${{ inputs.allow }}
 
   # If a member still answers, its snapshot is saved on this machine, while the other hosts begin the next step. After the
-  # commit, `runbook rollback RUN` restores that file.
+  # commit, `runbook revert RUN` restores that file.
   - name: Take a safety snapshot of the current cluster
     id: before
     snapshot:

@@ -16,6 +16,7 @@ import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManualCommand;
 import dev.runbook.cli.prove.ProveCommand;
 import dev.runbook.cli.runs.ResumeCommand;
+import dev.runbook.cli.runs.RevertCommand;
 import dev.runbook.cli.runs.RollbackCommand;
 import dev.runbook.cli.runs.RunsCommand;
 import dev.runbook.cli.runs.UnlockCommand;
@@ -62,6 +63,7 @@ public final class Main implements Runnable {
             ProveCommand.class,
             ResumeCommand.class,
             RollbackCommand.class,
+            RevertCommand.class,
             UnlockCommand.class,
             RunsCommand.class,
             InventoryCommand.class,

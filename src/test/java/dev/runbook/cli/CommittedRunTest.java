@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.Program;
+import dev.runbook.cli.testing.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,5 +66,67 @@ class CommittedRunTest {
                         .stderr())
                 .contains("is committed");
         assertThat(folder.resolve("disk/runbook/lock")).doesNotExist();
+    }
+
+    /** Starts a run whose last step waits until the file {@code proceed} exists. */
+    private RunningProgram startWaitingRun(String firstStep) throws IOException {
+        var runbook =
+                Files.writeString(folder.resolve("runbook.yml"), """
+                    name: Test
+                    hosts: all
+                    steps:
+                      - %s
+                      - name: Wait
+                        wait-for: {path: %s}
+                    """.formatted(firstStep, folder.resolve("proceed")));
+        return new Program(folder.resolve("first"))
+                .start(List.of("apply", runbook.toString(), "-i", inventory().toString(), "-y", "--json"))
+                .awaitStep("wait-for");
+    }
+
+    @Test
+    void reportsCommitAndReleasedLocksWhenInterruptedAfterCommit() throws IOException {
+        var running = startWaitingRun("{name: Commit, commit: }");
+        var run = running.run();
+        var program = new Program(folder.resolve("first"));
+
+        // Neither form of takeover may stop the controller for a command that is then refused.
+        program.run("rollback", run, "--take-over", "-y").expect(ExitCode.BAD_INPUT);
+        new Program(folder.resolve("second"))
+                .run(
+                        "rollback",
+                        run,
+                        "--from-node",
+                        "a",
+                        "-i",
+                        folder.resolve("inventory.yml").toString(),
+                        "-y")
+                .expect(ExitCode.BAD_INPUT);
+
+        running.interrupt().awaitLine(Program.LIMIT, "Send the signal again").interrupt();
+        var stopped = running.end(Program.LIMIT).expect(ExitCode.INTERRUPTED);
+        assertThat(stopped.stderr())
+                .contains("stopped after its commit", "No host is locked.", "next: runbook resume " + run)
+                .doesNotContain("runbook rollback", "the run is rolled back");
+        assertThat(stopped.stdout())
+                .contains("\"committed\":true,\"lockedHosts\":[],\"next\":[\"runbook resume " + run + "\"]");
+        assertThat(folder.resolve("disk/runbook/lock")).doesNotExist();
+
+        Files.createFile(folder.resolve("proceed"));
+        program.run("resume", run, "-y").expect(ExitCode.DONE);
+    }
+
+    @Test
+    void refusesToRevertUncommittedRunAndToRollBackSuccessfulRun() throws IOException {
+        var running = startWaitingRun("{command: {argv: [mkdir, /var/lib/one], undo: [rmdir, /var/lib/one]}}");
+        var run = running.run();
+        var program = new Program(folder.resolve("first"));
+        assertThat(program.run("revert", run, "-y").expect(ExitCode.BAD_INPUT).stderr())
+                .contains("is not committed", "runbook rollback " + run);
+
+        Files.createFile(folder.resolve("proceed"));
+        assertThat(running.end(Program.LIMIT).expect(ExitCode.DONE).stdout()).contains("\"committed\":false");
+        assertThat(program.run("rollback", run, "-y").expect(ExitCode.BAD_INPUT).stderr())
+                .contains("Its changes are still in place");
     }
 }

@@ -293,7 +293,7 @@ class HintsTest {
     private static final Pattern CHANGING =
             Pattern.compile("(?:systemctl|etcdctl|kubectl|kubeadm|ssh-keygen|runbook) ((?:start|stop|restart)"
                     + " [a-z]+|(?:member|alarm|auth|user|downgrade) (?!list)[a-z-]+|delete [a-z]+|certs renew|init"
-                    + " phase|-R|unlock|rollback)|\\b(kill -9|ansible-inventory|chattr -i)\\b");
+                    + " phase|-R|unlock|rollback|revert)|\\b(kill -9|ansible-inventory|chattr -i)\\b");
 
     /** What if it is followed on the wrong state? docs/hints.md says it for each command that changes something. */
     @Test

@@ -67,7 +67,7 @@ class RestoreExternalTest {
                 .contains("Switch every member to the restored data", "done", "etcd3");
 
         var rolledBack = program.run(
-                        "rollback",
+                        "revert",
                         restored.run(),
                         "-y",
                         "--known-hosts",

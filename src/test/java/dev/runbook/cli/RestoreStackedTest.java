@@ -70,7 +70,7 @@ class RestoreStackedTest {
                 .isEqualTo(controlPlane.all("active\n"));
 
         var back = program.run(
-                        "rollback",
+                        "revert",
                         restored.run(),
                         "-y",
                         "--known-hosts",

@@ -151,12 +151,16 @@ class SimulatedTest {
     }
 
     @Test
-    void aCommittedSimulatedRunIsRolledBackOnSimulatedNodes() {
+    void revertsCommittedRunThatRollbackRefuses() {
         restore("apply", "restore.yml", STACKED, "--simulate", "-y");
         var run = program.run("runs").stdout().lines().findFirst().orElseThrow().split("\\s+", 2)[0];
-        var rolledBack = program.run("rollback", run, "-y");
-        assertThat(rolledBack.exitCode()).as(rolledBack.stderr()).isZero();
-        assertThat(rolledBack.stderr()).contains("SIMULATED");
+        var refused = program.run("rollback", run, "-y");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.stderr()).contains("cannot be rolled back", "runbook revert " + run);
+        var reverted = program.run("revert", run, "-y");
+        assertThat(reverted.exitCode()).as(reverted.stderr()).isZero();
+        assertThat(reverted.stdout()).contains("everything written since then is lost");
+        assertThat(reverted.stderr()).contains("SIMULATED");
     }
 
     @Test

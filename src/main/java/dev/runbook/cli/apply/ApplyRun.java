@@ -162,7 +162,7 @@ public final class ApplyRun {
         var superseded = new SupersededRuns(store, AbsentHosts.declared(plan.warnings()));
         try (var lock = RunLock.take(store, run, clock).orElseThrow(() -> RunLock.held(run));
                 var journal = JournalFile.open(store.journalOf(run));
-                var _ = Signals.watch(interrupt, terminal)) {
+                var _ = Signals.watch(interrupt, terminal, view::phase)) {
             lock.watch(interrupt, terminal);
             var executor = new Executor(
                     ready.fleet(),
@@ -179,6 +179,7 @@ public final class ApplyRun {
             try (var _ = view.display(ready.fleet(), time)) {
                 outcome = lock.handedOver(executor.apply(plan, ready.call(), new PreApplyCheck(ready, time, view)));
             }
+            view.setLockedHosts(executor.lockedHosts());
             reporting.finish(outcome);
             PlannedOutage.store(run, List.copyOf(events), store);
             if (settings.timings()) {
@@ -189,7 +190,6 @@ public final class ApplyRun {
             if (code == ExitCode.DONE) {
                 view.afterwards(AbsentHosts.afterwards(plan.warnings()), superseded.supersededBy(run));
             }
-            view.stillLocked(executor.stillLocked());
             store.removeFetched(run);
             SimulatedNodes.conclude(ready.fleet(), terminal);
             return code;

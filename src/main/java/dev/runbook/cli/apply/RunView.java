@@ -7,11 +7,14 @@ import dev.runbook.cli.terminal.SteadyClock;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.execute.RunObserver;
 import dev.runbook.execute.RunOutcome;
+import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
+import dev.runbook.journal.RunState;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.Action;
 import dev.runbook.node.NodeSet;
 import dev.runbook.report.FailureText;
+import dev.runbook.report.NextSteps;
 import dev.runbook.report.ProgressText;
 import dev.runbook.report.ProofText;
 import dev.runbook.report.line.OutageLineMapper;
@@ -22,12 +25,12 @@ import dev.runbook.report.outage.OutageForecast;
 import dev.runbook.report.outage.OutageText;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** The view of a run: line by line for the operator, or as JSON Lines for a program. */
 public final class RunView implements RunObserver {
@@ -37,6 +40,8 @@ public final class RunView implements RunObserver {
     private final Outage outage = new Outage();
     private Optional<OutageForecast> predicted;
     private List<RunEvent> replayed = List.of();
+    private final List<RunEvent> events = Collections.synchronizedList(new ArrayList<>());
+    private List<String> lockedHosts = List.of();
     private Consumer<RunEvent> others = _ -> {};
     private final List<Problem> warnings = new ArrayList<>();
 
@@ -99,6 +104,7 @@ public final class RunView implements RunObserver {
 
     @Override
     public void accept(RunEvent event) {
+        events.add(event);
         others.accept(event);
         live.ifPresent(run -> run.accept(event));
         proof.accept(event);
@@ -114,6 +120,7 @@ public final class RunView implements RunObserver {
     /** Takes in the events of an earlier process without showing them, because later events refer to them. */
     public void replay(List<RunEvent> events) {
         replayed = List.copyOf(events);
+        this.events.addAll(events);
         for (var event : events) {
             measure(event);
             if (event instanceof RunEvent.RunPlanned || event instanceof RunEvent.StepIntended) {
@@ -130,29 +137,52 @@ public final class RunView implements RunObserver {
         }
     }
 
+    /** Returns the phase of the run according to the events so far. */
+    public RunState.Phase phase() {
+        return JournalFile.fold(List.copyOf(events)).phase();
+    }
+
+    /** Sets the hosts on which the run's lock was not released, for the outcome that is shown next. */
+    public void setLockedHosts(List<String> hosts) {
+        lockedHosts = List.copyOf(hosts);
+    }
+
     /** Shows the end of a rollback that the operator requested. */
     public ExitCode rolledBack(String run, RunOutcome.RolledBack outcome) {
-        terminal.emit(RunLineMapper.of(run, outcome, ExitCode.DONE.number(), List.of()));
+        var next = new NextSteps(run, List.copyOf(events));
+        terminal.emit(RunLineMapper.of(next, outcome, ExitCode.DONE.number(), List.of(), lockedHosts));
         say(terminal.style().green("Done.") + " Every host is as it was before run " + run + ".");
         new FailureText(terminal.style()).remains(outcome.remains()).forEach(this::say);
+        warnOfUnreleasedLocks();
         return ExitCode.DONE;
     }
 
-    /** Warns of hosts that remain locked and would refuse the next run, although nothing failed there. */
-    public void stillLocked(List<String> hosts) {
-        for (var host : hosts) {
-            terminal.note(host
-                    + " did not answer when its lock was to be released. The next run from this machine releases it;"
-                    + " from another machine, try: runbook unlock " + host + " -i INVENTORY");
+    /** Warns of hosts that did not respond when their lock was released, and that would refuse the next run. */
+    public void warnOfUnreleasedLocks() {
+        if (!lockedHosts.isEmpty()) {
+            terminal.note("The lock on " + String.join(", ", lockedHosts)
+                    + " could not be released and may still be held. If a later run is refused there, try: runbook"
+                    + " unlock " + String.join(" ", lockedHosts) + " -i INVENTORY");
         }
     }
 
     /** Shows the outcome of the run, and what the operator has to do next. */
     public ExitCode finish(String run, RunOutcome outcome) {
         terminal.problems(warnings);
-        var code = show(run, outcome);
+        var next = new NextSteps(run, List.copyOf(events));
+        var code = show(next, outcome);
+        var label = "  next: ";
+        for (var step : next.after(outcome)) {
+            say(label + (step.condition().isEmpty() ? "" : step.condition() + ": ") + step.command() + "   "
+                    + step.purpose());
+            label = "    or: ";
+        }
+        // An unfinished run keeps its locks on purpose until the commit. After a takeover they are not ours.
+        if ((next.isCommitted() || phase() == RunState.Phase.ENDED) && !(outcome instanceof RunOutcome.TakenOver)) {
+            warnOfUnreleasedLocks();
+        }
         outage.length().ifPresent(length -> terminal.emit(OutageLineMapper.of(run, length, outage.phases())));
-        terminal.emit(RunLineMapper.of(run, outcome, code.number(), proof.sentences()));
+        terminal.emit(RunLineMapper.of(next, outcome, code.number(), proof.sentences(), lockedHosts));
         return code;
     }
 
@@ -175,7 +205,8 @@ public final class RunView implements RunObserver {
         remedies.forEach(next -> say("  next: " + next));
     }
 
-    private ExitCode show(String run, RunOutcome outcome) {
+    private ExitCode show(NextSteps next, RunOutcome outcome) {
+        var run = next.run();
         var style = terminal.style();
         var failures = new FailureText(style);
         return switch (outcome) {
@@ -196,21 +227,20 @@ public final class RunView implements RunObserver {
             }
             case RunOutcome.Interrupted(var cause, var onlyForward) -> {
                 say(style.yellow("Interrupted.") + " Run " + run
-                        + " stopped where it was, and its hosts remain locked.");
+                        + (next.isCommitted()
+                                ? " stopped after its commit, so it cannot be rolled back."
+                                : " stopped where it was.")
+                        + (lockedHosts.isEmpty()
+                                ? " No host is locked."
+                                : " Locked hosts: " + String.join(", ", lockedHosts) + "."));
                 failures.cause(cause).forEach(this::say);
                 onlyForward.ifPresent(why -> say("  It cannot be rolled back: " + why));
-                say("  next: runbook resume " + run + "   to continue");
-                if (onlyForward.isEmpty()) {
-                    say("    or: runbook rollback " + run + "   to roll every host back");
-                }
                 yield ExitCode.INTERRUPTED;
             }
             case RunOutcome.TakenOver(var by) -> {
                 say(style.yellow("Taken over.") + " Run " + run + " is not carried out by this process any more: it"
                         + " stopped where it was, writes no more to the journal, and rolls nothing back.");
                 say("  " + by);
-                say("  next: nothing from here while another controller has the run. If that one is dead, or `runbook"
-                        + " unlock` released the lock: runbook resume " + run);
                 yield ExitCode.INTERRUPTED;
             }
             case RunOutcome.Stuck stuck -> {
@@ -219,28 +249,12 @@ public final class RunView implements RunObserver {
                                 ? " is committed: it only continues forward. Left to do:"
                                 : " could not be rolled back completely. Left to undo:"));
                 stuck.leftovers().forEach(left -> failures.leftover(left).forEach(this::say));
-                say("  next: repair what is listed above, then: runbook resume " + run
-                        + (stuck.committed() ? "   to complete it" : "   to continue the rollback"));
-                if (!stuck.committed()) {
-                    var hosts = stuck.leftovers().stream()
-                            .map(RunOutcome.Leftover::host)
-                            .distinct()
-                            .collect(Collectors.joining(","));
-                    say("    or: if " + hosts + " stays down, repeat `runbook apply` with --unreachable " + hosts
-                            + "   to do without");
-                } else {
-                    say("    or: runbook rollback " + run + "   only to return to the data from before a restore");
-                }
                 yield ExitCode.STUCK;
             }
             case RunOutcome.Undecided(var inDoubt) -> {
                 say(style.red("Needs your decision.")
                         + " The results of these actions cannot be determined from here, and nothing was done:");
                 inDoubt.forEach(action -> failures.inDoubt(action).forEach(this::say));
-                say("  next: check the hosts, then give --assume-done or --assume-not-done for each action:");
-                var first = inDoubt.getFirst();
-                say("        runbook resume " + run + " --assume-done " + (first.step() + 1) + ":" + first.host());
-                say("    or: runbook rollback " + run + "   to roll every host back");
                 yield ExitCode.STUCK;
             }
             case RunOutcome.NotBegun(var reasons) -> {

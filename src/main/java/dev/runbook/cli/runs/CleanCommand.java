@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Removes the retained artifacts of finished runs: old data folders and manifests, uploads, snapshots.",
             "Lists them with their sizes first, and asks for confirmation. Journals remain on this machine.",
-            "A cleaned run can no longer be rolled back."
+            "A cleaned run can no longer be reverted."
         })
 final class CleanCommand implements Callable<Integer> {
     @Parameters(

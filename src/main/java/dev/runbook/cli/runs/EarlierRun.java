@@ -20,6 +20,7 @@ import dev.runbook.journal.RunEvent;
 import dev.runbook.journal.RunState;
 import dev.runbook.node.Claim;
 import dev.runbook.report.FailureText;
+import dev.runbook.report.NextSteps;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -61,7 +62,11 @@ record EarlierRun(
     }
 
     boolean committed() {
-        return events.stream().anyMatch(RunEvent.Committed.class::isInstance);
+        return nextSteps().isCommitted();
+    }
+
+    NextSteps nextSteps() {
+        return new NextSteps(run, events);
     }
 
     /** Those of the run itself, whatever this command line gives. */
@@ -114,7 +119,7 @@ record EarlierRun(
                         ? lock.get()
                         : RunLock.take(store, run, clock).orElseThrow(() -> RunLock.held(run));
                 var journal = JournalFile.open(store.journalOf(run));
-                var _ = Signals.watch(interrupt, terminal)) {
+                var _ = Signals.watch(interrupt, terminal, view::phase)) {
             requireUnchanged();
             Touched.mark();
             held.watch(interrupt, terminal);
@@ -129,7 +134,7 @@ record EarlierRun(
             try (var _ = view.display(fleet, clock)) {
                 outcome = held.handedOver(operation.apply(executor));
             }
-            view.stillLocked(executor.stillLocked());
+            view.setLockedHosts(executor.lockedHosts());
             store.removeFetched(run);
             return Optional.of(outcome);
         }

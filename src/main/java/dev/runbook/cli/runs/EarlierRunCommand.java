@@ -4,25 +4,21 @@ import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.inventory.RunHosts;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.EarlierRunOptions;
-import dev.runbook.cli.options.InDoubtOptions;
 import dev.runbook.cli.options.MaintenanceOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.execute.InDoubtAction;
+import dev.runbook.report.NextSteps;
 import java.io.IOException;
 import java.time.Clock;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
 /** The common part of the commands that end an earlier run: finds the run, or takes it over, and hands it on. */
-abstract sealed class EarlierRunCommand implements Callable<Integer> permits ResumeCommand, RollbackCommand {
+abstract sealed class EarlierRunCommand implements Callable<Integer>
+        permits ResumeCommand, RollbackCommand, RevertCommand {
     @Mixin
     EarlierRunOptions selection = new EarlierRunOptions();
-
-    @Mixin
-    InDoubtOptions inDoubt = new InDoubtOptions();
 
     @Mixin
     MaintenanceOptions options = new MaintenanceOptions();
@@ -38,8 +34,13 @@ abstract sealed class EarlierRunCommand implements Callable<Integer> permits Res
         }
     }
 
-    abstract ExitCode end(Session session, EarlierRun run, List<InDoubtAction.Decision> decisions)
-            throws UsageError, IOException;
+    abstract ExitCode end(Session session, EarlierRun run) throws UsageError, IOException;
+
+    /**
+     * Rejects a run to which this command does not apply. This check runs before a takeover, so that a refused command
+     * does not stop the run's controller.
+     */
+    void requireApplicable(NextSteps run) throws UsageError {}
 
     @Override
     public Integer call() throws Exception {
@@ -48,12 +49,13 @@ abstract sealed class EarlierRunCommand implements Callable<Integer> permits Res
         var store = RunStore.ofEnvironment();
         var connections = options.connections();
         var hosts = new RunHosts(terminal, selection.inventories(), connections);
-        // A takeover was already confirmed, and one confirmation is enough.
-        boolean confirmed = options.yes() || selection.fromNode().isPresent();
-        return switch (new RunTakeover(terminal, clock, store, hosts).find(selection, options.yes())) {
+        // A takeover was already confirmed, and one confirmation is enough. A revert loses writes, so it asks again.
+        boolean confirmed = options.yes() || (selection.fromNode().isPresent() && !(this instanceof RevertCommand));
+        return switch (new RunTakeover(terminal, clock, store, hosts, this::requireApplicable)
+                .find(selection, options.yes())) {
             case RunTakeover.Found.Stopped(var code) -> code.number();
             case RunTakeover.Found.Run(var earlier) ->
-                end(new Session(terminal, clock, store, connections, confirmed), earlier, inDoubt.decisions())
+                end(new Session(terminal, clock, store, connections, confirmed), earlier)
                         .number();
         };
     }

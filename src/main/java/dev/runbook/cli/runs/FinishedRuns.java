@@ -6,6 +6,7 @@ import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.journal.RunState;
+import dev.runbook.report.NextSteps;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -67,9 +68,8 @@ record FinishedRuns(RunStore store, Clock clock) {
         }
         return hasEnded(events.get())
                 ? Optional.empty()
-                : Optional.of(
-                        "run " + run + " has not ended and needs its artifacts; first end it with `runbook resume "
-                                + run + "` or `runbook rollback " + run + "`");
+                : Optional.of("run " + run + " has not ended and needs its artifacts; first end it with "
+                        + new NextSteps(run, events.get()).commandsToFinish(""));
     }
 
     private static boolean hasEnded(List<RunEvent> events) {

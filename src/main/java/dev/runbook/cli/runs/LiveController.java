@@ -6,6 +6,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.model.Problem;
+import dev.runbook.report.NextSteps;
 import dev.runbook.report.RunPosition;
 import java.io.IOException;
 import java.time.Clock;
@@ -64,8 +65,17 @@ record LiveController(Terminal terminal, Clock clock, RunStore store) {
         return Problem.ofCall(
                 "run-is-active",
                 "run " + run + " is being carried out by " + holder + ", " + position(store, run),
-                "let it end, or interrupt it there; `runbook resume " + run + " --take-over` or `runbook rollback "
-                        + run + " --take-over` asks it to stop first");
+                "wait for it to end, or interrupt it there; " + commandsToTakeOver(store, run)
+                        + " asks it to stop first");
+    }
+
+    private static String commandsToTakeOver(RunStore store, String run) {
+        try {
+            return new NextSteps(run, store.events(run).orElse(List.of())).commandsToFinish(" --take-over");
+        } catch (UsageError e) {
+            // The summary of the problem reports the unreadable journal.
+            return "`runbook resume " + run + " --take-over --from-node HOST -i INVENTORY`";
+        }
     }
 
     private static String position(RunStore store, String run) {

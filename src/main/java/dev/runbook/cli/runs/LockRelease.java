@@ -55,7 +55,8 @@ final class LockRelease {
                 .toList();
         var question = "Release the locks of " + String.join(", ", held.keySet()) + "? The changes of run "
                 + String.join(" and ", runs)
-                + " remain there; `runbook resume` or `runbook rollback` would end the run instead.";
+                + " remain there; `runbook resume`, or `runbook rollback` before the commit, would end the run"
+                + " instead.";
         if (!yes && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }

@@ -7,15 +7,15 @@ import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.execute.Takeover;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.model.Problem;
-import dev.runbook.node.NodeJournal;
 import dev.runbook.node.NodeSet;
 import dev.runbook.node.NodeUnreachable;
 import dev.runbook.report.RunText;
+import dev.runbook.report.line.LineVocabulary;
+import dev.runbook.report.line.RunLine;
 import dev.runbook.report.line.RunLineMapper;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The runs that a host keeps, for an operator on a machine that does not have their journals. */
@@ -54,20 +54,24 @@ record NodeRuns(Terminal terminal, RunHosts hosts) {
                     "the plan of run " + run + " cannot be used: " + e.getMessage(),
                     "name another host of the run")));
         }
-        if (holder.isEmpty() && !events.isEmpty()) {
-            ending(journal)
-                    .ifPresent(ending ->
-                            events.add(new RunEvent.RunEnded(((RunEvent.RunBegan) events.getFirst()).at(), ending)));
+        if (holder.isEmpty() && !events.isEmpty() && Takeover.hasBegunRollback(journal)) {
+            events.add(new RunEvent.RunEnded(events.getFirst().at(), RunEvent.Ending.ROLLED_BACK));
         }
-        terminal.emit(RunLineMapper.of(run, events));
+        // A host does not record whether the last steps succeeded, on itself or on the other hosts.
+        boolean ended = holder.isEmpty() && RunText.ending(events).isEmpty() && !events.isEmpty();
+        boolean committed = Takeover.hasCommitRecord(journal);
+        var line = RunLineMapper.of(run, events);
+        var status = committed ? LineVocabulary.RunStatus.COMMITTED : LineVocabulary.RunStatus.ENDED;
+        terminal.emit(ended ? new RunLine.Run(run, status, line.began(), line.runbook(), line.hosts()) : line);
         if (terminal.json()) {
             return;
         }
         terminal.line(
                 events.isEmpty()
                         ? "%-24s %-12s %s".formatted(run, "not begun", "(it stored no plan here: it changed nothing)")
-                        : holder.isEmpty() && RunText.ending(events).isEmpty()
-                                ? RunText.summary(run, "ended", events) + " (it changed nothing here)"
+                        : ended
+                                ? RunText.summary(run, committed ? "committed" : "ended", events)
+                                        + (journal.records().isEmpty() ? " (it changed nothing here)" : "")
                                 : RunText.summary(run, events));
         if (holder.isPresent() && !events.isEmpty()) {
             var there = run + " --from-node " + host + " -i "
@@ -76,15 +80,9 @@ record NodeRuns(Terminal terminal, RunHosts hosts) {
                     + holder.get().since()
                     + (journal.connected() ? ", which is connected" : ", which is not connected"));
             terminal.line("  next: runbook resume " + there);
-            terminal.line("    or: runbook rollback " + there);
+            if (!committed) {
+                terminal.line("    or: runbook rollback " + there);
+            }
         }
-    }
-
-    /** As this one host knows it: what other hosts have left to do is not here. */
-    private static Optional<RunEvent.Ending> ending(NodeJournal journal) {
-        if (journal.noted("commit") && !journal.noted("rollback")) {
-            return Optional.of(RunEvent.Ending.SUCCEEDED);
-        }
-        return journal.records().isEmpty() ? Optional.empty() : Optional.of(RunEvent.Ending.ROLLED_BACK);
     }
 }

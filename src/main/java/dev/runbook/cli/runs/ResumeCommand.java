@@ -1,11 +1,11 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.cli.options.InDoubtOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.execute.InDoubtAction;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code runbook resume}. */
 @Command(
@@ -18,9 +18,11 @@ import picocli.CommandLine.Command;
             "A run that was rolling back continues to roll back."
         })
 public final class ResumeCommand extends EarlierRunCommand {
+    @Mixin
+    InDoubtOptions inDoubt = new InDoubtOptions();
+
     @Override
-    ExitCode end(Session session, EarlierRun run, List<InDoubtAction.Decision> decisions)
-            throws UsageError, IOException {
-        return new ResumeRun(session).resume(run, decisions);
+    ExitCode end(Session session, EarlierRun run) throws UsageError, IOException {
+        return new ResumeRun(session).resume(run, inDoubt.decisions());
     }
 }

@@ -29,7 +29,10 @@ record ResumeRun(EarlierRunCommand.Session session) {
         }
         boolean back = state.phase() == RunState.Phase.BACKWARD;
         if (!back) {
-            requireSameRunbook(earlier);
+            if (!earlier.committed()) {
+                // A committed run has no alternative to the plan in its journal.
+                requireSameRunbook(earlier);
+            }
             RunTakeover.requireFiles(earlier);
         }
         var hosts = String.join(", ", earlier.began().hosts());

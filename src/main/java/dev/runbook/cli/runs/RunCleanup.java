@@ -159,8 +159,8 @@ final class RunCleanup {
             return asked ? ExitCode.BAD_INPUT : ExitCode.DONE;
         }
         var question = "Remove " + Sizes.of(bytes) + " of artifacts of "
-                + (targets.size() == 1 ? "this run" : targets.size() + " runs") + "? `runbook rollback` cannot roll "
-                + (targets.size() == 1 ? "it" : "them") + " back afterwards.";
+                + (targets.size() == 1 ? "this run" : targets.size() + " runs") + "? `runbook revert` cannot revert "
+                + (targets.size() == 1 ? "it" : "them") + " afterwards.";
         if (!yes && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }

@@ -24,11 +24,13 @@ import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.NodeSet;
 import dev.runbook.node.NodeUnreachable;
 import dev.runbook.report.FailureText;
+import dev.runbook.report.NextSteps;
 import dev.runbook.report.live.HostsWait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +42,15 @@ final class RunTakeover {
     private final Clock clock;
     private final RunStore store;
     private final RunHosts hosts;
+    private final Precondition precondition;
 
-    RunTakeover(Terminal terminal, Clock clock, RunStore store, RunHosts hosts) {
+    /** Rejects a run before its controller is disturbed. */
+    interface Precondition {
+        void check(NextSteps run) throws UsageError;
+    }
+
+    RunTakeover(Terminal terminal, Clock clock, RunStore store, RunHosts hosts, Precondition precondition) {
+        this.precondition = precondition;
         this.terminal = terminal;
         this.clock = clock;
         this.store = store;
@@ -57,6 +66,9 @@ final class RunTakeover {
 
     /** @param yes take the run over from its controller without asking for confirmation */
     Found find(EarlierRunOptions options, boolean yes) throws UsageError, IOException {
+        if (options.fromNode().isEmpty()) {
+            precondition.check(new NextSteps(options.run(), RunsCommand.eventsOf(store, options.run())));
+        }
         return switch (new LiveController(terminal, clock, store).find(options.run(), options.takeOver(), yes)) {
             case LiveController.Result.Stopped(var code) -> new Found.Stopped(code);
             case LiveController.Result.Free(var lock) ->
@@ -90,21 +102,22 @@ final class RunTakeover {
         }
         var planned = ((Beginning.Of) beginning).beginning();
         var began = planned.began();
-        var question = "Take over run " + run + ", " + began.runbook() + ", from its controller, on "
-                + String.join(", ", began.hosts()) + "?";
-        if (!yes && !terminal.confirm(question)) {
-            return new Found.Stopped(ExitCode.BAD_INPUT);
-        }
         var opened = hosts.open(began.hosts());
         if (opened.isEmpty()) {
             return new Found.Stopped(ExitCode.BAD_INPUT);
         }
-        store.createForTakeover(run);
-        var lock = taken.isPresent() ? taken : RunLock.take(store, run, clock);
-        if (lock.isEmpty()) {
-            throw RunLock.held(run);
-        }
         try (var fleet = opened.get()) {
+            checkPrecondition(fleet, planned);
+            var question = "Take over run " + run + ", " + began.runbook() + ", from its controller, on "
+                    + String.join(", ", began.hosts()) + "?";
+            if (!yes && !terminal.confirm(question)) {
+                return new Found.Stopped(ExitCode.BAD_INPUT);
+            }
+            store.createForTakeover(run);
+            var lock = taken.isPresent() ? taken : RunLock.take(store, run, clock);
+            if (lock.isEmpty()) {
+                throw RunLock.held(run);
+            }
             Touched.mark();
             return switch (take(fleet, planned)) {
                 case Takeover.Result.Refused(var reasons) -> {
@@ -120,6 +133,20 @@ final class RunTakeover {
                     yield new Found.Run(journal(options, all, lock));
                 }
             };
+        }
+    }
+
+    private void checkPrecondition(NodeSet fleet, Takeover.Beginning planned) throws UsageError {
+        Optional<Boolean> committed;
+        try (var _ = waiting(fleet)) {
+            committed = Takeover.isCommitted(fleet, planned, clock);
+        }
+        if (committed.isPresent()) {
+            var events = new ArrayList<RunEvent>(List.of(planned.began(), planned.planned()));
+            planned.planned().plan().steps().stream()
+                    .filter(step -> step.commits() && committed.get())
+                    .forEach(step -> events.add(new RunEvent.Committed(clock.instant(), step.index())));
+            precondition.check(new NextSteps(planned.began().run(), events));
         }
     }
 
@@ -232,14 +259,14 @@ final class RunTakeover {
         for (var send : PathRelocation.toBeSent(run.state())) {
             if (!Files.isReadable(send.source())
                     || !LocalFileHash.sha256(send.source()).equals(send.sha256())) {
-                throw new UsageError(missing(run.run(), send));
+                throw new UsageError(missing(run, send));
             }
         }
     }
 
-    private static String missing(String run, TransferAction.SendFile send) {
-        return "run " + run + " may still have to send " + send.source() + " (" + send.size() + " bytes, SHA-256 "
-                + send.sha256() + "), which this machine does not have at that path: try --file FILE, or roll the"
-                + " run back with `runbook rollback " + run + "`";
+    private static String missing(EarlierRun run, TransferAction.SendFile send) {
+        return "run " + run.run() + " may still have to send " + send.source() + " (" + send.size() + " bytes, SHA-256 "
+                + send.sha256() + "), which this machine does not have at that path: try --file FILE"
+                + (run.committed() ? "" : ", or roll the run back with `runbook rollback " + run.run() + "`");
     }
 }

@@ -2,26 +2,31 @@ package dev.runbook.cli.terminal;
 
 import dev.runbook.execute.Interrupt;
 import dev.runbook.execute.Interrupt.Request;
+import dev.runbook.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
-/** Handlers of Ctrl-C, SIGTERM and SIGHUP: the first signal rolls the run back, the second one stops it at once. */
+/**
+ * Handles Ctrl-C, SIGTERM and SIGHUP. The first signal rolls an uncommitted run back. The second signal stops the run
+ * immediately.
+ */
 public final class Signals implements AutoCloseable {
     private final List<SignalHandler> handlers = new ArrayList<>();
 
     private Signals() {}
 
-    public static Signals watch(Interrupt interrupt, Terminal terminal) {
+    public static Signals watch(Interrupt interrupt, Terminal terminal, Supplier<RunState.Phase> phase) {
         var signals = new Signals();
         var times = new AtomicInteger();
         for (var name : List.of("INT", "TERM", "HUP")) {
             var handler = SignalHandler.install(name, () -> {
                 if (times.incrementAndGet() == 1) {
-                    terminal.note("Stopping: the run is rolled back. Send the signal again to stop at once instead.");
+                    terminal.note(effectOfFirstSignal(phase.get()) + " Send the signal again to stop at once instead.");
                     interrupt.ask(Request.ROLL_BACK);
                 } else {
-                    terminal.note("Stopping at once; `runbook rollback` rolls the run back later.");
+                    terminal.note("Stopping at once.");
                     interrupt.ask(Request.STOP_NOW);
                 }
             });
@@ -35,6 +40,15 @@ public final class Signals implements AutoCloseable {
             }
         }
         return signals;
+    }
+
+    private static String effectOfFirstSignal(RunState.Phase phase) {
+        return switch (phase) {
+            case NEW, FORWARD -> "Stopping: the run is rolled back.";
+            case COMMITTING -> "The run is committing. It continues if the commit succeeds.";
+            case COMMITTED, ENDED -> "The run cannot be rolled back any more, so it continues to its end.";
+            case BACKWARD -> "The rollback continues to its end.";
+        };
     }
 
     @Override

@@ -56,7 +56,7 @@ class UpgradeExternalTest {
                     .require("accept the new release");
             var done = program.run(upgrade).expect(ExitCode.DONE);
 
-            assertThat(program.run(members.onRun("rollback", done.run()))
+            assertThat(program.run(members.onRun("revert", done.run()))
                             .expect(ExitCode.PREFLIGHT)
                             .stderr())
                     .contains("[no-downgrade]", "-e version=3.4.23 -e retained_by=" + done.run());
@@ -69,7 +69,7 @@ class UpgradeExternalTest {
                             "programs=" + EtcdPrograms.of(DebianSuite.FORKY, folder)))
                     .expect(ExitCode.DONE);
             assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.FORKY.etcdVersion()));
-            program.run(members.onRun("rollback", patched.run())).expect(ExitCode.DONE);
+            program.run(members.onRun("revert", patched.run())).expect(ExitCode.DONE);
             assertThat(writes.stop()).isPositive();
             System.out.println("longest pause of writes: " + writes.longestPause() + " s");
             assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.TRIXIE.etcdVersion()));

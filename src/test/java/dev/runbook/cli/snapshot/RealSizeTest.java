@@ -67,7 +67,7 @@ class RealSizeTest {
                 assertThat(files.mapToLong(file -> file.toFile().length()).sum())
                         .isLessThan(5_000_000);
             }
-            assertThat(run(members.onRun("rollback", restored.run()), ExitCode.BAD_INPUT)
+            assertThat(run(members.onRun("revert", restored.run()), ExitCode.BAD_INPUT)
                             .stderr())
                     .containsPattern("copy etcd\\d:/var/lib/etcd/\\S+/saved.db");
         }

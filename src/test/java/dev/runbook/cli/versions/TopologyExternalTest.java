@@ -56,7 +56,7 @@ class TopologyExternalTest {
             RestoreProof.predictedIn(restored.stdout()).holdsOn(members);
             assertThat(owners(members)).isEqualTo(owners);
 
-            program.run(members.onRun("rollback", restored.run())).expect(ExitCode.DONE);
+            program.run(members.onRun("revert", restored.run())).expect(ExitCode.DONE);
             assertThat(members.have(after)).isEqualTo(members.all(true));
             assertThat(owners(members)).isEqualTo(owners);
         }

@@ -67,7 +67,7 @@ class TopologyStackedTest {
             assertServed(fleet, apiHosts, "before");
             assertThat(owners(member)).isEqualTo(owners);
 
-            program.run(members.onRun("rollback", restored.run())).expect(ExitCode.DONE);
+            program.run(members.onRun("revert", restored.run())).expect(ExitCode.DONE);
             assertServed(fleet, apiHosts, "before", "after");
             assertThat(owners(member)).isEqualTo(owners);
         }

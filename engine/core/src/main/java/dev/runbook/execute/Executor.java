@@ -29,7 +29,6 @@ public final class Executor {
     private final Claim claim;
     private final Locks locks;
     private final Operator operator;
-    private List<String> stillLocked = List.of();
     private boolean superseded;
 
     /**
@@ -82,9 +81,12 @@ public final class Executor {
         }
     }
 
-    /** Hosts on which the lock could not be released; a new run is refused there until {@code runbook unlock}. */
-    public List<String> stillLocked() {
-        return stillLocked;
+    /**
+     * Returns the hosts on which this controller has not released the run's lock. An unfinished run keeps its locks until
+     * the commit. In every other case these hosts did not respond to the release.
+     */
+    public List<String> lockedHosts() {
+        return locks.lockedHosts();
     }
 
     /** The last check before the first action, with the locks held: whether the hosts are still as planned. */
@@ -126,7 +128,7 @@ public final class Executor {
                             + fleet.nodes().firstEntry().getKey() + " -i INVENTORY"));
         }
         // Nothing is done before the plan is written.
-        stillLocked = locks.release();
+        locks.release();
         return new RunOutcome.NotBegun(
                 List.of(new RunOutcome.Leftover("this machine", "journal", "write the journal", Failure.of(why))));
     }
@@ -249,6 +251,9 @@ public final class Executor {
                 || (required == RequiredHosts.ANY_HOST
                         && taken.away().size() < fleet.nodes().size());
         if (!taken.refused().isEmpty() || !enough) {
+            if (log.state().phase() == RunState.Phase.COMMITTED) {
+                locks.release();
+            }
             return new RunOutcome.NotBegun(taken.all());
         }
         var journals = locks.journals();
@@ -328,7 +333,7 @@ public final class Executor {
         if (ending == Ending.SUCCEEDED
                 || ending == Ending.ROLLED_BACK
                 || log.state().phase() == RunState.Phase.COMMITTED) {
-            stillLocked = locks.release();
+            locks.release();
         }
         return outcome;
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -25,6 +26,7 @@ final class Locks {
     private final Claim claim;
     private final Predicate<Claim> ended;
     private final Map<String, RunOutcome.Leftover> unclaimed = new ConcurrentSkipListMap<>();
+    private final Set<String> locked = new ConcurrentSkipListSet<>();
 
     Locks(NodeSet fleet, Claim claim) {
         this(fleet, claim, _ -> false);
@@ -35,6 +37,15 @@ final class Locks {
         this.fleet = fleet;
         this.claim = claim;
         this.ended = ended;
+        if (claim.epoch() > 1) {
+            // An earlier controller of the run may have left its locks behind.
+            locked.addAll(fleet.nodes().keySet());
+        }
+    }
+
+    /** Returns the hosts on which the run holds its lock, or may hold it because a host did not respond. */
+    List<String> lockedHosts() {
+        return fleet.nodes().keySet().stream().filter(locked::contains).toList();
     }
 
     /**
@@ -112,10 +123,15 @@ final class Locks {
 
     private Optional<RunOutcome.Leftover> claimOne(String host, int records, Optional<Claim.Kept> text)
             throws NodeUnreachable {
+        // The claim can take effect although its response is lost.
+        locked.add(host);
         var answer = fleet.node(host).claim(claim, records, text);
         if (answer instanceof ClaimResult.HeldBy(var left) && ended.test(left)) {
             fleet.node(host).release(left);
             answer = fleet.node(host).claim(claim, records, text);
+        }
+        if (answer instanceof ClaimResult.HeldBy(var holder) && !holder.run().equals(claim.run())) {
+            locked.remove(host);
         }
         return switch (answer) {
             case ClaimResult.Granted _ -> Optional.empty();
@@ -127,11 +143,15 @@ final class Locks {
         };
     }
 
-    private String next(String host, Claim holder) {
-        return holder.run().equals(claim.run())
-                ? "; if that one is dead: the same with --from-node " + host + " -i INVENTORY"
-                : "; let it end, or if it is dead: `runbook resume " + holder.run() + "` or `runbook rollback "
-                        + holder.run() + "` there, or from here with --from-node " + host + " -i INVENTORY";
+    private String next(String host, Claim holder) throws NodeUnreachable {
+        var fromNode = "--from-node " + host + " -i INVENTORY";
+        if (holder.run().equals(claim.run())) {
+            return "; if that controller is dead, repeat this command with " + fromNode;
+        }
+        boolean committed = Takeover.hasCommitRecord(fleet.node(host).readJournal(holder.run()));
+        return "; wait for that run to end. If its controller is dead, run `runbook resume " + holder.run() + "`"
+                + (committed ? "" : " or `runbook rollback " + holder.run() + "`")
+                + " on that machine, or here with " + fromNode;
     }
 
     private static RunOutcome.Leftover reason(String host, String why) {
@@ -219,9 +239,8 @@ final class Locks {
         }
     }
 
-    /** Releases our locks; a host that cannot be reached keeps its lock, and the next run names it. */
-    List<String> release() {
-        var kept = new ArrayList<String>();
+    /** Releases this controller's locks. A host that does not respond stays in {@link #lockedHosts}. */
+    void release() {
         NodeSet.onEach(fleet.nodes().keySet(), host -> {
                     try {
                         if (unclaimed.containsKey(host)) {
@@ -229,12 +248,15 @@ final class Locks {
                         } else {
                             fleet.node(host).release(claim);
                         }
-                        return Optional.<String>empty();
+                        return true;
                     } catch (NodeUnreachable e) {
-                        return Optional.of(host);
+                        return false;
                     }
                 })
-                .forEach((_, host) -> host.ifPresent(kept::add));
-        return kept;
+                .forEach((host, released) -> {
+                    if (released) {
+                        locked.remove(host);
+                    }
+                });
     }
 }

@@ -146,10 +146,13 @@ final class ReconstructedJournal {
     }
 
     private boolean rollbackBegan() {
-        return journals.values().stream()
-                .anyMatch(journal -> journal.noted(ROLLBACK_NOTE)
-                        || journal.records().stream()
-                                .anyMatch(record -> isAction(record) && ActionNumbers.isUndo(record.number())));
+        return journals.values().stream().anyMatch(ReconstructedJournal::hasBegunRollback);
+    }
+
+    static boolean hasBegunRollback(NodeJournal journal) {
+        return journal.noted(ROLLBACK_NOTE)
+                || journal.records().stream()
+                        .anyMatch(record -> isAction(record) && ActionNumbers.isUndo(record.number()));
     }
 
     /** The last step that any node has a record of; -1 when none has. */

@@ -139,6 +139,11 @@ final class Rollforward {
                             ? new ForwardResult.Ended(new RunOutcome.Interrupted(cause))
                             : new ForwardResult.RollBack(cause));
         }
+        if (interrupt.request() == Interrupt.Request.STOP_NOW) {
+            // The actions were cancelled, so there is nothing to repair.
+            return Optional.of(new ForwardResult.Ended(new RunOutcome.Interrupted(
+                    new Cause.Requested("interrupted in step " + (step.index() + 1) + ", " + step.name()))));
+        }
         // After the commit a run only continues forward, on the hosts that can.
         first = first.or(() -> failures.values().stream().findFirst());
         failures.forEach((host, cause) -> leftovers.add(leftover(host, step, cause)));

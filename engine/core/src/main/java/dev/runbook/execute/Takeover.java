@@ -74,6 +74,32 @@ public final class Takeover {
         throw new IOException("it does not hold a beginning and a plan");
     }
 
+    /**
+     * Returns whether the run is committed according to the node journals, without disturbing its controller.
+     *
+     * @return empty if the hosts that respond cannot decide it
+     */
+    public static Optional<Boolean> isCommitted(NodeSet fleet, Beginning beginning, Clock clock) {
+        var began = beginning.began();
+        var journals = new Locks(fleet, new Claim(began.run(), 1, "", clock.instant())).journals();
+        return switch (new ReconstructedJournal(beginning.planned().plan(), began.hosts(), journals, clock.instant())
+                .commit()) {
+            case YES -> Optional.of(true);
+            case NO, BEGUN -> journals.isEmpty() ? Optional.empty() : Optional.of(false);
+            case UNKNOWN -> Optional.empty();
+        };
+    }
+
+    /** Returns whether a host's journal shows that a rollback began there. */
+    public static boolean hasBegunRollback(NodeJournal journal) {
+        return ReconstructedJournal.hasBegunRollback(journal);
+    }
+
+    /** Returns whether a host's journal has the commit record, and no rollback followed it. */
+    public static boolean hasCommitRecord(NodeJournal journal) {
+        return journal.noted(ReconstructedJournal.COMMIT_NOTE) && !hasBegunRollback(journal);
+    }
+
     /** Fences the earlier controller on every host that answers, and reconstructs the journal from the nodes' own. */
     public static Result take(NodeSet fleet, Beginning beginning, String owner, Clock clock) {
         var run = beginning.began().run();

@@ -5,6 +5,7 @@ import dev.runbook.model.Problem;
 import dev.runbook.prove.Proof;
 import dev.runbook.report.FailureText;
 import dev.runbook.report.Findings;
+import dev.runbook.report.NextSteps;
 import dev.runbook.report.StepResult;
 import dev.runbook.report.junit.JunitSuite.Case;
 import dev.runbook.report.junit.JunitSuite.Result;
@@ -165,8 +166,9 @@ public final class FindingsSuites {
             case RunOutcome.Succeeded _ -> new Result.Passed();
             case RunOutcome.RolledBack _ ->
                 new Result.Failed("rolled back: every host is as before the run", "rolled-back", text);
-            case RunOutcome.Interrupted _ ->
-                new Result.Failed("interrupted: the run can be resumed or rolled back", "interrupted", text);
+            case RunOutcome.Interrupted interrupted ->
+                new Result.Failed(
+                        "interrupted: " + NextSteps.describe(interrupted, findings.events()), "interrupted", text);
             case RunOutcome.TakenOver _ ->
                 new Result.Failed("taken over: another controller has the run", "taken-over", text);
             case RunOutcome.Stuck _ -> new Result.Failed("stuck: manual intervention required", "stuck", text);

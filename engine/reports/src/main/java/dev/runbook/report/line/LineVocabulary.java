@@ -38,7 +38,11 @@ public final class LineVocabulary {
         TAKEN_OVER,
         UNDECIDED,
         NOT_BEGUN,
-        UNFINISHED
+        UNFINISHED,
+        /** Read from one host, which has the commit record but does not know how the run ended. */
+        COMMITTED,
+        /** Read from one host, which is not locked but does not know how the run ended. */
+        ENDED
     }
 
     /** Whether the trailing hash of a snapshot file matches. */

@@ -27,8 +27,14 @@ public sealed interface RunLine extends Line {
             @Doc("What the run has proven, one sentence each.")
             List<String> proofs,
 
-            @Doc("Whether the commit record is on every host; a rollback then loses all writes since.")
-            boolean committed)
+            @Doc("Whether the commit record is on every host. A committed run cannot be rolled back.")
+            boolean committed,
+
+            @Doc("Hosts on which this process did not release the run's lock.")
+            List<String> lockedHosts,
+
+            @Doc("Commands that apply to the run now, the usual one first.")
+            List<String> next)
             implements RunLine {}
 
     @Doc("An action left to do on a host.")

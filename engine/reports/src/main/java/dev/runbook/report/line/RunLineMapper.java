@@ -6,6 +6,7 @@ import dev.runbook.journal.RunEvent;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Failure;
 import dev.runbook.model.action.Action;
+import dev.runbook.report.NextSteps;
 import dev.runbook.report.RunText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,88 +89,68 @@ public final class RunLineMapper {
         };
     }
 
-    /** The last line of a run. */
-    public static RunLine.Outcome of(String run, RunOutcome outcome, int exitCode, List<String> proofs) {
-        return switch (outcome) {
-            case RunOutcome.Succeeded _ ->
-                ended(run, LineVocabulary.RunStatus.SUCCEEDED, exitCode, Optional.empty(), List.of(), proofs, true);
-            case RunOutcome.RolledBack(var cause, var remains) ->
-                new RunLine.Outcome(
-                        run,
-                        LineVocabulary.RunStatus.ROLLED_BACK,
-                        exitCode,
-                        Optional.of(cause(cause)),
-                        List.of(),
-                        List.of(),
-                        remains,
-                        proofs,
-                        false);
-            case RunOutcome.Interrupted(var cause, var _) ->
-                ended(
-                        run,
-                        LineVocabulary.RunStatus.INTERRUPTED,
-                        exitCode,
-                        Optional.of(cause),
-                        List.of(),
-                        proofs,
-                        false);
-            case RunOutcome.Stuck(var cause, var committed, var leftovers) ->
-                ended(run, LineVocabulary.RunStatus.STUCK, exitCode, Optional.of(cause), leftovers, proofs, committed);
-            case RunOutcome.TakenOver(var by) ->
-                ended(
-                        run,
-                        LineVocabulary.RunStatus.TAKEN_OVER,
-                        exitCode,
-                        Optional.of(new RunEvent.Cause.Requested(by)),
-                        List.of(),
-                        proofs,
-                        false);
-            case RunOutcome.Undecided(var inDoubt) -> undecided(run, inDoubt, exitCode);
-            case RunOutcome.NotBegun(var reasons) ->
-                ended(run, LineVocabulary.RunStatus.NOT_BEGUN, exitCode, Optional.empty(), reasons, proofs, false);
-        };
-    }
-
-    private static RunLine.Outcome ended(
-            String run,
-            LineVocabulary.RunStatus status,
-            int exitCode,
-            Optional<RunEvent.Cause> cause,
-            List<RunOutcome.Leftover> leftovers,
-            List<String> proofs,
-            boolean committed) {
+    /** Returns the last line of a run. */
+    public static RunLine.Outcome of(
+            NextSteps run, RunOutcome outcome, int exitCode, List<String> proofs, List<String> lockedHosts) {
         return new RunLine.Outcome(
-                run,
-                status,
+                run.run(),
+                status(outcome),
                 exitCode,
-                cause.map(RunLineMapper::cause),
-                leftovers.stream()
+                cause(outcome).map(RunLineMapper::cause),
+                leftovers(outcome).stream()
                         .map(left -> new RunLine.Leftover(
                                 left.host(), left.step(), left.what(), ProblemLineMapper.of(left.failure())))
                         .toList(),
-                List.of(),
-                List.of(),
+                outcome instanceof RunOutcome.Undecided(var inDoubt)
+                        ? inDoubt.stream().map(RunLineMapper::inDoubt).toList()
+                        : List.of(),
+                outcome instanceof RunOutcome.RolledBack rolledBack ? rolledBack.remains() : List.of(),
                 proofs,
-                committed);
+                run.isCommitted(),
+                lockedHosts,
+                run.after(outcome).stream().map(NextSteps.Step::command).toList());
     }
 
-    private static RunLine.Outcome undecided(String run, List<InDoubtAction> inDoubt, int exitCode) {
-        return new RunLine.Outcome(
-                run,
-                LineVocabulary.RunStatus.UNDECIDED,
-                exitCode,
-                Optional.empty(),
-                List.of(),
-                inDoubt.stream()
-                        .map(action -> new RunLine.InDoubtAction(
-                                action.host(),
-                                action.step() + 1,
-                                action.stepName(),
-                                action.program().describe()))
-                        .toList(),
-                List.of(),
-                List.of(),
-                false);
+    private static LineVocabulary.RunStatus status(RunOutcome outcome) {
+        return switch (outcome) {
+            case RunOutcome.Succeeded _ -> LineVocabulary.RunStatus.SUCCEEDED;
+            case RunOutcome.RolledBack _ -> LineVocabulary.RunStatus.ROLLED_BACK;
+            case RunOutcome.Interrupted _ -> LineVocabulary.RunStatus.INTERRUPTED;
+            case RunOutcome.Stuck _ -> LineVocabulary.RunStatus.STUCK;
+            case RunOutcome.TakenOver _ -> LineVocabulary.RunStatus.TAKEN_OVER;
+            case RunOutcome.Undecided _ -> LineVocabulary.RunStatus.UNDECIDED;
+            case RunOutcome.NotBegun _ -> LineVocabulary.RunStatus.NOT_BEGUN;
+        };
+    }
+
+    private static Optional<RunEvent.Cause> cause(RunOutcome outcome) {
+        return switch (outcome) {
+            case RunOutcome.RolledBack rolledBack -> Optional.of(rolledBack.cause());
+            case RunOutcome.Interrupted interrupted -> Optional.of(interrupted.cause());
+            case RunOutcome.Stuck stuck -> Optional.of(stuck.cause());
+            case RunOutcome.TakenOver(var by) -> Optional.of(new RunEvent.Cause.Requested(by));
+            case RunOutcome.Succeeded _, RunOutcome.Undecided _, RunOutcome.NotBegun _ -> Optional.empty();
+        };
+    }
+
+    private static List<RunOutcome.Leftover> leftovers(RunOutcome outcome) {
+        return switch (outcome) {
+            case RunOutcome.Stuck stuck -> stuck.leftovers();
+            case RunOutcome.NotBegun(var reasons) -> reasons;
+            case RunOutcome.Succeeded _,
+                    RunOutcome.RolledBack _,
+                    RunOutcome.Interrupted _,
+                    RunOutcome.TakenOver _,
+                    RunOutcome.Undecided _ -> List.of();
+        };
+    }
+
+    private static RunLine.InDoubtAction inDoubt(InDoubtAction action) {
+        return new RunLine.InDoubtAction(
+                action.host(),
+                action.step() + 1,
+                action.stepName(),
+                action.program().describe());
     }
 
     /** One run of a list. */

@@ -9,6 +9,7 @@ import dev.runbook.plan.UnifiedDiff;
 import dev.runbook.prove.Proof;
 import dev.runbook.report.FailureText;
 import dev.runbook.report.Findings;
+import dev.runbook.report.NextSteps;
 import dev.runbook.report.StepResult;
 import dev.runbook.text.Style;
 import java.time.Duration;
@@ -61,7 +62,8 @@ public final class MarkdownSummary {
                 .map(outcome -> switch (outcome) {
                     case RunOutcome.Succeeded _ -> "Succeeded";
                     case RunOutcome.RolledBack _ -> "Rolled back: every host is as before the run";
-                    case RunOutcome.Interrupted _ -> "Interrupted: the run can be resumed or rolled back";
+                    case RunOutcome.Interrupted interrupted ->
+                        "Interrupted: " + NextSteps.describe(interrupted, findings.events());
                     case RunOutcome.TakenOver _ -> "Taken over: another controller has the run";
                     case RunOutcome.Stuck _ -> "Manual intervention required";
                     case RunOutcome.Undecided _ -> "Needs your decision: programs are in doubt; nothing was done";

@@ -4,6 +4,7 @@ import dev.runbook.execute.RunOutcome;
 import dev.runbook.execute.UnfinishedHosts;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
+import dev.runbook.report.NextSteps;
 import dev.runbook.report.RunText;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,21 +53,38 @@ record Verdict(Tone tone, String title, String text, List<Next> next) {
                         new Verdict(
                                 Tone.WARNING,
                                 "Interrupted",
-                                "The run stopped where it was, and its hosts remain locked.",
-                                List.of(
-                                        new Next("To continue it:", "runbook resume " + run),
-                                        new Next(
-                                                "To return every host to its state before:",
-                                                "runbook rollback " + run)));
+                                data.committed()
+                                        ? "The run stopped after its commit, so it can only continue."
+                                        : "The run stopped where it was, and its hosts remain locked.",
+                                withRollback(data, new Next("To continue it:", "runbook resume " + run)));
                 })
                 .orElseGet(() -> new Verdict(
                         Tone.WARNING,
                         "Unfinished",
                         "The journal has no end: the run is still active, or its controller died.",
-                        List.of(
+                        withRollback(
+                                data,
                                 new Next("To see whether it is active:", "runbook runs"),
-                                new Next("If it is not, to continue it:", "runbook resume " + run),
-                                new Next("Or to return every host to its state before:", "runbook rollback " + run))));
+                                new Next("If it is not, to continue it:", "runbook resume " + run))));
+    }
+
+    /** Appends {@code runbook rollback} if the run can be rolled back. */
+    private static List<Next> withRollback(RunPageData data, Next... first) {
+        var next = new ArrayList<>(List.of(first));
+        boolean denied = data.outcome().orElse(null) instanceof RunOutcome.Interrupted interrupted
+                && interrupted.onlyForward().isPresent();
+        if (!data.committed() && !denied) {
+            next.add(new Next("Or to return every host to its state before:", "runbook rollback " + data.run()));
+        }
+        return next;
+    }
+
+    /** Appends {@code runbook revert} if the run can be reverted. */
+    private static List<Next> withRevert(RunPageData data, Next first) {
+        var steps = new NextSteps(data.run(), data.events());
+        return steps.canRevert()
+                ? List.of(first, new Next("Only " + steps.revertPurpose() + ":", "runbook revert " + data.run()))
+                : List.of(first);
     }
 
     private static Verdict succeeded(RunPageData data) {
@@ -74,12 +92,7 @@ record Verdict(Tone tone, String title, String text, List<Next> next) {
         if (data.simulated()) {
             next.add(new Next("Nothing: the nodes were simulated, and no host was connected to.", ""));
         } else {
-            next.add(new Next("Nothing is left to do for this run.", ""));
-            if (data.committed()) {
-                next.add(new Next(
-                        "To return to the data from before it, which loses everything written since:",
-                        "runbook rollback " + data.run()));
-            }
+            next.addAll(withRevert(data, new Next("Nothing is left to do for this run.", "")));
             if (RetainedArtifacts.any(data)) {
                 next.add(new Next(
                         "To remove the retained artifacts once they are not needed:",
@@ -122,25 +135,26 @@ record Verdict(Tone tone, String title, String text, List<Next> next) {
         var run = data.run();
         var hosts =
                 Evidence.leftovers(data).stream().map(Evidence::host).distinct().toList();
-        if (data.committed()) {
+        boolean undecided = data.outcome().orElse(null) instanceof RunOutcome.Undecided;
+        if (data.committed() && !undecided) {
             return new Verdict(
                     Tone.BAD,
                     "Manual intervention required",
                     "The run is committed, and only continues forward. Steps are left to do" + on(hosts) + ".",
-                    List.of(
-                            new Next("Repair what is listed below, then complete the run:", "runbook resume " + run),
-                            new Next("Only to return to the data from before a restore:", "runbook rollback " + run)));
+                    withRevert(
+                            data,
+                            new Next("Repair what is listed below, then complete the run:", "runbook resume " + run)));
         }
         if (data.cause().isEmpty()) {
             return new Verdict(
                     Tone.BAD,
                     "Needs your decision",
                     "Programs may have run, and no machine knows their result" + on(hosts) + ".",
-                    List.of(
+                    withRollback(
+                            data,
                             new Next(
                                     "Check the hosts, then say for each program whether it is done:",
-                                    "runbook resume " + run + " --assume-done STEP:HOST"),
-                            new Next("Or return every host to its state before:", "runbook rollback " + run)));
+                                    "runbook resume " + run + " --assume-done STEP:HOST")));
         }
         return new Verdict(
                 Tone.BAD,

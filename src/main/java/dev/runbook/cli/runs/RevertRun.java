@@ -1,0 +1,136 @@
+package dev.runbook.cli.runs;
+
+import dev.runbook.cli.apply.ApplyRun;
+import dev.runbook.cli.apply.NewRun;
+import dev.runbook.cli.options.TargetOptions;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.journal.JournalFile;
+import dev.runbook.journal.RunPlan;
+import dev.runbook.journal.RunState;
+import dev.runbook.model.action.EtcdDataAction;
+import dev.runbook.report.NextSteps;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reverts a committed run. Clients have seen its result, so this is a new run with its own plan and confirmation. */
+record RevertRun(EarlierRunCommand.Session session) {
+    /** Rejects a run that is not committed, or that has no earlier state to return to. */
+    static void requireRevertible(NextSteps run) throws UsageError {
+        if (!run.isCommitted()) {
+            boolean ended = JournalFile.fold(run.events()).phase() == RunState.Phase.ENDED;
+            throw new UsageError("run " + run.run() + " is not committed, so there is nothing to revert."
+                    + (ended ? "" : " If it is unfinished, `runbook rollback " + run.run() + "` undoes its changes."));
+        }
+        if (!run.canRevert()) {
+            throw new UsageError("run " + run.run() + " cannot be reverted: " + whyNot(run));
+        }
+    }
+
+    /** Explains why a committed run cannot be reverted, and names the alternative. */
+    static String whyNot(NextSteps run) {
+        return run.hasActions("restore")
+                ? "the run took no snapshot before it began. Data that it replaced is on each member in"
+                        + " <data-dir>.runbook-" + run.run()
+                        + "/old. To return to that data, restore a copy of member/snap/db with -e skip_hash_check=true"
+                : "the run neither restored a snapshot nor changed the version of etcd. To undo a change of"
+                        + " membership, apply runbooks/remove-member.yml or runbooks/rejoin.yml";
+    }
+
+    ExitCode revert(EarlierRun earlier) throws UsageError, IOException {
+        requireRevertible(earlier.nextSteps());
+        if (earlier.state().phase() != RunState.Phase.ENDED) {
+            // The locks of a killed controller would block the new run. That run reports hosts that stay locked.
+            earlier.releaseLocks(session.hosts(earlier), session.clock());
+        }
+        var release = EarlierRelease.of(steps(earlier));
+        return release.isPresent() ? returnTo(release.get(), earlier) : restoreSafetySnapshot(earlier);
+    }
+
+    private static List<RunPlan.Step> steps(EarlierRun earlier) {
+        return earlier.state().plan().map(RunPlan::steps).orElse(List.of());
+    }
+
+    private static Path safetySnapshot(EarlierRun earlier) throws UsageError {
+        return Path.of(earlier.began().call().artifacts()).resolve("snapshot.db");
+    }
+
+    /** Returns {@code host:path} if the safety snapshot was saved on a host instead of the controller. */
+    private static Optional<String> savedOnHost(EarlierRun earlier) {
+        return steps(earlier).stream()
+                .takeWhile(step -> !step.type().equals("restore"))
+                .flatMap(step -> step.actions().entrySet().stream())
+                .flatMap(host -> host.getValue().stream()
+                        .flatMap(action -> action instanceof EtcdDataAction.SaveSnapshot save
+                                ? Stream.of(host.getKey() + ":" + save.path())
+                                : Stream.empty()))
+                .findFirst();
+    }
+
+    /** Changes the version back. The alternative that loses writes is only suggested, never started. */
+    private ExitCode returnTo(EarlierRelease release, EarlierRun earlier) throws UsageError, IOException {
+        var terminal = session.terminal();
+        var inputs = release.inputs(earlier.run());
+        terminal.line("Reverting run " + earlier.run() + ": the members return to etcd " + release.version()
+                + " one at a time, and no write is lost.");
+        var code = apply(release.runbook(), inputs, earlier);
+        if (code == ExitCode.PREFLIGHT && Files.exists(safetySnapshot(earlier))) {
+            terminal.note("If you cannot fix this, restore the snapshot from before the run. Everything written since"
+                    + " is lost:");
+            terminal.note("  " + restoreWithRelease(earlier, inputs));
+        }
+        return code;
+    }
+
+    private static String restoreWithRelease(EarlierRun earlier, List<String> inputs) throws UsageError {
+        return "runbook apply runbooks/restore-before-upgrade.yml -i INVENTORY -e snapshot=" + safetySnapshot(earlier)
+                + " -e " + String.join(" -e ", inputs);
+    }
+
+    private ExitCode restoreSafetySnapshot(EarlierRun earlier) throws UsageError, IOException {
+        var run = earlier.run();
+        var before = safetySnapshot(earlier);
+        if (session.store().isCleaned(run)) {
+            throw new UsageError("run " + run + " cannot be reverted: `runbook runs clean` removed the snapshot that"
+                    + " it took before it began. Restore a backup from that time instead.");
+        }
+        if (!Files.exists(before)) {
+            throw new UsageError("the snapshot from before run " + run + " is not on this machine: copy "
+                    + savedOnHost(earlier)
+                            .map(location -> location + ", which root can read,")
+                            .orElse("it from the machine that started the run")
+                    + " to " + before + ", and repeat this command");
+        }
+        var inputs = new ArrayList<String>();
+        if (earlier.nextSteps().hasActions("switch-manifests")) {
+            inputs.add("manifests=" + run);
+        } else if (steps(earlier).stream().anyMatch(step -> step.type().equals("switch-manifests"))) {
+            inputs.add("manifests=present");
+        }
+        if (earlier.nextSteps().hasActions("upgrade-etcd")) {
+            inputs.addAll(List.of("retained_by=" + run, "version=VERSION"));
+            throw new UsageError(
+                    "run " + run + " changed the version of etcd. To revert it, give the previous version: "
+                            + restoreWithRelease(earlier, inputs));
+        }
+        inputs.add("snapshot=" + before);
+        session.terminal().line("Reverting run " + run + " restores the snapshot that it took before it began:");
+        session.terminal().line("  everything written since then is lost, and every client has to list again.");
+        return apply(Path.of(earlier.began().call().runbookFile()), inputs, earlier);
+    }
+
+    private ExitCode apply(Path runbook, List<String> inputs, EarlierRun earlier) throws UsageError, IOException {
+        if (NewRun.isSimulated(earlier.run())) {
+            session.connections().simulate(true);
+        }
+        var request = TargetOptions.request(runbook, earlier.usedInventories(), inputs, Optional.empty(), List.of());
+        return new ApplyRun(ReportCollector.none(session.terminal(), session.clock()), session.clock(), session.store())
+                .apply(request, session.connections(), new ApplyRun.Settings(session.yes(), false, true));
+    }
+}
