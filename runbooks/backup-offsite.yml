@@ -4,7 +4,8 @@
 # compared. Changes nothing on any node.
 #
 #   age-keygen -o backup.key       once; prints the public key. Keep the file where the cluster's end does not reach it.
-#   runbook apply runbooks/backup-offsite.yml -i inventory/prod.yml -e to=s3://bucket/prod -e encrypt_to=age1...
+#   ssh-keygen -t ed25519 -N '' -f signing.key     once; a restore checks the backup with --allowed-signers signing.key.pub
+#   runbook apply runbooks/backup-offsite.yml -i inventory/prod.yml -e to=s3://bucket/prod -e encrypt_to=age1... -e sign_with=signing.key
 #   runbook backups list s3://bucket/prod
 name: Back up etcd to a store
 hosts: etcd
@@ -13,11 +14,15 @@ inputs:
   to:
     type: string
     required: true
-    description: s3://bucket/prod, sftp://host/folder/prod or file:///folder/prod; the last name is the cluster's
+    description: s3://bucket/prod, sftp://host/folder/prod or an absolute directory; the last path element names the cluster
   encrypt_to:
     type: list
     required: true
-    description: Public keys of age; the key file of any of them decrypts the backup. [] for no encryption
+    description: One or more age public keys; the key file of any of them decrypts the backup
+  sign_with:
+    type: path
+    default: ''
+    description: Private SSH key without a passphrase that signs the backup. Restoring unsigned host files needs allow=unsigned-host-files
 
 steps:
   # From a follower, because the leader is busy with the cluster's writes.
@@ -25,6 +30,7 @@ steps:
     snapshot:
       to: ${{ inputs.to }}
       encrypt_to: ${{ inputs.encrypt_to }}
+      sign_with: ${{ inputs.sign_with }}
 
   # A snapshot alone makes no cluster: certificates, keys and configuration of each host belong to the backup. Refused when a
   # needed file is missing.
@@ -33,6 +39,7 @@ steps:
     backup-pki:
       to: ${{ inputs.to }}
       encrypt_to: ${{ inputs.encrypt_to }}
+      sign_with: ${{ inputs.sign_with }}
     timeout: 5m
 
   # Last, so that nothing that is asked here costs the backup. A snapshot is of one member alone: should the others have different

@@ -6,6 +6,7 @@
 #   ... -e snapshot=backup.db -e version=3.6.14 -e programs=FOLDER  etcd alone; programs for members under systemd
 #
 #   * Images are pulled, and the files that the manifests name are looked for, before anything stops. No member has to serve.
+#   * Manifests from a backup need --allowed-signers FILE with the public key that signed the backup, or -e allow=unsigned-host-files.
 #   * Certificates, kubeconfigs and kubelets stay as they are.
 #   * Until the commit any failure, on any node, rolls every node back. Data, manifests and programs from before are retained.
 name: Restore the control plane as it was before an upgrade
@@ -59,6 +60,7 @@ steps:
     stage-manifests:
       from: '${{ inputs.manifests != "" ? inputs.manifests : inputs.version != "" ? "present" : "backup" }}'
       backup: ${{ inputs.snapshot }}
+      allow: ${{ inputs.allow }}
 
   - name: Bring the earlier release of etcd to every host
     when: inputs.version != ""

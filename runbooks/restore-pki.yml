@@ -3,7 +3,7 @@
 # restore.yml, with the host's packages installed (kubelet and container runtime, or etcd), and its name and address as before.
 #
 #   runbook backups fetch s3://bucket/prod/latest --files pki/
-#   runbook apply runbooks/restore-pki.yml -i inventory/prod.yml -e from=pki/ --limit cp2,cp3
+#   runbook apply runbooks/restore-pki.yml -i inventory/prod.yml -e from=pki/ --limit cp2,cp3 --allowed-signers signing.key.pub
 #   runbook apply runbooks/restore.yml -i inventory/prod.yml -e snapshot=s3://bucket/prod/latest
 #
 # What the hosts have at these paths is retained in the run's folder, and a rollback restores it.
@@ -15,6 +15,10 @@ inputs:
     type: path
     required: true
     description: Folder with HOST.tar for each host, as `runbook backups fetch --files` writes it
+  allow:
+    type: list
+    default: []
+    description: Codes of problems to accept, such as unsigned-host-files
 
 steps:
   # The kubelet would start static pods while their files are only half in place, and etcd on an empty folder. It stays
@@ -28,4 +32,5 @@ steps:
   - name: Place the files
     restore-pki:
       from: ${{ inputs.from }}
+      allow: ${{ inputs.allow }}
     timeout: 5m

@@ -115,7 +115,7 @@ public final class PlanPreparation {
         var remote = request.surroundings().remote();
         downloads = remote.downloads();
         snapshots = new SnapshotLibrary(remote);
-        files = new LocalFileReader(remote::archivesBeside);
+        files = new LocalFileReader(remote);
         SnapshotAhead.read(request, snapshots, reporting.terminal());
         return switch (new Loader(StepTypes.ALL)
                 .load(request.with(Passwords.given(connections)).with(new VaultFiles(connections)))) {

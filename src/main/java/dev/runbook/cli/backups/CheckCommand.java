@@ -1,10 +1,8 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.bundle.BadArchive;
 import dev.runbook.backup.bundle.BundleCheck;
 import dev.runbook.backup.bundle.Finding;
-import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.backup.bundle.HostBundle;
 import dev.runbook.backup.catalogue.BackupFetch;
 import dev.runbook.cli.snapshot.FetchProgress;
@@ -13,8 +11,6 @@ import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.model.HostProfile;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.report.line.LineVocabulary.Readiness;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,29 +65,14 @@ final class CheckCommand implements Callable<Integer> {
     /** In memory, because these files are small and most of them secret. */
     private static List<HostBundle> hosts(OpenedBackup opened, BackupFetch fetch) throws IOException, UsageError {
         var hosts = new ArrayList<HostBundle>();
-        for (var part : opened.backup().parts()) {
-            if (!part.name().equals("db")) {
-                var tar = new ByteArrayOutputStream();
-                var manifest = fetch.toStream(opened.backup(), part.name(), tar);
-                if (manifest.content() instanceof BackupManifest.Files files) {
-                    hosts.add(new HostBundle(files.host(), profile(files), archive(manifest, tar.toByteArray())));
-                }
-            }
+        for (var part : opened.hostParts(fetch).values()) {
+            hosts.add(new HostBundle(part.content().host(), profile(part.content()), part.archive()));
         }
         if (hosts.isEmpty()) {
             throw new UsageError(opened.backup().name().stem()
                     + " has no files of hosts; a step backup-pki in the runbook of the backup adds them");
         }
         return hosts;
-    }
-
-    private static HostArchive archive(BackupManifest manifest, byte[] tar) throws IOException, UsageError {
-        try {
-            return HostArchive.read(new ByteArrayInputStream(tar));
-        } catch (BadArchive e) {
-            throw new UsageError(manifest.backup() + "." + manifest.part() + " holds no files of a host that this"
-                    + " version would restore: " + e.getMessage() + "; check another backup");
-        }
     }
 
     private static HostProfile profile(BackupManifest.Files files) throws UsageError {

@@ -1,19 +1,21 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.BackupJson;
 import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.catalogue.Part;
+import dev.runbook.backup.catalogue.BackupFetch;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.report.line.BackupLine;
+import dev.runbook.store.folder.FolderStore;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -74,36 +76,69 @@ final class FetchCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
-    /** As the step restore-pki takes them: an archive for each host, and its manifest, which the step compares. */
+    /** Writes each host's archive with its manifest and signature, which the step restore-pki verifies. */
     private void fetchFiles(Terminal terminal, OpenedBackup opened, Path folder) throws IOException, UsageError {
-        var hosts = opened.backup().parts().stream()
-                .map(Part::name)
-                .filter(part -> !part.equals(BackupTarget.SNAPSHOT))
-                .toList();
+        var hosts = opened.hostParts(access.stores().fetch(opened.store(), new FetchProgress(terminal)));
         if (hosts.isEmpty()) {
             throw new UsageError(opened.backup().name().stem()
                     + " has no files of hosts, only a snapshot; try another backup, `runbook backups list` names them");
         }
+        for (var host : hosts.keySet()) {
+            for (var ending : List.of(".tar", ".json", ".json.sig")) {
+                requireAbsent(folder.resolve(host + ending));
+            }
+        }
         Files.createDirectories(
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        for (var host : hosts) {
-            var manifest = fetch(terminal, opened, host, folder.resolve(host + ".tar"));
-            Files.write(folder.resolve(host + ".json"), BackupJson.write(manifest), StandardOpenOption.CREATE_NEW);
+        for (var host : hosts.entrySet()) {
+            var source = host.getValue().source();
+            var tar = folder.resolve(host.getKey() + ".tar");
+            writeArchive(host.getValue(), tar);
+            Files.writeString(folder.resolve(host.getKey() + ".json"), source.json());
+            if (source.signature().isPresent()) {
+                Files.writeString(
+                        folder.resolve(host.getKey() + ".json.sig"),
+                        source.signature().get());
+            }
+            report(terminal, source.manifest(), tar);
         }
     }
 
-    private BackupManifest fetch(Terminal terminal, OpenedBackup opened, String part, Path target)
+    private static void requireAbsent(Path file) throws UsageError {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new UsageError(file + " already exists and is not replaced; choose another path");
+        }
+    }
+
+    private static void writeArchive(BackupFetch.HostPart part, Path target) throws IOException {
+        try (var directory = new FolderStore(
+                        target.toAbsolutePath().resolveSibling(".").normalize());
+                var upload = directory.create(String.valueOf(target.getFileName()))) {
+            upload.bytes().write(part.tar().array());
+            upload.publish();
+        }
+    }
+
+    private void fetch(Terminal terminal, OpenedBackup opened, String part, Path target)
             throws IOException, UsageError {
-        var manifest = access.stores()
-                .fetch(opened.store(), new FetchProgress(terminal))
-                .toFile(opened.backup(), part, target);
+        requireAbsent(target);
+        var fetch = access.stores().fetch(opened.store(), new FetchProgress(terminal));
+        if (part.equals(BackupTarget.SNAPSHOT)) {
+            report(terminal, fetch.toFile(opened.backup(), part, target), target);
+            return;
+        }
+        var manifest = fetch.manifest(opened.backup(), part);
+        writeArchive(Objects.requireNonNull(fetch.hostParts(opened.backup()).get(part)), target);
+        report(terminal, manifest, target);
+    }
+
+    private static void report(Terminal terminal, BackupManifest manifest, Path target) {
         var stored = manifest.stored();
         terminal.emit(new BackupLine.BackupFetched(
-                opened.backup().name().stem(), part, target.toString(), stored.plainSize(), stored.plainSha256()));
+                manifest.backup(), manifest.part(), target.toString(), stored.plainSize(), stored.plainSha256()));
         if (!terminal.json()) {
             terminal.line(target + ": " + stored.plainSize() + " bytes, SHA-256 " + stored.plainSha256()
                     + ", as in the backup's manifest");
         }
-        return manifest;
     }
 }

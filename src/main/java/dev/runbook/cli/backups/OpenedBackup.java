@@ -1,12 +1,14 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.catalogue.Backup;
+import dev.runbook.backup.catalogue.BackupFetch;
 import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.BackupLocation;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.store.Store;
 import java.io.IOException;
+import java.util.SortedMap;
 
 /**
  * The backup that a command is called with, and its store.
@@ -33,6 +35,14 @@ record OpenedBackup(Store store, Backup backup, String part) implements AutoClos
             store.close();
             throw e;
         }
+    }
+
+    /** Fetches the files of every host, and fails if the part of any host is incomplete. */
+    SortedMap<String, BackupFetch.HostPart> hostParts(BackupFetch fetch) throws IOException {
+        for (var host : backup.hostParts()) {
+            fetch.manifest(backup, host.name());
+        }
+        return fetch.hostParts(backup);
     }
 
     @Override

@@ -29,9 +29,13 @@ public record StoreAccess(StoreOptions keys, ConnectionOptions connections) {
 
     /** Fetches from a store with these keys. */
     public BackupFetch fetch(Store store, BackupFetch.Progress progress) throws UsageError, IOException {
+        return new BackupFetch(store, identities(), signers(), progress);
+    }
+
+    /** Returns the keys of {@code --allowed-signers}, or empty if signatures are not checked. */
+    public Optional<AllowedSigners> signers() throws IOException {
         var file = keys.allowedSigners();
-        var signers = file.isEmpty() ? Optional.<AllowedSigners>empty() : Optional.of(AllowedSigners.read(file.get()));
-        return new BackupFetch(store, identities(), signers, progress);
+        return file.isEmpty() ? Optional.empty() : Optional.of(AllowedSigners.read(file.get()));
     }
 
     /** What decrypts backups and snapshots. */

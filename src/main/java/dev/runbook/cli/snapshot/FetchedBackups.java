@@ -6,20 +6,21 @@ import dev.runbook.backup.catalogue.BackupFailure;
 import dev.runbook.backup.catalogue.BackupFetch;
 import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.BackupLocation;
+import dev.runbook.backup.catalogue.ManifestSignature;
 import dev.runbook.cli.inventory.StoreAccess;
 import dev.runbook.cli.terminal.ScratchFolder;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.model.BackupTarget;
 import dev.runbook.model.Problem;
 import dev.runbook.model.StoredFile;
+import dev.runbook.seal.LimitedInput;
 import dev.runbook.seal.SealFailure;
 import dev.runbook.seal.SealedInput;
 import dev.runbook.step.RemoteFiles;
+import dev.runbook.step.SignatureStatus;
 import dev.runbook.step.SnapshotFacts;
 import dev.runbook.store.StoreFailure;
 import dev.runbook.text.Sizes;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,14 +165,11 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
         }
         try (var store = access.open(
                 BackupLocation.parse(Objects.requireNonNull(places.get(local))).store())) {
-            var fetch = access.fetch(store, new FetchProgress(terminal));
-            for (var part : backup.parts()) {
-                if (!part.name().equals(BackupTarget.SNAPSHOT) && part.problem().isEmpty()) {
-                    var tar = new ByteArrayOutputStream();
-                    fetch.toStream(backup, part.name(), tar);
-                    archives.put(part.name(), tar.toByteArray());
-                }
-            }
+            access.fetch(store, new FetchProgress(terminal))
+                    .hostParts(backup)
+                    .forEach((host, part) -> archives.put(host, part.tar().array()));
+        } catch (SealFailure e) {
+            throw new IOException(e.getMessage() + "; " + e.next(), e);
         } catch (UsageError e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -179,13 +177,30 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
     }
 
     @Override
-    public synchronized Path writePrivately(String name, String text) throws IOException {
+    public synchronized SignatureStatus signatureOf(Path local) {
+        try {
+            var signers = access.signers();
+            if (signers.isEmpty()) {
+                return new SignatureStatus.NotChecked();
+            }
+            // The parts of a backup in a store are verified when they are fetched.
+            if (!places.containsKey(local)) {
+                ManifestSignature.verifyArchive(signers.get(), local);
+            }
+            return new SignatureStatus.Valid();
+        } catch (IOException e) {
+            return new SignatureStatus.Invalid(String.valueOf(e.getMessage()), next(e));
+        }
+    }
+
+    @Override
+    public synchronized Path writePrivately(String name, byte[] content) throws IOException {
         createFolder();
         var file = Files.createTempDirectory(folder, "file").resolve(name);
-        return Files.writeString(
+        return Files.write(
                 Files.createFile(
                         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
-                text);
+                content);
     }
 
     private static String next(Exception cause) {
@@ -220,7 +235,15 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
             createFolder();
             var place = Files.createDirectories(folder.resolve(Integer.toString(unpacked.size() + 1)));
             var copy = place.resolve(file.getFileName().toString().replaceFirst("(\\.(zst|gz|age))+$", ""));
-            try (var plain = SealedInput.openAny(file.toString(), Files.newInputStream(file), access.identities())) {
+            // The file does not state its size. A tenth of the free space stays free, so that journals can still be
+            // written.
+            long limit = Files.getFileStore(place).getUsableSpace() / 10 * 9;
+            try (var source = Files.newInputStream(file);
+                    var plain = new LimitedInput(
+                            SealedInput.openAny(file.toString(), source, access.identities()),
+                            limit,
+                            () -> new IOException(
+                                    "it expands to more than " + Sizes.of(limit) + ", which would fill the disk"))) {
                 Files.copy(plain, copy, StandardCopyOption.REPLACE_EXISTING);
             }
             unpacked.put(file, copy);

@@ -11,6 +11,7 @@ import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.cli.testing.SecretScan;
+import dev.runbook.cli.testing.SigningKey;
 import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
 import java.nio.file.Files;
@@ -50,8 +51,16 @@ class OffsiteStackedTest {
             environment = new HashMap<>(storage.environment());
             environment.put("RUNBOOK_AGE_IDENTITY", identity.toString());
             var store = storage.url("prod");
+            var signer = SigningKey.create(folder);
             var before = controlPlane.writeNew("before");
-            apply(controlPlane, "backup-offsite.yml", "to=" + store, "-e", "encrypt_to=" + keys.getPublic());
+            apply(
+                    controlPlane,
+                    "backup-offsite.yml",
+                    "to=" + store,
+                    "-e",
+                    "encrypt_to=" + keys.getPublic(),
+                    "-e",
+                    "sign_with=" + signer.privateKey());
             var after = controlPlane.writeNew("after");
 
             lost.forEach(OffsiteStackedTest::loseEverything);
@@ -61,7 +70,14 @@ class OffsiteStackedTest {
                     .contains("are enough for a new machine")
                     .doesNotContain("missing");
             var names = lost.stream().map(FleetNode::name).collect(Collectors.joining(","));
-            apply(controlPlane, "restore-pki.yml", "from=" + files, "--limit", names);
+            apply(
+                    controlPlane,
+                    "restore-pki.yml",
+                    "from=" + files,
+                    "--limit",
+                    names,
+                    "--allowed-signers",
+                    signer.publicKey().toString());
             // The member that is left has no quorum, so nothing of what it has can be read.
             apply(controlPlane, "restore.yml", "snapshot=" + store, "-e", "allow=no-safety-snapshot");
 

@@ -9,6 +9,7 @@ import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.cli.testing.SecretScan;
+import dev.runbook.cli.testing.SigningKey;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /** An old site with an encrypted backup in S3, and bare hosts in another subnet. */
 final class Sites implements AutoCloseable {
     private final Path folder;
+    private final SigningKey signer;
     private final ObjectStorage storage;
     private final Map<String, String> environment;
     private final SecretScan scan;
@@ -34,6 +36,7 @@ final class Sites implements AutoCloseable {
 
     Sites(Path folder, int oldHosts, int newHosts) throws Exception {
         this.folder = folder;
+        signer = SigningKey.create(folder);
         storage = ObjectStorage.start(folder.resolve("s3"));
         var age = new X25519KeyPairGenerator().generateKeyPair();
         environment = new HashMap<>(storage.environment());
@@ -68,7 +71,9 @@ final class Sites implements AutoCloseable {
                                 Login.ROOT,
                                 "to=" + storage.url("prod"),
                                 "-e",
-                                "encrypt_to=" + age.getPublic()))
+                                "encrypt_to=" + age.getPublic(),
+                                "-e",
+                                "sign_with=" + signer.privateKey()))
                 .expect(ExitCode.DONE);
         fresh = Fleet.bare(newHosts);
     }
@@ -113,6 +118,7 @@ final class Sites implements AutoCloseable {
                 Files.writeString(folder.resolve("hosts.ini"), inventory).toString()));
         arguments.addAll(List.of(
                 "--known-hosts", fresh.directory().resolve("known_hosts").toString()));
+        arguments.addAll(List.of("--allowed-signers", signer.publicKey().toString()));
         Stream.of(values).forEach(value -> arguments.addAll(List.of("-e", value)));
         return run(arguments);
     }

@@ -77,6 +77,8 @@ class UpgradeStackedTest {
                             Program.shipped("restore-before-upgrade.yml"),
                             Login.OPS,
                             "snapshot=" + store.folder().toUri() + "latest",
+                            "-e",
+                            "allow=unsigned-host-files",
                             "--identity",
                             store.identity().toString()))
                     .expect(ExitCode.DONE);

@@ -4,10 +4,12 @@ import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.runbook.backup.BackupJson;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
+import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.seal.Recipients;
 import dev.runbook.seal.SealedOutput;
+import dev.runbook.seal.SshSigner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +23,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * A folder with backups of real snapshots.
@@ -81,6 +85,29 @@ public record SampleStore(Path folder, Path identity, String recipient) {
         } finally {
             Files.delete(plain);
         }
+    }
+
+    /** Adds the archive of a host with one file to a backup, and signs its manifest. */
+    public void addHostFiles(String stem, String host, SigningKey signer) throws IOException, GeneralSecurityException {
+        var plain = folder.resolveSibling(host + ".tar");
+        try (var tar = new TarArchiveOutputStream(Files.newOutputStream(plain))) {
+            tar.putArchiveEntry(new TarArchiveEntry("etc/kubernetes/notes"));
+            tar.closeArchiveEntry();
+        }
+        var manifest = BackupJson.write(new BackupManifest(
+                BackupManifest.FORMAT,
+                stem,
+                host,
+                BackupName.parse(stem).orElseThrow().taken(),
+                seal(stem + "." + host + ".tar.zst.age", plain),
+                new BackupManifest.Files(
+                        host, "kubeadm", HostArchive.read(plain).listing()),
+                new BackupManifest.Maker("root@admin", "", "0.1.0")));
+        Files.delete(plain);
+        Files.write(folder.resolve(stem + "." + host + ".json"), manifest);
+        Files.writeString(
+                folder.resolve(stem + "." + host + ".json.sig"),
+                SshSigner.read(signer.privateKey(), Optional.empty()).sign(manifest, BackupManifest.NAMESPACE));
     }
 
     private BackupManifest.Stored seal(String name, Path plain) throws IOException, GeneralSecurityException {

@@ -29,6 +29,15 @@ public interface LocalFiles {
         return Optional.empty();
     }
 
+    /**
+     * Checks the signature of host files.
+     *
+     * @param local the snapshot of a backup in a store, or the archive of one host on the controller
+     */
+    default SignatureStatus signatureOf(Path local) {
+        return new SignatureStatus.NotChecked();
+    }
+
     /** Paths in a tar archive of a host's files. */
     default HostFiles hostFiles(Path archive) {
         return new HostFiles.Bad("archives are not read here");

@@ -54,8 +54,17 @@ public interface RemoteFiles {
         return new TreeMap<>();
     }
 
+    /**
+     * Checks the signature of host files.
+     *
+     * @param local the snapshot of a backup in a store, or the archive of one host on the controller
+     */
+    default SignatureStatus signatureOf(Path local) {
+        return new SignatureStatus.NotChecked();
+    }
+
     /** Writes a file of another place beside the fetched ones: as private as they are, and removed with them. */
-    default Path writePrivately(String name, String text) throws IOException {
+    default Path writePrivately(String name, byte[] content) throws IOException {
         throw new IOException("this command fetches no files; try `runbook plan`");
     }
 }

@@ -4,6 +4,8 @@ import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.node.LargeFile;
 import dev.runbook.step.HostFiles;
 import dev.runbook.step.LocalFiles;
+import dev.runbook.step.RemoteFiles;
+import dev.runbook.step.SignatureStatus;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,21 +27,26 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LocalFileReader implements LocalFiles {
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
     private final Map<Path, SortedMap<String, byte[]>> backups = new HashMap<>();
-    private final BackupArchives archives;
+    private final RemoteFiles remote;
 
     public LocalFileReader() {
-        this(_ -> new TreeMap<>());
+        this(RemoteFiles.UNREAD);
     }
 
-    public LocalFileReader(BackupArchives archives) {
-        this.archives = archives;
+    public LocalFileReader(RemoteFiles remote) {
+        this.remote = remote;
+    }
+
+    @Override
+    public SignatureStatus signatureOf(Path local) {
+        return remote.signatureOf(local);
     }
 
     @Override
     public synchronized Optional<String> inBackup(Path snapshot, String host, String path) throws IOException {
         var tars = backups.get(snapshot);
         if (tars == null) {
-            tars = archives.beside(snapshot);
+            tars = remote.archivesBeside(snapshot);
             backups.put(snapshot, tars);
         }
         var tar = tars.get(host);
@@ -75,7 +82,12 @@ public final class LocalFileReader implements LocalFiles {
     @Override
     public HostFiles hostFiles(Path archive) {
         try {
-            return new HostFiles.Good(HostArchive.read(archive).paths());
+            var read = HostArchive.read(archive);
+            var manifests = new TreeMap<String, String>();
+            read.listing().keySet().stream()
+                    .filter(path -> path.matches(".*manifests/[^/]+"))
+                    .forEach(path -> manifests.put(path, read.text(path).orElse("")));
+            return new HostFiles.Good(read.paths(), manifests);
         } catch (IOException e) {
             return new HostFiles.Bad(String.valueOf(e.getMessage()));
         }

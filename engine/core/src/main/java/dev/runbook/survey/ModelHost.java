@@ -46,6 +46,7 @@ final class ModelHost {
             "--([\\w-]*(advertise|listen|bind)[\\w-]*|address|etcd-servers)=|^\\s*(host|address|healthzBindAddress):|kubeadm\\.kubernetes\\.io/");
 
     private final String host;
+    private final FileSource source;
     private final SortedMap<String, FileFacts> files = new TreeMap<>();
     private final Needs needs = new Needs();
     private final MemberConfig member;
@@ -54,11 +55,17 @@ final class ModelHost {
     @FunctionalInterface
     interface FileSource {
         List<FileFacts> read(List<String> paths) throws NodeUnreachable;
+
+        /** Returns the exact bytes of a file that {@link #read} returned. A source that can hold binary files overrides this. */
+        default byte[] content(FileFacts file) {
+            return file.text().getBytes(StandardCharsets.UTF_8);
+        }
     }
 
     /** @throws ConfigProblem when it is not as kubeadm makes a stacked host */
     ModelHost(String host, FileSource source) throws ConfigProblem, NodeUnreachable {
         this.host = host;
+        this.source = source;
         read(source, Stream.of(KubeadmFiles.NEEDED, OF_KUBELET, List.of(ADMIN)).flatMap(List::stream));
         var obstacle = KubeadmFiles.obstacle(files.keySet(), text(KubeadmFiles.API_SERVER));
         if (obstacle.isPresent()) {
@@ -90,14 +97,31 @@ final class ModelHost {
     }
 
     static FileSource in(HostArchive archive) {
-        return wanted -> archive.paths().stream()
-                .filter(path -> wanted.contains(path.path()))
-                .flatMap(path -> archive.text(path.path()).stream()
-                        .map(text -> new FileFacts(
-                                path.path(),
-                                text,
-                                path.target().isPresent() ? Attributes.PRIVATE_FILE : path.attributes())))
-                .toList();
+        return new FileSource() {
+            @Override
+            public List<FileFacts> read(List<String> wanted) {
+                return archive.paths().stream()
+                        .filter(path -> wanted.contains(path.path()))
+                        .flatMap(path -> archive.text(path.path()).stream()
+                                .map(text -> new FileFacts(
+                                        path.path(),
+                                        text,
+                                        path.target().isPresent() ? Attributes.PRIVATE_FILE : path.attributes())))
+                        .toList();
+            }
+
+            @Override
+            public byte[] content(FileFacts file) {
+                return archive.bytes(file.path()).orElseThrow();
+            }
+        };
+    }
+
+    /** Returns the bytes that a new host gets for one of the {@link #shared} files. */
+    byte[] contentFor(FileFacts file, String name, String address) {
+        return OF_KUBELET.contains(file.path())
+                ? adapted(file.path(), name, address).getBytes(StandardCharsets.UTF_8)
+                : source.content(file);
     }
 
     private void read(FileSource source, Stream<String> paths) throws NodeUnreachable {

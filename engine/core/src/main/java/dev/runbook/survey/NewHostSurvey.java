@@ -25,6 +25,7 @@ import dev.runbook.node.Node;
 import dev.runbook.node.NodeUnreachable;
 import dev.runbook.survey.start.HostAddresses;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -105,13 +106,11 @@ final class NewHostSurvey {
         int minor = checkPrograms(model);
         var files = new ArrayList<NewHost.Copied>();
         for (var file : model.shared()) {
-            var text = ModelHost.OF_KUBELET.contains(file.path())
-                    ? model.adapted(file.path(), name, address())
-                    : file.text();
-            warnOf(gone, file.path(), text);
+            var content = model.contentFor(file, name, address());
+            warnOf(gone, file.path(), new String(content, StandardCharsets.UTF_8));
             files.add(new NewHost.Copied(
                     file.path(),
-                    copies.write(file.path().substring(file.path().lastIndexOf('/') + 1), text),
+                    copies.write(file.path().substring(file.path().lastIndexOf('/') + 1), content),
                     file.attributes()));
         }
         var apiNames = new TreeSet<>(names(model, "apiserver.crt", gone));

@@ -52,7 +52,7 @@ public final class SiteSurvey {
     /** Writes a new file on this machine that only its user can read, and that is removed after the run. */
     @FunctionalInterface
     public interface PrivateFiles {
-        Path write(String name, String text) throws IOException;
+        Path write(String name, byte[] content) throws IOException;
     }
 
     public SiteSurvey(

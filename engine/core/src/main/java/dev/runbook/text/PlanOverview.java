@@ -8,6 +8,8 @@ import dev.runbook.model.action.ServiceAction;
 import dev.runbook.plan.HostPlan;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.PlannedStep;
+import dev.runbook.plan.UnifiedDiff;
+import dev.runbook.step.StepPlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -17,6 +19,9 @@ import java.util.stream.Stream;
  * beside changes, flags of a restore and the unchanged lines of edited files; {@link PlanText} has them all.
  */
 public final class PlanOverview {
+    /** In lines. The overview only names a longer new file. */
+    private static final int LONGEST_NEW_FILE = 20;
+
     private final Style style;
 
     public PlanOverview(Style style) {
@@ -71,15 +76,21 @@ public final class PlanOverview {
         var changes = forward.stream().filter(action -> !isBeside(action)).toList();
         return Stream.of(
                         (changes.isEmpty() ? forward : changes).stream().map(PlanOverview::line),
-                        planned.maskedDiffs().values().stream()
-                                .flatMap(List::stream)
-                                .filter(line -> line.startsWith("+") || line.startsWith("-"))
-                                .filter(line -> !line.startsWith("+++") && !line.startsWith("---"))
-                                .map(line -> "  " + line.charAt(0) + " "
-                                        + line.substring(1).strip()),
+                        planned.diffs().stream().flatMap(PlanOverview::changedLines),
                         planned.notes().stream())
                 .flatMap(lines -> lines)
                 .toList();
+    }
+
+    private static Stream<String> changedLines(StepPlan.FileDiff diff) {
+        long length = diff.after().lines().count();
+        if (diff.before().isEmpty() && length > LONGEST_NEW_FILE) {
+            return Stream.of("  + " + diff.path() + " (" + length + " lines, shown with --details)");
+        }
+        return UnifiedDiff.of(diff).stream()
+                .filter(line -> line.startsWith("+") || line.startsWith("-"))
+                .filter(line -> !line.startsWith("+++") && !line.startsWith("---"))
+                .map(line -> "  " + line.charAt(0) + " " + line.substring(1).strip());
     }
 
     private static String line(Action action) {

@@ -2,6 +2,7 @@ package dev.runbook.plan;
 
 import dev.runbook.etcd.snapshot.SampleSnapshots;
 import dev.runbook.facts.ClusterFacts;
+import dev.runbook.facts.NewSite;
 import dev.runbook.load.Loaded;
 import dev.runbook.load.Loader;
 import dev.runbook.load.Request;
@@ -9,6 +10,7 @@ import dev.runbook.load.source.Surroundings;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Secret;
 import dev.runbook.model.StoredFile;
+import dev.runbook.step.RemoteFiles;
 import dev.runbook.step.RunIdentity;
 import dev.runbook.step.SnapshotFacts;
 import dev.runbook.steps.StepTypes;
@@ -36,6 +38,8 @@ public final class SamplePlans {
     private final ClusterFacts facts;
     private final Path snapshot;
     private UnaryOperator<SnapshotFacts> edit;
+    private RemoteFiles remote = RemoteFiles.UNREAD;
+    private NewSite site = NewSite.NONE;
 
     /** Plans with files in this folder. */
     public SamplePlans(Path folder, ClusterFacts facts) throws IOException {
@@ -58,6 +62,13 @@ public final class SamplePlans {
                         urls,
                         "leftovers",
                         new SnapshotFacts.Leftovers(Optional.empty(), false, List.of(), List.of())));
+    }
+
+    /** Plans with these backups and new hosts. */
+    public SamplePlans withBackup(RemoteFiles backups, NewSite newHosts) {
+        remote = backups;
+        site = newHosts;
+        return this;
     }
 
     /** Replaces the snapshot's facts. */
@@ -111,7 +122,14 @@ public final class SamplePlans {
 
     /** Any runbook. */
     public Planner.Result plan(Path runbook, String... values) throws IOException {
-        return Planner.plan(loaded(runbook, values), facts, RUN, new EditedSnapshots(), new LocalFileReader());
+        return Planner.plan(
+                loaded(runbook, values),
+                facts,
+                site,
+                RUN,
+                new EditedSnapshots(),
+                new LocalFileReader(remote),
+                List.of());
     }
 
     /** Whether a shipped runbook does without these hosts, given with spaces between them. */

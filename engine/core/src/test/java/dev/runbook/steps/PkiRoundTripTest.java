@@ -155,6 +155,10 @@ class PkiRoundTripTest {
     @Test
     void aHostThatLostItsFilesGetsThemBackAndARollbackTakesThemAway() throws Exception {
         var before = seen();
+        var specialBits = List.of(host.resolve("etc/kubernetes/pki/ca.key"), host.resolve("etc/kubernetes/pki/etcd"));
+        for (var path : specialBits) {
+            Files.setAttribute(path, "unix:mode", (int) Files.getAttribute(path, "unix:mode") | 06000);
+        }
         Files.createDirectories(host.resolve("etc/kubernetes/pki/.runbook-earlier"));
         Files.writeString(host.resolve("etc/kubernetes/pki/.runbook-earlier/old.key"), "retained");
         link("etc/kubernetes/pki/dangling", "nowhere");
@@ -180,6 +184,11 @@ class PkiRoundTripTest {
         var actions = restore();
         assertThat(perform(actions)).hasSize(actions.size()).allMatch(ActionResult::succeeded);
         assertThat(seen()).isEqualTo(before);
+        for (var path : specialBits) {
+            assertThat((int) Files.getAttribute(path, "unix:mode") & 06000)
+                    .as("setuid and setgid bits of %s", path)
+                    .isZero();
+        }
 
         var undone = new ArrayList<Action>();
         for (var action : actions.reversed()) {
@@ -220,7 +229,7 @@ class PkiRoundTripTest {
                 Optional.empty());
         var facts = new ClusterFacts(new LinkedHashMap<>(Map.of("cp1", lost)), Map.of());
         var plan = new SamplePlans(Files.createDirectories(temporary.resolve("plans")), facts)
-                .planned("- restore-pki: {from: " + temporary + "}\n");
+                .planned("- restore-pki: {allow: [unsigned-host-files], from: " + temporary + "}\n");
         return plan.steps().getFirst().hosts().values().iterator().next().actions();
     }
 

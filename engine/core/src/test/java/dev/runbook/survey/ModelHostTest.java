@@ -3,9 +3,13 @@ package dev.runbook.survey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.facts.FileFacts;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.KubeadmFiles;
+import dev.runbook.node.Archives;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -74,5 +78,30 @@ class ModelHostTest {
     @Test
     void noHostIsMadeAfterOneThatAdvertisesIpv6() {
         assertThatThrownBy(() -> at("2001:db8::1")).hasMessageContaining("an IPv4 --advertise-address");
+    }
+
+    @Test
+    void copiesBinaryFilesOfAnArchiveUnchanged() throws Exception {
+        var binary = new byte[] {0x30, (byte) 0x82, 0, (byte) 0xff, (byte) 0xc3};
+        var key = KubeadmFiles.PKI + "/sa.key";
+        var texts = Map.of(
+                KubeadmFiles.API_SERVER,
+                API_SERVER.replace("OWN", "10.0.0.1"),
+                ModelHost.manifest("etcd"),
+                ETCD,
+                key,
+                "BYTES");
+        var tar = Archives.of(KubeadmFiles.NEEDED.stream()
+                .map(path -> Archives.file(path, 0600, texts.getOrDefault(path, "")))
+                .toList());
+        System.arraycopy(binary, 0, tar, new String(tar, StandardCharsets.ISO_8859_1).indexOf("BYTES"), binary.length);
+
+        var host = new ModelHost("cp1", ModelHost.in(HostArchive.read(new ByteArrayInputStream(tar))));
+
+        assertThat(host.shared())
+                .filteredOn(file -> file.path().equals(key))
+                .singleElement()
+                .satisfies(file ->
+                        assertThat(host.contentFor(file, "new1", "10.9.0.1")).isEqualTo(binary));
     }
 }

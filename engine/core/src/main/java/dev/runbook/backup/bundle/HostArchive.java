@@ -42,6 +42,9 @@ public final class HostArchive {
 
     private static final long MOST_BYTES = 64L << 20;
 
+    /** Permission bits and the sticky bit. A backup must not create setuid or setgid files. */
+    private static final int RESTORED_MODE_BITS = 01777;
+
     private static final List<Byte> PLAIN = List.of(TarConstants.LF_NORMAL, TarConstants.LF_OLDNORM);
 
     private static final JsonMapper JSON = RecordMapper.of(List.of(BackupManifest.Content.class));
@@ -63,11 +66,16 @@ public final class HostArchive {
         try (var in = new BufferedInputStream(Files.newInputStream(tar))) {
             archive = read(in);
         }
-        var manifest = tar.resolveSibling(String.valueOf(tar.getFileName()).replaceFirst("\\.tar$", "") + ".json");
+        var manifest = manifestOf(tar);
         if (Files.exists(manifest)) {
             archive.compare(manifest);
         }
         return archive;
+    }
+
+    /** Returns the path of the backup manifest next to an archive file: {@code cp1.json} for {@code cp1.tar}. */
+    public static Path manifestOf(Path tar) {
+        return tar.resolveSibling(String.valueOf(tar.getFileName()).replaceFirst("\\.tar$", "") + ".json");
     }
 
     private void compare(Path manifest) throws IOException {
@@ -163,7 +171,7 @@ public final class HostArchive {
     private static Attributes attributes(String path, TarArchiveEntry entry) throws BadArchive {
         try {
             return new Attributes(
-                    "%04o".formatted(entry.getMode() & 07777),
+                    "%04o".formatted(entry.getMode() & RESTORED_MODE_BITS),
                     Math.toIntExact(entry.getLongUserId()),
                     Math.toIntExact(entry.getLongGroupId()));
         } catch (ArithmeticException | IllegalArgumentException e) {
@@ -176,11 +184,16 @@ public final class HostArchive {
         return paths;
     }
 
-    /** A file's text, through symbolic links; empty when the archive has no such file. */
-    public Optional<String> text(String path) {
+    /** Returns the content of a file, following symbolic links, or empty if the archive has no such file. */
+    public Optional<byte[]> bytes(String path) {
         return ArchivePaths.resolve(path, paths)
                 .flatMap(file -> Optional.ofNullable(contents.get(file)))
-                .map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+                .map(byte[]::clone);
+    }
+
+    /** Returns the content of a file as UTF-8 text. Binary content does not survive this, so copy files with {@link #bytes}. */
+    public Optional<String> text(String path) {
+        return bytes(path).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
     /** Files with their SHA-256, and links with {@code -> target}: as a backup's manifest lists them. */

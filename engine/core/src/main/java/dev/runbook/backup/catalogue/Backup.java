@@ -35,6 +35,21 @@ public record Backup(
         return part(BackupObject.SNAPSHOT);
     }
 
+    /** Returns the parts that hold the files of a host. */
+    public List<Part> hostParts() {
+        return parts.stream()
+                .filter(part -> !part.name().equals(BackupObject.SNAPSHOT))
+                .toList();
+    }
+
+    /** Returns whether the manifest or the object name of any part says that the part is encrypted. */
+    public boolean isEncrypted() {
+        return parts.stream()
+                        .flatMap(part -> part.described().stream())
+                        .anyMatch(manifest -> !manifest.stored().recipients().isEmpty())
+                || objects.stream().anyMatch(object -> object.name().endsWith(".age"));
+    }
+
     /** Whether it can be restored from, though files of a host may be missing. */
     public boolean hasWholeSnapshot() {
         return snapshot().filter(part -> part.problem().isEmpty()).isPresent();

@@ -12,7 +12,6 @@ import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.seal.SealFailure;
 import dev.runbook.store.Store;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -90,14 +89,28 @@ public final class BackupVerification {
         } finally {
             Files.deleteIfExists(file);
         }
-        int hosts = 0;
-        for (var part : backup.parts()) {
-            if (!part.name().equals(BackupObject.SNAPSHOT)) {
-                fetch.toStream(backup, part.name(), OutputStream.nullOutputStream());
-                hosts++;
-            }
+        for (var part : backup.hostParts()) {
+            // Fails for an incomplete part, which hostParts would skip.
+            fetch.manifest(backup, part.name());
         }
-        return result + (hosts == 0 ? "" : "; files of " + hosts + (hosts == 1 ? " host" : " hosts") + " are whole");
+        int hosts = fetch.hostParts(backup).size();
+        return result
+                + (hosts == 0 ? "" : "; the files of " + hosts + (hosts == 1 ? " host" : " hosts") + " are intact")
+                + "; " + authenticity(backup);
+    }
+
+    private String authenticity(Backup backup) {
+        if (fetch.checksSignatures()) {
+            return "every part is signed by an allowed signer";
+        }
+        var unsigned = backup.parts().stream()
+                .filter(part -> !part.signed())
+                .map(Part::name)
+                .toList();
+        return "its origin is not verified, because "
+                + (unsigned.isEmpty()
+                        ? "--allowed-signers was not given"
+                        : "there is no signature for " + String.join(", ", unsigned));
     }
 
     private static String snapshot(BackupManifest manifest, Path file) throws BadSnapshot, Contradiction {

@@ -28,6 +28,9 @@ public record Part(String name, Optional<StoredObject> data, Manifest manifest, 
     static Manifest read(byte[] json, BackupName backup, String part) {
         try {
             var manifest = BackupJson.manifest(json);
+            if (manifest.stored().size() < 0 || manifest.stored().plainSize() < 0) {
+                return new Manifest.Unreadable("it states a negative size");
+            }
             return manifest.backup().equals(backup.stem()) && manifest.part().equals(part)
                     ? new Manifest.Read(manifest)
                     : new Manifest.Unreadable("it describes " + manifest.backup() + "." + manifest.part());

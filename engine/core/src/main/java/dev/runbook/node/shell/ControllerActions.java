@@ -18,6 +18,7 @@ import dev.runbook.node.shell.wire.Deadline;
 import dev.runbook.node.shell.wire.FramedShell;
 import dev.runbook.node.shell.wire.ShellLost;
 import dev.runbook.node.shell.wire.Stopwatch;
+import dev.runbook.seal.LimitedInput;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -173,7 +174,10 @@ final class ControllerActions {
             TransferAction.FetchFile fetch, FileMeasurement measure, Path part, LongConsumer moved)
             throws IOException, NodeUnreachable, ShellLost {
         var digest = ScriptArguments.digest();
-        try (var bytes = NodeFile.open(node, fetch.path());
+        try (var bytes = new LimitedInput(
+                        NodeFile.open(node, fetch.path()),
+                        measure.size(),
+                        () -> new IOException(fetch.path() + " changed while it was fetched"));
                 var out = new CountingStream(new DigestOutputStream(FetchedFiles.create(part), digest), moved)) {
             bytes.transferTo(out);
         }

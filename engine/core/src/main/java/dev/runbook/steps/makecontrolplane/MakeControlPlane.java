@@ -1,5 +1,6 @@
 package dev.runbook.steps.makecontrolplane;
 
+import dev.runbook.facts.NewHost;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
@@ -11,11 +12,15 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
 import dev.runbook.step.WantedHost;
 import dev.runbook.step.WrittenParameter;
+import dev.runbook.steps.shared.HostFileReview;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Gives a host that has a container runtime, kubelet and kubeadm the files of a stacked control plane. */
 public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Parameters> {
@@ -39,7 +44,8 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
             @Doc("Without a backup: the host that leaves for this one, and whose files it gets.")
             Optional<String> replaces,
 
-            @Doc("Codes of problems to accept: old-site-answers, other-kubernetes, endpoint-leaves.")
+            @Doc("Codes of problems to accept: old-site-answers, other-kubernetes, endpoint-leaves,"
+                    + " unsigned-host-files.")
             List<String> allow) {
         public Parameters {
             address = address.filter(text -> !text.isEmpty());
@@ -84,11 +90,13 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var problems = context.site().problems().stream()
-                .map(problem -> ACCEPTABLE.contains(problem.code())
-                                && parameters.allow().contains(problem.code())
-                        ? problem.asWarning()
-                        : problem)
+        var problems = Stream.concat(
+                        reviewBackup(parameters, context).stream(),
+                        context.site().problems().stream()
+                                .map(problem -> ACCEPTABLE.contains(problem.code())
+                                                && parameters.allow().contains(problem.code())
+                                        ? problem.asWarning()
+                                        : problem))
                 .toList();
         if (problems.stream().anyMatch(Problem::isError)) {
             return new StepPlan.Refused(
@@ -115,15 +123,39 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
                     "add it to that group, so that restores stop its API server too"));
         }
         var made = host.get();
+        var manifests = new TreeMap<String, String>();
+        if (parameters.backup().isPresent()) {
+            made.predicted()
+                    .manifests()
+                    .orElseThrow()
+                    .manifests()
+                    .forEach(file -> manifests.put(file.path(), file.text()));
+        }
+        var notes = new ArrayList<>(List.of(
+                "node " + made.name() + " at " + made.address() + ", with the files of " + made.origin(),
+                "its API server's certificate is also for "
+                        + String.join(", ", made.certificates().apiNames())));
+        notes.addAll(HostFileReview.summarize(manifests));
         return new StepPlan.Planned(
                 new HostSetup(context, made).actions(),
                 Map.of("endpoint", made.endpoint()),
-                List.of(
-                        "node " + made.name() + " at " + made.address() + ", with the files of " + made.origin(),
-                        "its API server's certificate is also for "
-                                + String.join(", ", made.certificates().apiNames())),
-                List.of(),
+                notes,
+                HostFileReview.showInFull(manifests),
                 problems,
                 false);
+    }
+
+    private static List<Problem> reviewBackup(Parameters parameters, StepContext context) {
+        var host = context.site().host(context.host());
+        if (parameters.backup().isEmpty() || host.isEmpty()) {
+            return List.of();
+        }
+        var paths = host.get().files().stream().map(NewHost.Copied::path).toList();
+        return Stream.concat(
+                        HostFileReview.checkSignature(
+                                context.files(), parameters.backup().get(), parameters.allow())
+                                .stream(),
+                        HostFileReview.checkPaths(paths).stream())
+                .toList();
     }
 }

@@ -4,6 +4,7 @@ import dev.runbook.facts.ManifestFolder;
 import dev.runbook.model.ArchivedPath;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.KubeadmFiles;
+import dev.runbook.model.Problem;
 import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.ServiceAction;
@@ -13,6 +14,7 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.HostFileReview;
 import dev.runbook.steps.shared.RunFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +23,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The way of an archive's files to their places: unpacked beside them, where they have the right file system and label, and
@@ -94,7 +98,7 @@ final class Placement {
         return units.stream().filter(context.state()::unitRuns).toList();
     }
 
-    StepPlan plan(Path source, LocalFile file) {
+    StepPlan plan(Path source, LocalFile file, Map<String, String> manifestTexts, List<Problem> warnings) {
         // Beside the outermost folder, because there is one that exists.
         var sent = RunFolder.parent(
                         folders.isEmpty()
@@ -113,7 +117,11 @@ final class Placement {
         if (units) {
             actions.add(new ServiceAction.ReloadUnits(Direction.FORWARD));
         }
-        return new StepPlan.Planned(actions.list(), Map.of(), notes(), List.of(), List.of(), false);
+        var pods = new TreeMap<>(manifestTexts);
+        pods.keySet().removeIf(path -> !isManifest(path));
+        var notes = Stream.concat(notes().stream(), HostFileReview.summarize(pods).stream())
+                .toList();
+        return new StepPlan.Planned(actions.list(), Map.of(), notes, HostFileReview.showInFull(pods), warnings, false);
     }
 
     private void place(String archive, String folder, List<String> paths) {

@@ -1,5 +1,6 @@
 package dev.runbook.steps.restorepki;
 
+import dev.runbook.model.ArchivedPath;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
@@ -10,8 +11,10 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
+import dev.runbook.steps.shared.HostFileReview;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Places the files of a backup on a host that lost them. */
 public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
@@ -32,7 +35,10 @@ public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
             @Doc("place puts static pods' manifests into the kubelet's folder, as the last files; park puts them into"
                     + " the run's folder, from where start-etcd and start-apiserver of the same run take them.")
             @Default("place")
-            Manifests manifests) {}
+            Manifests manifests,
+
+            @Doc("Codes of problems to accept: unsigned-host-files.")
+            List<String> allow) {}
 
     public RestorePki() {
         super(
@@ -63,20 +69,23 @@ public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
                         "bad-archive",
                         archive + " cannot be restored: " + why,
                         "fetch the backup again, or use another one; nothing was changed"));
-            case HostFiles.Good(var paths) -> plan(parameters, context, archive, file.get(), paths);
+            case HostFiles.Good content -> plan(parameters, context, archive, file.get(), content);
         };
     }
 
     private static StepPlan plan(
-            Parameters parameters,
-            StepContext context,
-            Path archive,
-            LocalFile file,
-            List<dev.runbook.model.ArchivedPath> paths) {
-        var placement = new Placement(context, parameters.manifests(), paths);
+            Parameters parameters, StepContext context, Path archive, LocalFile file, HostFiles.Good content) {
+        var signature = HostFileReview.checkSignature(context.files(), archive, parameters.allow());
+        if (signature.filter(Problem::isError).isPresent()) {
+            return StepPlan.Refused.because(signature.get());
+        }
+        var paths = content.paths().stream().map(ArchivedPath::path).toList();
+        var warnings = Stream.concat(signature.stream(), HostFileReview.checkPaths(paths).stream())
+                .toList();
+        var placement = new Placement(context, parameters.manifests(), content.paths());
         var running = placement.running();
         return running.isEmpty()
-                ? placement.plan(archive, file)
+                ? placement.plan(archive, file, content.manifests(), warnings)
                 : new StepPlan.Refused(running.stream()
                         .map(unit -> Problem.on(
                                 context.host(),

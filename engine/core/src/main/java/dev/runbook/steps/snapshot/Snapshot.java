@@ -47,7 +47,8 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
     public record Parameters(
             @Doc("File to write: on this machine for via: tunnel, on the host for via: node. Or the store of this"
                     + " cluster's backups, as a URL: s3://bucket/prod, sftp://host/folder/prod,"
-                    + " file:///folder/prod. Default: in the run's own folder.")
+                    + " file:///folder/prod. With encrypt_to or sign_with, an absolute path is a store too."
+                    + " Default: in the run's own folder.")
             Optional<String> to,
 
             @Doc("For a store: who can decrypt the backup, as age public keys. Without one, whoever reads the store"
@@ -75,14 +76,25 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                         "with via: node, to is an absolute path on the host, not " + to.get());
             }
             encryptTo = List.copyOf(encryptTo);
-            boolean store = to.filter(BackupStem::isStore).isPresent();
-            if (store) {
+            if (isStore(to, via, encryptTo, signWith)) {
                 BackupStem.check(to.orElseThrow(), Optional.empty());
                 BackupStem.checkRecipients(encryptTo);
             } else if (!encryptTo.isEmpty() || signWith.isPresent()) {
                 throw new IllegalArgumentException(
-                        "encrypt_to and sign_with are for a store: set to to its URL, such as s3://bucket/prod");
+                        "encrypt_to and sign_with need a store in `to`, such as s3://bucket/prod, and via: tunnel");
             }
+        }
+
+        /** Returns the store that {@code to} names, or empty if it names a file. */
+        Optional<String> store() {
+            return to.filter(_ -> isStore(to, via, encryptTo, signWith)).map(store -> store.replaceFirst("/+$", ""));
+        }
+
+        /** A plain snapshot file is neither encrypted nor signed, so a path with either field is the directory of a store. */
+        private static boolean isStore(Optional<String> to, Via via, List<String> encryptTo, Optional<Path> signWith) {
+            return to.isPresent()
+                    && (BackupStem.isStore(to.get())
+                            || (via == Via.TUNNEL && (!encryptTo.isEmpty() || signWith.isPresent())));
         }
     }
 
@@ -126,7 +138,8 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
     public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return parameters
                 .to()
-                .filter(path -> parameters.via() == Via.TUNNEL && !BackupStem.isStore(path))
+                .filter(path ->
+                        parameters.via() == Via.TUNNEL && parameters.store().isEmpty())
                 .filter(path -> files.exists(Path.of(path)))
                 .map(path -> Problem.ofCall(
                         "snapshot-target-exists",
@@ -147,8 +160,8 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                 && MemberPreference.of(context.cluster().of(chosen.get())) == MemberPreference.LEADERLESS) {
             return NoSnapshot.leaderless(chosen.get());
         }
-        if (parameters.to().filter(BackupStem::isStore).isPresent()) {
-            return backUp(parameters, parameters.to().get(), context, chosen.get());
+        if (parameters.store().isPresent()) {
+            return backUp(parameters, parameters.store().get(), context, chosen.get());
         }
         // Of two clusters both are kept, which only this machine does.
         boolean staysThere = !context.snapshots().unread().isEmpty()

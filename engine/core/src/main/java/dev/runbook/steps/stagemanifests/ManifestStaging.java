@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Stages those earlier manifests that differ from the present ones. */
 record ManifestStaging(StepContext context, ManifestFolder folder) {
@@ -40,8 +41,13 @@ record ManifestStaging(StepContext context, ManifestFolder folder) {
         return new StepPlan.Planned(List.of(), SAME_ETCD, List.of(why), List.of(), List.of(), false);
     }
 
-    /** @param earlier texts by their pods */
-    StepPlan plan(Map<String, String> earlier, String source) {
+    /**
+     * Plans the staging.
+     *
+     * @param earlier the text of each manifest, by pod name
+     * @param sourceWarning a warning about where the manifests come from
+     */
+    StepPlan plan(Map<String, String> earlier, String source, Optional<Problem> sourceWarning) {
         var other = new LinkedHashMap<>(earlier);
         folder.byComponent().forEach((pod, present) -> other.remove(pod, present.text()));
         if (other.isEmpty()) {
@@ -54,7 +60,8 @@ record ManifestStaging(StepContext context, ManifestFolder folder) {
                     etcd == null ? SAME_ETCD : releaseOf(etcd),
                     List.of("from " + source + ": " + String.join(", ", other.keySet())),
                     List.of(),
-                    warnings(other),
+                    Stream.concat(sourceWarning.stream(), warnings(other).stream())
+                            .toList(),
                     false);
         } catch (ConfigProblem e) {
             return StepPlan.Refused.because(Problem.on(

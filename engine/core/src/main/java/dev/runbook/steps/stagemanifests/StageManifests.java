@@ -12,6 +12,7 @@ import dev.runbook.step.RunIdentity;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
+import dev.runbook.steps.shared.HostFileReview;
 import dev.runbook.steps.shared.RunFolder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,10 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
             String from,
 
             @Doc("A backup in a store, with the files of its hosts.")
-            Optional<Path> backup) {
+            Optional<Path> backup,
+
+            @Doc("Codes of problems to accept: unsigned-host-files.")
+            List<String> allow) {
         public Parameters {
             if (!List.of(BACKUP, KUBEADM, PRESENT).contains(from) && !RunIdentity.isId(from)) {
                 throw new IllegalArgumentException(
@@ -108,7 +112,14 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
                     own.source()
                             + " has no other manifests than the present ones, so it is not from before an upgrade");
         }
-        return new ManifestStaging(context, folder.get()).plan(own.texts(), own.source());
+        var signature = parameters
+                .backup()
+                .filter(_ -> parameters.from().equals(BACKUP))
+                .flatMap(backup -> HostFileReview.checkSignature(context.files(), backup, parameters.allow()));
+        if (signature.filter(Problem::isError).isPresent()) {
+            return StepPlan.Refused.because(signature.get());
+        }
+        return new ManifestStaging(context, folder.get()).plan(own.texts(), own.source(), signature);
     }
 
     private static StepPlan refused(StepContext context, String why) {

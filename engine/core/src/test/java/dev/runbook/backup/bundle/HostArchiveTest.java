@@ -48,6 +48,15 @@ class HostArchiveTest {
         assertThat(archive.paths().getFirst().attributes()).hasToString("0755 0:0");
     }
 
+    @Test
+    void dropsSetuidAndSetgidBits() throws IOException {
+        assertThat(read(Archives.file("/etc/kubernetes/notes", 06755, "text"))
+                        .paths()
+                        .getFirst()
+                        .attributes())
+                .hasToString("0755 0:0");
+    }
+
     static Stream<Arguments> refused() {
         return Stream.of(
                 Arguments.of("would leave its folder", Archives.file("/etc/kubernetes/../shadow", 0600, "x")),

@@ -14,7 +14,6 @@ import dev.runbook.seal.Identities;
 import dev.runbook.seal.SealFailure;
 import dev.runbook.store.folder.FolderStore;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -68,15 +67,15 @@ class BackupsInStoreTest {
         var signers = Optional.of(AllowedSigners.read(folder.resolve("key.pub")));
         var fetch = new BackupFetch(store, samples.identities(), signers, (_, _, _) -> {});
         var backup = find(new Choice.Newest(false));
-        assertThatThrownBy(() -> fetch.toStream(backup, "db", OutputStream.nullOutputStream()))
-                .hasMessageEndingWith(".db.json is not signed");
+        assertThatThrownBy(() -> fetch.manifest(backup, "db")).hasMessageEndingWith(".db.json is not signed");
 
         var manifest = folder.resolve("prod").resolve(NEW.stem() + ".db.json");
         call("ssh-keygen", "-q", "-Y", "sign", "-f", key.toString(), "-n", "runbook-backup", manifest.toString());
-        fetch.toStream(backup, "db", OutputStream.nullOutputStream());
+        var signed = find(new Choice.Newest(false));
+        fetch.manifest(signed, "db");
 
         Files.writeString(manifest, Files.readString(manifest).replace("3.5.16", "3.5.17"));
-        assertThatThrownBy(() -> fetch.toStream(backup, "db", OutputStream.nullOutputStream()))
+        assertThatThrownBy(() -> fetch.manifest(signed, "db"))
                 .isInstanceOf(SealFailure.class)
                 .hasMessageContaining("was changed");
     }
@@ -88,7 +87,8 @@ class BackupsInStoreTest {
         var check = verify(find(new Choice.Named(OLD, "db")));
         assertThat(check.result())
                 .isEqualTo("every page of the snapshot is whole, at revision 272; HashKV is 4067902620, as the member"
-                        + " reported; files of 1 host are whole");
+                        + " reported; the files of 1 host are intact; its origin is not verified, because there is"
+                        + " no signature for db, cp1");
         assertThat(check.passed()).isTrue();
 
         assertThat(find(new Choice.Newest(false)).name()).isEqualTo(NEW);

@@ -8,6 +8,8 @@ import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.snapshot.SampleSnapshots;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.model.Secret;
+import dev.runbook.node.Archives;
+import dev.runbook.node.Hashes;
 import dev.runbook.seal.Identities;
 import dev.runbook.seal.Recipients;
 import dev.runbook.seal.SealedOutput;
@@ -56,15 +58,18 @@ final class SampleBackups {
     }
 
     void addFiles(BackupName name) throws IOException, GeneralSecurityException {
-        var stored = put(name.stem() + ".cp1.tar.zst.age", new byte[10_000]);
-        publish(new BackupManifest(
-                1,
-                name.stem(),
-                "cp1",
-                name.taken(),
-                stored,
-                new BackupManifest.Files("cp1", "kubeadm", Map.of("/etc/kubernetes/pki/ca.key", "00")),
-                maker()));
+        publish(putFiles(name, "cp1", "the CA", true));
+    }
+
+    /** Stores the archive of a host with this CA certificate, and returns its manifest without storing it. */
+    BackupManifest putFiles(BackupName name, String host, String authority, boolean encrypted)
+            throws IOException, GeneralSecurityException {
+        var path = "/etc/kubernetes/pki/ca.crt";
+        var tar = Archives.of(List.of(Archives.file(path, 0644, authority)));
+        var object = name.stem() + "." + host + ".tar.zst";
+        var stored = encrypted ? put(object + ".age", tar) : put(object, tar, List.of());
+        var content = new BackupManifest.Files(host, "kubeadm", Map.of(path, Hashes.sha256(authority)));
+        return new BackupManifest(1, name.stem(), host, name.taken(), stored, content, maker());
     }
 
     BackupManifest.Stored putSnapshot(BackupName name) throws IOException, GeneralSecurityException {
@@ -103,13 +108,18 @@ final class SampleBackups {
     }
 
     private BackupManifest.Stored put(String name, byte[] plain) throws IOException, GeneralSecurityException {
+        return put(name, plain, List.of(recipient));
+    }
+
+    BackupManifest.Stored put(String name, byte[] plain, List<String> recipients)
+            throws IOException, GeneralSecurityException {
         var sealed = new ByteArrayOutputStream();
-        try (var out = SealedOutput.to(sealed, Recipients.of(List.of(recipient)))) {
+        try (var out = SealedOutput.to(sealed, Recipients.of(recipients))) {
             out.write(plain);
         }
         publish(name, sealed.toByteArray());
         return new BackupManifest.Stored(
-                name, sealed.size(), sha256(sealed.toByteArray()), plain.length, sha256(plain), List.of(recipient));
+                name, sealed.size(), sha256(sealed.toByteArray()), plain.length, sha256(plain), recipients);
     }
 
     private static String sha256(byte[] bytes) throws GeneralSecurityException {

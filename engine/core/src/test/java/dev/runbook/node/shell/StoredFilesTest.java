@@ -122,6 +122,29 @@ class StoredFilesTest {
                 .contains("it does not come from s3://bucket/prod/a.zst", "apply without --no-download");
     }
 
+    @Test
+    void stopsDownloadThatExpandsBeyondTheExpectedSize() throws Exception {
+        var packed = new ByteArrayOutputStream();
+        try (var compressing = SealedOutput.to(packed, Recipients.of(List.of()))) {
+            compressing.write(new byte[5_000_000]);
+        }
+        var server = serve(packed.toByteArray(), packed.size(), new ArrayList<>());
+        try {
+            var result = perform(new byte[1000], server.getAddress().getPort(), folder.resolve("not-downloaded"));
+
+            try (var files = Files.list(folder)) {
+                assertThat(files.filter(Files::isRegularFile))
+                        .allMatch(file -> file.toFile().length() <= 1000);
+            }
+            assertThat(result)
+                    .isInstanceOf(ActionResult.Failed.class)
+                    .asString()
+                    .contains("more than the expected 1000 bytes");
+        } finally {
+            server.stop(0);
+        }
+    }
+
     private record Addresses(Address one) implements BackupWriter {
         @Override
         public Optional<Address> addressOf(StoredFile file) {

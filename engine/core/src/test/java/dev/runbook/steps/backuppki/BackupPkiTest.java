@@ -3,14 +3,18 @@ package dev.runbook.steps.backuppki;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.ClusterFacts;
+import dev.runbook.model.action.BackupAction;
 import dev.runbook.plan.Planner;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
 import dev.runbook.text.ProblemText;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,5 +35,26 @@ class BackupPkiTest {
                         Planner.Result.Refused.class,
                         refused -> assertThat(ProblemText.of(refused.problems(), false))
                                 .contains("db is the part with the snapshot", "another name in the inventory"));
+    }
+
+    @Test
+    void offsiteBackupSignsEveryPartAndAcceptsDirectoryAsStore(@TempDir Path directory) throws IOException {
+        var key = Files.createFile(directory.resolve("signing.key"));
+
+        var plan = SamplePlans.planned(new SamplePlans(directory, SampleFacts.stacked())
+                .shipped(
+                        "backup-offsite.yml",
+                        "to=/srv/backups/prod/",
+                        "encrypt_to=age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq",
+                        "sign_with=" + key));
+
+        assertThat(plan.steps().stream()
+                        .flatMap(step -> step.hosts().values().stream())
+                        .flatMap(host -> host.actions().stream())
+                        .filter(BackupAction.class::isInstance)
+                        .map(action -> ((BackupAction) action).target()))
+                .hasSize(4)
+                .allMatch(target -> target.store().equals("/srv/backups/prod"))
+                .allMatch(target -> target.signingKey().equals(Optional.of(key)));
     }
 }

@@ -40,7 +40,8 @@ class RestorePkiTest {
                 Archives.file("/etc/kubernetes/admin.conf", 0600, "x"),
                 Archives.file("/usr/lib/systemd/system/kubelet.service", 0644, "x")));
         Files.write(folder.resolve("cp1.tar"), tar);
-        return new SamplePlans(folder, facts).steps("- restore-pki: {from: " + folder + fields + "}\n");
+        return new SamplePlans(folder, facts)
+                .steps("- restore-pki: {allow: [unsigned-host-files], from: " + folder + fields + "}\n");
     }
 
     /** cp1 with a new disk, on which the packages are installed and nothing runs. */

@@ -40,7 +40,9 @@ public final class QueryAnswers {
                 case Query.Stat(var path) -> pathInfo(text.strip().split(" ", 8));
                 case Query.Place _ -> place(text.split("\0", 2));
                 case Query.ReadText(var path, var maximum) -> content(path, bytes, maximum);
-                case Query.ReadBlocks _ -> new Answer.Content(ByteBuffer.wrap(unpacked(bytes)));
+                case Query.ReadBlocks blocks ->
+                    new Answer.Content(ByteBuffer.wrap(
+                            unpacked(bytes, Math.multiplyExact(blocks.count(), Query.ReadBlocks.BLOCK))));
                 case Query.ServedCertificates _ -> new Answer.Text(text);
                 case Query.StartersOf _ ->
                     new Answer.Names(fields(text).stream().distinct().sorted().toList());
@@ -112,10 +114,10 @@ public final class QueryAnswers {
     }
 
     /** The first byte says how the others were sent. */
-    private static byte[] unpacked(byte[] sent) {
+    private static byte[] unpacked(byte[] sent, int maximum) {
         var content = new ByteArrayInputStream(sent, 1, sent.length - 1);
         try (var bytes = sent[0] == 'z' ? new GZIPInputStream(content) : content) {
-            return bytes.readAllBytes();
+            return bytes.readNBytes(maximum);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

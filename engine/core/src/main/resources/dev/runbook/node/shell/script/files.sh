@@ -237,6 +237,7 @@ rb_unpack_folder() { # archive path
     rb_parent "$2"
     [ -d "$rb_folder" ] || rb_refuse "the folder $rb_folder is not there"
     tar --extract --file="$1" --directory=/ --no-recursion -- "${2#/}"
+    chmod ug-s -- "$2"
     sync "$rb_folder"
 }
 
@@ -262,6 +263,8 @@ rb_unpack_files() { # archive into path...
         rm -rf -- "$rb_into.part"
         exit 1
     }
+    # A backup must not create setuid or setgid files. Until here, only root can enter the directory.
+    find "$rb_into.part" -type f -exec chmod ug-s {} +
     sync "$rb_into.part"
     # shellcheck disable=SC2033,SC2086 # the program itself; one option, or none
     find "$rb_into.part" -type f -exec sync $rb_datasync {} +

@@ -75,8 +75,9 @@ AUTHORITY
 # connection, and after 30 s without a byte.
 rb_take() { # path seconds address packing name size key
     if [ "$4" != none ] && ! rb_has "$4"; then rb_fail "$4 is missing here"; fi
-    rb_fetch "$@" 2>"$1.part.said" 3<&- 4>&- | rb_unpack "$4" >"$1.part" 3<&- 4>&- &
+    rb_fetch "$@" 2>"$1.part.said" 3<&- 4>&- | rb_unpack_limited "$4" "$6" >"$1.part" 3<&- 4>&- &
     rb_arrive "$1" $! 5 'verify return:1'
+    rb_reject_oversized "$1" "$6"
     # In place of a file that it cannot read a server sends a sentence.
     [ "$(stat -c %s -- "$1.part")" = "$6" ] || rb_fail "it did not come whole from $3"
     sync "$1.part"
@@ -88,10 +89,22 @@ rb_load() { # path seconds size address authority
     for rb_each in curl zstd; do
         rb_has "$rb_each" || rb_fail "$rb_each is missing here"
     done
-    rb_download "$2" "$4" "$5" 2>/dev/null 3<&- 4>&- | rb_unpack zstd >"$1.part" 2>/dev/null 3<&- 4>&- &
+    rb_download "$2" "$4" "$5" 2>/dev/null 3<&- 4>&- | rb_unpack_limited zstd "$3" >"$1.part" 2>/dev/null 3<&- 4>&- &
     rb_arrive "$1" $! 30
+    rb_reject_oversized "$1" "$3"
     [ "$(stat -c %s -- "$1.part")" = "$3" ] || rb_fail "this host does not reach the store, or the file broke off"
     sync "$1.part"
+}
+
+# Stops one byte after the expected size, because the file is written to the disk that etcd uses.
+rb_unpack_limited() { # zstd|gzip|none size
+    rb_unpack "$1" | head -c "$(($2 + 1))"
+}
+
+rb_reject_oversized() { # path size
+    [ "$(stat -c %s -- "$1.part")" -gt "$2" ] || return 0
+    rm -f -- "$1.part"
+    rb_fail "the download expands to more than the expected $2 bytes, and was stopped"
 }
 
 rb_download() { # seconds address authority

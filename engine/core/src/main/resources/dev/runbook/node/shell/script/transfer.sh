@@ -126,17 +126,17 @@ rb_pack() { # how-many-needed path...
     # Its length must be known before its first byte. Unlinked at once, because it holds private keys.
     rb_archive=$(mktemp /run/runbook-XXXXXXXX 2>/dev/null) || rb_archive=$(mktemp)
     exec 5<>"$rb_archive"
+    rm -f -- "$rb_archive"
+    rb_archive=/proc/self/fd/5
     rb_errors=
     for _ in 1 2 3; do
         if rb_errors=$(rb_write_archive "$@" 2>&1); then
-            rb_size=$(stat -c %s -- "$rb_archive")
-            rm -f -- "$rb_archive"
+            rb_size=$(stat -L -c %s -- "$rb_archive")
             rb_mark data "$rb_size"
             cat <&5 >&4
             return 0
         fi
     done
-    rm -f -- "$rb_archive"
     rb_fail "tar cannot pack the files: $rb_errors"
 }
 

@@ -1,0 +1,100 @@
+package dev.runbook.steps.shared;
+
+import dev.runbook.model.HostProfile;
+import dev.runbook.model.KubeadmFiles;
+import dev.runbook.model.Problem;
+import dev.runbook.needs.PodSummary;
+import dev.runbook.step.LocalFiles;
+import dev.runbook.step.SignatureStatus;
+import dev.runbook.step.StepPlan;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reviews the files that a step takes from a backup to a host. Manifests and units run as root, so anyone who can choose these files
+ * controls the host. Encryption does not prevent that, because the public key is no secret.
+ */
+public final class HostFileReview {
+    /** The code of the problem that the {@code allow} field of a step can accept. */
+    public static final String UNSIGNED = "unsigned-host-files";
+
+    private static final List<String> USUAL_PATHS = Stream.concat(
+                    Stream.of(KubeadmFiles.FOLDER),
+                    Stream.of(HostProfile.values())
+                            .flatMap(profile -> Stream.concat(profile.needed().stream(), profile.optional().stream())))
+            .toList();
+
+    private static final Pattern USUAL_UNIT = Pattern.compile(
+            "(/etc|/lib|/usr/lib|/usr/local/lib)/systemd/system/(kubelet|etcd|k3s|rke2-server)\\.service(\\.d(/[^/]+)?)?");
+
+    /** The value of an environment variable can be a credential, whatever the name of the variable is. */
+    private static final Pattern VARIABLE_VALUE = Pattern.compile("(?m)(\\bvalue\"?:[ \\t]*)\\S.*");
+
+    private HostFileReview() {}
+
+    /**
+     * Returns an error unless an allowed signer signed the files, or a warning if {@code allow} accepts unchecked files.
+     *
+     * @param source the snapshot of a backup in a store, or the archive of one host on the controller
+     */
+    public static Optional<Problem> checkSignature(LocalFiles files, Path source, List<String> allow) {
+        return switch (files.signatureOf(source)) {
+            case SignatureStatus.Valid() -> Optional.empty();
+            case SignatureStatus.Invalid(var reason, var hint) ->
+                Optional.of(Problem.ofCall("bad-signature", reason, hint));
+            case SignatureStatus.NotChecked() -> {
+                var problem = Problem.ofCall(
+                        UNSIGNED,
+                        "no signature was checked for the host files of the backup. Anyone who can write to the store"
+                                + " can use these files to run commands as root on the hosts",
+                        "pass --allowed-signers FILE with the public key of the backup's sign_with key. If the backup"
+                                + " is not signed and you trust the store, pass -e allow=" + UNSIGNED);
+                yield Optional.of(allow.contains(UNSIGNED) ? problem.asWarning() : problem);
+            }
+        };
+    }
+
+    /** Returns a warning that lists the paths that are not in the directories of Kubernetes and etcd. */
+    public static Optional<Problem> checkPaths(Collection<String> paths) {
+        var unusual = paths.stream()
+                .filter(path -> !isUsual(path) && paths.stream().noneMatch(other -> other.startsWith(path + "/")))
+                .sorted()
+                .toList();
+        return unusual.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Problem.ofCall(
+                                "unusual-host-files",
+                                "the backup writes outside the usual directories of Kubernetes and etcd: "
+                                        + String.join(", ", unusual),
+                                "continue only if the old hosts had these files")
+                        .asWarning());
+    }
+
+    private static boolean isUsual(String path) {
+        return USUAL_PATHS.stream().anyMatch(usual -> path.equals(usual) || path.startsWith(usual + "/"))
+                || USUAL_UNIT.matcher(path).matches();
+    }
+
+    /** Returns plan notes that say what each manifest runs and mounts. The manifests are given by path. */
+    public static List<String> summarize(SortedMap<String, String> manifests) {
+        return manifests.entrySet().stream()
+                .flatMap(manifest -> PodSummary.describe(manifest.getValue()).stream()
+                        .map(line -> RunFolder.name(manifest.getKey()) + " " + line))
+                .toList();
+    }
+
+    /** Returns each manifest as a new file for the plan, without the values of environment variables. */
+    public static List<StepPlan.FileDiff> showInFull(SortedMap<String, String> manifests) {
+        return manifests.entrySet().stream()
+                .map(manifest -> new StepPlan.FileDiff(
+                        manifest.getKey(),
+                        "",
+                        VARIABLE_VALUE.matcher(manifest.getValue()).replaceAll("$1********")))
+                .toList();
+    }
+}

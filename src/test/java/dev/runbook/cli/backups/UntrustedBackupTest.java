@@ -1,0 +1,68 @@
+package dev.runbook.cli.backups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.Program;
+import dev.runbook.cli.testing.ProgramResult;
+import dev.runbook.cli.testing.SampleStore;
+import dev.runbook.cli.testing.SigningKey;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** The command line treats everything that comes from a store as untrusted input. */
+@ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
+class UntrustedBackupTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void restorePkiVerifiesTheSignatureOfFetchedFiles() throws Exception {
+        var store = SampleStore.make(directory);
+        var signer = SigningKey.create(directory);
+        store.addHostFiles(store.add(Instant.parse("2024-01-01T00:00:00Z"), "namespace"), "cp1", signer);
+        var files = directory.resolve("files");
+        var allowed = signer.publicKey().toString();
+        run(
+                        "backups",
+                        "fetch",
+                        store.folder().toString(),
+                        "--files",
+                        files.toString(),
+                        "--identity",
+                        store.identity().toString())
+                .expect(ExitCode.DONE);
+
+        assertThat(planRestorePki(files).expect(ExitCode.PREFLIGHT).stderr()).contains("error[unsigned-host-files]");
+        planRestorePki(files, "-e", "allow=unsigned-host-files").expect(ExitCode.DONE);
+        planRestorePki(files, "--allowed-signers", allowed).expect(ExitCode.DONE);
+
+        Files.write(files.resolve("cp1.tar"), new byte[512], StandardOpenOption.APPEND);
+        assertThat(planRestorePki(files, "--allowed-signers", allowed)
+                        .expect(ExitCode.PREFLIGHT)
+                        .stderr())
+                .contains("error[bad-signature]", "cp1.tar is not the archive");
+    }
+
+    private ProgramResult planRestorePki(Path files, String... more) {
+        var inventory = Program.home().resolve("inventory/simulated.yml").toString();
+        var runbook = Program.shipped("restore-pki.yml").toString();
+        return run(Stream.concat(
+                        Stream.of("plan", runbook, "-i", inventory, "--limit", "cp1", "-e", "from=" + files),
+                        Stream.of(more))
+                .toArray(String[]::new));
+    }
+
+    private ProgramResult run(String... arguments) {
+        return new Program(directory.resolve("state")).run(arguments);
+    }
+}
