@@ -7,7 +7,7 @@
 # These are two runs. The first one, backup.yml, saves a snapshot with all the history. The plan of the second one shows from it what
 # fills the database, and is refused where only a larger quota helps.
 #
-# kubeadm writes etcd's manifest anew at its next upgrade: add a raised quota to etcd.local.extraArgs of its ClusterConfiguration.
+# On a kubeadm cluster, the run also records a raised quota in the ConfigMap kubeadm-config.
 name: Make room in a full etcd
 hosts: etcd
 

@@ -12,8 +12,7 @@
 #   * Once all members run the new MINOR, the cluster's version follows within seconds, and the old release does not start any more. A
 #     rollback asks for that first, and leaves all members on the new release then.
 #   * After the commit, `runbook revert RUN` leads back by runbooks/downgrade-etcd.yml.
-#   * kubeadm writes the image of its own release at its next upgrade: for its clusters, upgrade Kubernetes instead where that brings
-#     the etcd that you want.
+#   * On a kubeadm cluster, the run pins the image in the ConfigMap kubeadm-config, so that `kubeadm upgrade` keeps it.
 name: Upgrade etcd
 hosts: etcd
 

@@ -42,6 +42,7 @@ class HintsTest {
     /** Options of other programs: etcd and its tools, Kubernetes, kubectl, k3s, crictl, sops and the shell's. */
     private static final Set<String> FOREIGN = Set.of(
             "--add-age",
+            "--patches",
             "--field-manager",
             "--server-side",
             "--for",

@@ -49,6 +49,7 @@ class ArchitectureTest {
             Map.entry("undelete", new String[] {"etcd", "browse"}),
             Map.entry("discover", new String[] {"model", "facts", "etcd", "node", "survey"}),
             Map.entry("plan", new String[] {"model", "facts", "step", "load"}),
+            Map.entry("kubeadm", new String[] {"model", "facts", "step", "steps.shared", "plan", "etcd", "node"}),
             Map.entry("journal", new String[] {"model", "json"}),
             Map.entry("recorded", new String[] {"model", "facts", "etcd", "json"}),
             Map.entry("text", new String[] {"model", "step", "plan"}),

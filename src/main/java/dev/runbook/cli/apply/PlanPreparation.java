@@ -14,6 +14,7 @@ import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.Fingerprint;
 import dev.runbook.journal.RunEvent;
+import dev.runbook.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.lint.Linter;
 import dev.runbook.load.Loaded;
 import dev.runbook.load.Loader;
@@ -229,7 +230,8 @@ public final class PlanPreparation {
                 .survey(InputFiles.wantedHosts(loaded));
         return switch (Planner.plan(loaded, all, site, run, snapshots, files, leftOut)) {
             case Planner.Result.Refused(var problems) -> stopped(fleet, problems);
-            case Planner.Result.Planned(var plan) -> {
+            case Planner.Result.Planned(var ofRunbook) -> {
+                var plan = KubeadmConfigUpdate.addTo(ofRunbook, List.of(), fleet);
                 var stores = SimulatedNodes.of(fleet) ? List.<Problem>of() : BackupPlaces.problems(plan, connections);
                 if (!stores.isEmpty()) {
                     yield stopped(fleet, stores);

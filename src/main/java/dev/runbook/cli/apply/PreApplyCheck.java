@@ -2,6 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.execute.Executor;
 import dev.runbook.execute.RunOutcome;
+import dev.runbook.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.model.Failure;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.PlannedStep;
@@ -26,6 +27,10 @@ record PreApplyCheck(PlanPreparation.Result.Ready ready, Clock clock, RunView vi
         var used = ready.saved() ? RunsOnNodes.begun(ready.fleet(), plan.run().id()) : List.<RunOutcome.Leftover>of();
         if (!used.isEmpty() || needed(plan) == NeededFacts.LOGIN) {
             return used;
+        }
+        var edited = KubeadmConfigUpdate.findStaleHost(plan, ready.fleet());
+        if (edited.isPresent()) {
+            return List.of(reason(edited.get(), "the ConfigMap kube-system/kubeadm-config has changed"));
         }
         var answered = view.checks(ready.fleet().nodes().keySet());
         return switch (ClusterSurvey.survey(ready.fleet(), plan.facts().groups(), clock, needed(plan), answered)) {

@@ -11,6 +11,7 @@ public final class KubeadmFiles {
     public static final String PKI = FOLDER + "/pki";
     public static final String MANIFESTS = FOLDER + "/manifests";
     public static final String API_SERVER = MANIFESTS + "/kube-apiserver.yaml";
+    public static final String ADMIN = FOLDER + "/admin.conf";
     public static final String KUBELET = "/var/lib/kubelet/config.yaml";
 
     /** The same on every host of a control plane. */

@@ -74,4 +74,12 @@ public sealed interface Query {
             servers = List.copyOf(servers);
         }
     }
+
+    /**
+     * The ClusterConfiguration in the ConfigMap {@code kube-system/kubeadm-config}: {@link Answer.Text}. {@link Answer.Missing} if the
+     * node has no {@code admin.conf} or the cluster has no such ConfigMap, and {@link Answer.Refused} if kubectl is missing or fails.
+     *
+     * @param server URL of the node's own API server
+     */
+    record KubeadmConfig(String server) implements Query {}
 }

@@ -1,6 +1,7 @@
 package dev.runbook.plan;
 
 import dev.runbook.facts.ClusterFacts;
+import dev.runbook.model.NodeState;
 import dev.runbook.model.Problem;
 import dev.runbook.step.RunIdentity;
 import java.util.LinkedHashSet;
@@ -31,5 +32,16 @@ public record Plan(
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
                 .anyMatch(action -> action.mutates());
+    }
+
+    /** Returns the state of a host that the plan predicts after its last step. */
+    public NodeState finalState(String host) {
+        var state = InitialState.of(facts.of(host));
+        for (var step : steps) {
+            for (var action : step.actionsOn(host)) {
+                state = action.after(state);
+            }
+        }
+        return state;
     }
 }

@@ -100,7 +100,7 @@ record SurveyedHost(
                         .orElse(new Answer.Missing());
             case Query.ReadBlocks _ -> new Answer.Missing();
             case Query.ListFolder(var path) -> names(path + "/");
-            case Query.ProcessorWait _, Query.ServedCertificates _ -> new Answer.Missing();
+            case Query.ProcessorWait _, Query.ServedCertificates _, Query.KubeadmConfig _ -> new Answer.Missing();
             case Query.StartersOf(var program) ->
                 new Answer.Names(units.entrySet().stream()
                         .filter(unit -> unit.getValue().contains("path=/usr/bin/" + program + " ;"))

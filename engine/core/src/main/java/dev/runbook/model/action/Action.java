@@ -25,6 +25,7 @@ public sealed interface Action
                 MaintenanceAction,
                 ScratchAction,
                 RunProgram,
+                ReplaceKubeadmConfig,
                 Await {
     /** One line for plans, progress and messages. */
     String describe();

@@ -4,6 +4,7 @@ import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Probe;
+import dev.runbook.model.UrlHost;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,6 +30,10 @@ public record ApiServerAddress(String host, int port, String authorityFile, Opti
                         server.flag("kubelet-client-certificate")
                                 .flatMap(certificate -> server.flag("kubelet-client-key")
                                         .map(key -> new EtcdAccess.Identity(certificate, key)))));
+    }
+
+    public String url() {
+        return "https://" + UrlHost.of(host) + ":" + port;
     }
 
     public Probe.HttpsOk ready() {

@@ -116,14 +116,7 @@ final class ServersPlanning {
                                 context.facts().manifests().orElseThrow(),
                                 ControlPlaneComponent.API_SERVER,
                                 text -> ConfigEdit.withFlags(text, Map.of(FLAG, wanted.toString()))));
-        return new StepPlan.Planned(
-                actions.list(),
-                Map.of(),
-                List.of("`kubeadm upgrade` writes this flag anew from etcd.external.endpoints of the ConfigMap"
-                        + " kube-system/kubeadm-config: change it there too"),
-                edit.diffs(),
-                List.of(),
-                false);
+        return new StepPlan.Planned(actions.list(), Map.of(), List.of(), edit.diffs(), List.of(), false);
     }
 
     private Optional<MemberFacts> member(String host) {

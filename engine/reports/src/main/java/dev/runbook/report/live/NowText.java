@@ -11,6 +11,7 @@ import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
 import dev.runbook.model.action.ServiceAction;
@@ -60,6 +61,7 @@ final class NowText {
             case ScratchAction.StartScratchMember start -> "starting " + start.name();
             case ScratchAction.AwaitScratchMembers await -> "waiting for " + String.join(", ", await.names());
             case ScratchAction.RemoveScratch remove -> "deleting " + remove.folder();
+            case ReplaceKubeadmConfig _ -> "updating the ConfigMap kube-system/kubeadm-config";
             case RunProgram run -> "running `" + String.join(" ", run.argv()) + "`";
             case FileAction.MovePath move -> "moving " + move.from();
             // Milliseconds each, so these are read only where a disk or a node hangs.

@@ -9,6 +9,7 @@ import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
 import dev.runbook.model.action.ServiceAction;
@@ -128,6 +129,7 @@ final class StepEstimate {
             case ServiceAction.StartUnit _, ServiceAction.RestartUnit _, ServiceAction.ReloadUnits _ ->
                 FILE_ACTION.multipliedBy(8);
             case FileAction _,
+                    ReplaceKubeadmConfig _,
                     RunProgram _,
                     TransferAction _,
                     BackupAction _,

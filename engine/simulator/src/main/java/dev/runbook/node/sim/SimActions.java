@@ -9,6 +9,7 @@ import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
 import dev.runbook.model.action.ServiceAction;
@@ -50,6 +51,7 @@ final class SimActions {
             case ContainerAction.StopContainers stop -> node.services.kubelet().stop(stop, half, node::passes);
             case ContainerAction.EndContainers end -> node.services.kubelet().end(end, half, node::passes);
             case RunProgram program -> node.programs().run(program, node.run() + "/" + number);
+            case ReplaceKubeadmConfig replace -> node.cluster().kubeadmConfig().replace(node, replace);
             case Await _ -> throw new IllegalArgumentException("a node waits itself");
         };
     }

@@ -48,6 +48,7 @@ public final class SimCluster {
     private final SimTime time;
     private final SimSnapshots snapshots;
     private final SimScratch scratch = new SimScratch();
+    private final SimKubeadmConfig kubeadmConfig = new SimKubeadmConfig();
 
     SimCluster(String oldCluster, int size, int hosts, SimTime time, SimSnapshots snapshots) {
         this.time = time;
@@ -81,6 +82,10 @@ public final class SimCluster {
     /** The one clock of all nodes. */
     public SimTime time() {
         return time;
+    }
+
+    public SimKubeadmConfig kubeadmConfig() {
+        return kubeadmConfig;
     }
 
     SimScratch scratch() {

@@ -51,6 +51,7 @@ final class SimQueries {
                         .map(found -> SimMemberFiles.blocks(found.content().getBytes(StandardCharsets.UTF_8), read))
                         .orElse(new Answer.Missing());
             case Query.ProcessorWait _, Query.ServedCertificates _ -> new Answer.Missing();
+            case Query.KubeadmConfig _ -> node.cluster().kubeadmConfig().read(node);
             case Query.StartersOf(var program) ->
                 new Answer.Names(node.seeded().units().entrySet().stream()
                         .filter(unit ->

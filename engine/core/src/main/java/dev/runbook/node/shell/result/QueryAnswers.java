@@ -43,7 +43,7 @@ public final class QueryAnswers {
                 case Query.ReadBlocks blocks ->
                     new Answer.Content(ByteBuffer.wrap(
                             unpacked(bytes, Math.multiplyExact(blocks.count(), Query.ReadBlocks.BLOCK))));
-                case Query.ServedCertificates _ -> new Answer.Text(text);
+                case Query.ServedCertificates _, Query.KubeadmConfig _ -> new Answer.Text(text);
                 case Query.StartersOf _ ->
                     new Answer.Names(fields(text).stream().distinct().sorted().toList());
                 case Query.ListFolder(var path) ->

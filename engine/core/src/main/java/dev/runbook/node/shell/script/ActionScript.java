@@ -9,12 +9,14 @@ import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
 import dev.runbook.model.action.ServiceAction;
 import dev.runbook.model.action.TransferAction;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** An action as one call of a function of the prelude, rendered by its family. */
 public final class ActionScript {
@@ -40,6 +42,7 @@ public final class ActionScript {
             case ServiceAction service -> service(service);
             case ContainerAction container -> container(container);
             case RunProgram program -> program(program);
+            case ReplaceKubeadmConfig replace -> kubeadmConfig(replace);
             case Await await -> await(await);
         };
     }
@@ -102,6 +105,15 @@ public final class ActionScript {
                 program.workingFolder().orElse("")));
         words.addAll(program.argv());
         return words;
+    }
+
+    private static List<String> kubeadmConfig(ReplaceKubeadmConfig replace) {
+        var patch = JsonNodeFactory.instance.arrayNode();
+        var path = "/data/ClusterConfiguration";
+        patch.addObject().put("op", "test").put("path", path).put("value", replace.before());
+        patch.addObject().put("op", "replace").put("path", path).put("value", replace.after());
+        return List.of(
+                "rb_replace_kubeadm_config", replace.server(), replace.before(), replace.after(), patch.toString());
     }
 
     private static List<String> await(Await await) {

@@ -9,6 +9,7 @@ import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
 import dev.runbook.model.action.ServiceAction;
@@ -46,6 +47,7 @@ public sealed interface ActionWorker {
                     ScratchAction _,
                     ServiceAction _,
                     ContainerAction _,
+                    ReplaceKubeadmConfig _,
                     RunProgram _ -> new OnNode();
         };
     }

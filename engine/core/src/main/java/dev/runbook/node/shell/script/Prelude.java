@@ -21,6 +21,7 @@ public final class Prelude {
                     "etcd",
                     "membership",
                     "maintenance",
+                    "kubeadm",
                     "scratch",
                     "services",
                     "containers",

@@ -36,6 +36,7 @@ public final class QueryScript {
             case Query.ServedCertificates(var servers) ->
                 Stream.concat(Stream.of("rb_served_certificates"), servers.stream())
                         .toList();
+            case Query.KubeadmConfig(var server) -> List.of("rb_kubeadm_config", server);
             case Query.StartersOf(var program) -> List.of("rb_starters_of", program);
             case Query.ProcessorWait(var program) -> List.of("rb_processor_wait", program);
             case Query.ListFolder(var path) -> List.of("rb_list_folder", ScriptArguments.path(path));

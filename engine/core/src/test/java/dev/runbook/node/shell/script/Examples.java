@@ -20,6 +20,7 @@ import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.RunProgram.ProgramEffect;
 import dev.runbook.model.action.ScratchAction;
@@ -91,6 +92,7 @@ final class Examples {
                 new EtcdDataAction.SaveSnapshot(HOST, ACCESS, "/var/snap.db", MINUTE),
                 new EtcdDataAction.SaveSnapshot(IMAGE, ACCESS, "/var/snap.db", MINUTE),
                 new EtcdDataAction.ChangeKeys(IMAGE, ACCESS, Map.of("/a", "{\"b\": 1}"), List.of("/c")),
+                new ReplaceKubeadmConfig("https://10.0.0.1:6443", "a: 1\n", "a: \"2\"\n"),
                 new MembershipAction.AddLearner(through(HOST), "etcd4", List.of("https://10.0.0.4:2380")),
                 new MembershipAction.PromoteLearner(through(IMAGE), "etcd4", List.of("https://10.0.0.4:2380"), MINUTE),
                 new MembershipAction.RemoveAdded(through(HOST), "etcd4", List.of("https://10.0.0.4:2380")),
@@ -207,6 +209,7 @@ final class Examples {
                 new Query.StartersOf("etcd"),
                 new Query.ProcessorWait("etcd"),
                 new Query.ServedCertificates(List.of("10.0.0.1:6443")),
+                new Query.KubeadmConfig("https://10.0.0.1:6443"),
                 new Query.FreeSpace("/a"),
                 new Query.TreeSize("/a"),
                 new Query.ReadBlocks("/a", 2, 3),

@@ -8,6 +8,7 @@ import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
 import dev.runbook.model.action.ServiceAction;
@@ -96,7 +97,7 @@ public record SimDelays(
             case TransferAction.FetchFile _ -> fileAct;
             case TransferAction.StreamSnapshot _, EtcdDataAction.SaveSnapshot _, EtcdDataAction.ChangeKeys _ -> save;
             case BackupAction _ -> save;
-            case MembershipAction _, MaintenanceAction _ -> fileAct;
+            case MembershipAction _, MaintenanceAction _, ReplaceKubeadmConfig _ -> fileAct;
             case EtcdDataAction.RestoreData _ -> restore;
             case EtcdDataAction.RemoveRestored _ -> fileAct;
             case ScratchAction.AwaitScratchMembers _ -> unitStarts;

@@ -1,0 +1,219 @@
+package dev.runbook.kubeadm;
+
+import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.facts.HostFacts;
+import dev.runbook.facts.NewSite;
+import dev.runbook.model.Answer;
+import dev.runbook.model.KubeadmFiles;
+import dev.runbook.model.Problem;
+import dev.runbook.model.Query;
+import dev.runbook.model.action.Action;
+import dev.runbook.model.action.EtcdDataAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
+import dev.runbook.node.NodeSet;
+import dev.runbook.node.NodeUnreachable;
+import dev.runbook.plan.HostPlan;
+import dev.runbook.plan.Plan;
+import dev.runbook.plan.PlannedStep;
+import dev.runbook.step.StepPlan;
+import dev.runbook.steps.shared.ApiServerAddress;
+import dev.runbook.steps.shared.ControlPlaneComponent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Adds a last step to a plan that records the run's changes in kubeadm's ClusterConfiguration. kubeadm generates manifests and certificates
+ * from that configuration, so its next upgrade or join would otherwise undo the changes.
+ *
+ * <p>The step is derived from the plan, so custom runbooks get it too. It comes last because only then are the changes verified and the
+ * cluster writable. The ConfigMap is read only if the plan changes a setting. A change that cannot be recorded becomes a warning, which is
+ * repeated at the end of the run.
+ */
+public final class KubeadmConfigUpdate {
+    private static final String STEP_TYPE = "update-kubeadm-config";
+    private static final String CONFIG_MAP = "kube-system/kubeadm-config";
+    private static final String EDIT = "`kubectl -n kube-system edit configmap kubeadm-config`";
+    private static final Duration READ_DEADLINE = Duration.ofSeconds(30);
+
+    private final Plan plan;
+    private final NodeSet nodes;
+    private final List<PlannedStep> steps;
+    private final List<Problem> warnings;
+
+    private KubeadmConfigUpdate(Plan plan, NodeSet nodes) {
+        this.plan = plan;
+        this.nodes = nodes;
+        this.steps = new ArrayList<>(plan.steps());
+        this.warnings = new ArrayList<>(plan.warnings());
+    }
+
+    /**
+     * Returns the plan with the step, or with warnings. Clusters that kubeadm does not manage get neither.
+     *
+     * @param sans names that the run adds to the API servers' certificates
+     */
+    public static Plan addTo(Plan plan, List<String> sans, NodeSet nodes) {
+        var update = new KubeadmConfigUpdate(plan, nodes);
+        update.build(sans);
+        return new Plan(plan.run(), plan.runbook(), update.steps, plan.facts(), update.warnings);
+    }
+
+    /** Returns the host on which the ConfigMap now differs from the text that the plan replaces, if any. */
+    public static Optional<String> findStaleHost(Plan plan, NodeSet nodes) {
+        for (var step : plan.steps()) {
+            for (var host : step.hosts().keySet()) {
+                for (var action : step.actionsOn(host)) {
+                    if (action instanceof ReplaceKubeadmConfig replace
+                            && ask(nodes, host, new Query.KubeadmConfig(replace.server()))
+                                    instanceof Answer.Text(var text)
+                            && !text.equals(replace.before())) {
+                        return Optional.of(host);
+                    }
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void build(List<String> sans) {
+        ManifestChanges changes;
+        try {
+            changes = new ManifestChanges(plan);
+        } catch (ConfigProblem e) {
+            if (!kubeadmHosts().isEmpty()) {
+                warnNotRecorded(List.of("changes to the manifests"), "a manifest cannot be parsed: " + e.getMessage());
+            }
+            return;
+        }
+        var settings = new ArrayList<>(changes.shared());
+        if (!sans.isEmpty()) {
+            settings.add(new Setting.ApiServerSans(sans));
+        }
+        boolean restores = actions().anyMatch(EtcdDataAction.RestoreData.class::isInstance);
+        // A restore that also goes back to earlier images brings back the ConfigMap that belongs to them.
+        if ((settings.isEmpty() && changes.hostSpecific().isEmpty()) || (restores && changes.changesImage())) {
+            return;
+        }
+        var hosts = kubeadmHosts();
+        if (hosts.isEmpty()) {
+            return;
+        }
+        warnNeedsPatch(changes.hostSpecific());
+        if (restores) {
+            warnNotRecorded(describe(settings), "the restore replaces the ConfigMap");
+        } else if (!settings.isEmpty()) {
+            record(settings, hosts);
+        }
+    }
+
+    private List<HostFacts> kubeadmHosts() {
+        return plan.facts().hosts().values().stream()
+                .filter(host -> host.manifest(ControlPlaneComponent.API_SERVER).isPresent())
+                .filter(host ->
+                        !(ask(nodes, host.host(), new Query.Stat(KubeadmFiles.ADMIN)) instanceof Answer.Missing))
+                .toList();
+    }
+
+    /** Uses the first host that can read the ConfigMap now and still has an API server after the run. */
+    private void record(List<Setting> settings, List<HostFacts> hosts) {
+        var reason = "no API server runs at the end of the run";
+        for (var host : hosts) {
+            var address = ApiServerAddress.of(host);
+            if (address.isEmpty()
+                    || ManifestChanges.finalText(host, plan.finalState(host.host()), ControlPlaneComponent.API_SERVER)
+                            .isEmpty()) {
+                continue;
+            }
+            var server = address.get().url();
+            var answer = ask(nodes, host.host(), new Query.KubeadmConfig(server));
+            if (answer instanceof Answer.Refused(var why)) {
+                reason = "the ConfigMap cannot be read on " + host.host() + ": " + why;
+                continue;
+            }
+            if (answer instanceof Answer.Text(var text)) {
+                addStep(host.host(), server, text, settings);
+            }
+            return;
+        }
+        warnNotRecorded(describe(settings), reason);
+    }
+
+    private void addStep(String host, String server, String before, List<Setting> settings) {
+        ClusterConfiguration configuration;
+        try {
+            configuration = ClusterConfiguration.parse(before);
+        } catch (ConfigProblem e) {
+            warnNotRecorded(describe(settings), String.valueOf(e.getMessage()));
+            return;
+        }
+        var unsupported = new ArrayList<String>();
+        for (var setting : settings) {
+            if (!configuration.record(setting)) {
+                unsupported.add(setting.describe());
+            } else if (setting instanceof Setting.EtcdImage(var image) && configuration.pinsEtcdImage()) {
+                warnings.add(NewSite.left(
+                        CONFIG_MAP + " pins etcd to " + image + ", and `kubeadm upgrade` will keep this image",
+                        "to let kubeadm choose the etcd version again, remove etcd.local.imageTag with " + EDIT));
+            }
+        }
+        warnNeedsPatch(unsupported);
+        if (!configuration.isChanged()) {
+            return;
+        }
+        var after = configuration.text();
+        var onHost = new HostPlan(
+                List.of(new ReplaceKubeadmConfig(server, before, after)),
+                List.of(),
+                List.of(new StepPlan.FileDiff(CONFIG_MAP + "/ClusterConfiguration.yaml", before, after)));
+        // An automatic rollback would return a cluster that had an alarm to the state that raised the alarm.
+        boolean rollsBack =
+                plan.facts().answers().allMatch(member -> member.alarms().isEmpty());
+        steps.add(new PlannedStep(
+                steps.size(),
+                "Record the changes in kubeadm-config",
+                STEP_TYPE,
+                new LinkedHashMap<>(Map.of(host, onHost)),
+                false,
+                rollsBack));
+    }
+
+    private void warnNotRecorded(List<String> settings, String reason) {
+        if (!settings.isEmpty()) {
+            warnings.add(NewSite.left(
+                    "not recorded in " + CONFIG_MAP + ": " + String.join(", ", settings) + " (" + reason + ")",
+                    "after the run, add the changes with " + EDIT + ", or `kubeadm upgrade` will undo them"));
+        }
+    }
+
+    private void warnNeedsPatch(List<String> settings) {
+        if (!settings.isEmpty()) {
+            warnings.add(NewSite.left(
+                    CONFIG_MAP + " has no field for a change that is specific to a host or image: "
+                            + String.join(", ", settings),
+                    "`kubeadm upgrade` will undo the change unless you pass it with --patches"));
+        }
+    }
+
+    private Stream<Action> actions() {
+        return plan.steps().stream()
+                .flatMap(step -> step.hosts().values().stream())
+                .flatMap(host -> host.actions().stream());
+    }
+
+    private static List<String> describe(List<Setting> settings) {
+        return settings.stream().map(Setting::describe).toList();
+    }
+
+    private static Answer ask(NodeSet nodes, String host, Query query) {
+        try {
+            return nodes.node(host).ask(List.of(query), READ_DEADLINE).getFirst();
+        } catch (NodeUnreachable e) {
+            return new Answer.Refused(e.without(host));
+        }
+    }
+}

@@ -1,0 +1,59 @@
+# The ConfigMap kube-system/kubeadm-config, through the node's own API server.
+
+# Every kubeadm API server certificate has the name "kubernetes". Without --cache-dir, kubectl would write to ~/.kube.
+rb_kubeadm_configmap() { # server verb argument...
+    rb_server=$1
+    rb_verb=$2
+    shift 2
+    timeout -k 5 15 kubectl --kubeconfig=/etc/kubernetes/admin.conf --server="$rb_server" --tls-server-name=kubernetes \
+        --cache-dir=/dev/null --request-timeout=10s --namespace=kube-system "$rb_verb" configmap kubeadm-config "$@" 3<&- 4>&- 9>&-
+}
+
+# Sets rb_config, which is empty if the ConfigMap does not exist. On failure, sets rb_error.
+rb_read_kubeadm_config() { # server
+    # The dot preserves trailing newlines. The marker separates the value from kubectl's warnings and errors.
+    if rb_out=$(rb_kubeadm_configmap "$1" get --ignore-not-found '--output=jsonpath=VALUE:{.data.ClusterConfiguration}' 2>&1 && echo .); then
+        rb_config=
+        case $rb_out in *VALUE:*)
+            rb_config=${rb_out#*VALUE:}
+            rb_config=${rb_config%.}
+            ;;
+        esac
+    else
+        rb_error="\`kubectl get\` exited with status $?: $(printf '%s\n' "$rb_out" | tail -n 1)"
+        return 1
+    fi
+}
+
+rb_kubeadm_config() { # server
+    [ -f /etc/kubernetes/admin.conf ] || rb_missing
+    rb_has kubectl || rb_refuse "kubectl is not installed"
+    rb_read_kubeadm_config "$1" || rb_refuse "$rb_error"
+    [ -n "$rb_config" ] || rb_missing
+    printf '%s' "$rb_config"
+}
+
+# The patch tests the old value, so a concurrent edit is never overwritten.
+rb_replace_kubeadm_config() { # server before after patch
+    rb_now
+    rb_until=$((rb_uptime + 60))
+    rb_patched=
+    while :; do
+        if rb_read_kubeadm_config "$1"; then
+            if [ "$rb_config" = "$3" ]; then
+                [ -n "$rb_patched" ] || rb_already
+                return 0
+            fi
+            [ "$rb_config" = "$2" ] || rb_refuse "the ConfigMap kube-system/kubeadm-config was edited after the plan was made"
+            rb_patched=yes
+            rb_out=$(printf '%s' "$4" | rb_kubeadm_configmap "$1" patch --type=json --patch-file=/dev/stdin 2>&1) && return 0
+            rb_error="\`kubectl patch\` exited with status $?: $rb_out"
+        fi
+        rb_now
+        if rb_must_stop || [ "$rb_uptime" -ge "$rb_until" ]; then break; fi
+        rb_tell "$rb_error"
+        sleep 1
+    done
+    [ -n "$rb_patched" ] || rb_refuse "$rb_error"
+    rb_fail "$rb_error"
+}

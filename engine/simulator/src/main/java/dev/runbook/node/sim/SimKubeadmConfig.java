@@ -1,0 +1,51 @@
+package dev.runbook.node.sim;
+
+import dev.runbook.model.ActionResult;
+import dev.runbook.model.Answer;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
+import java.util.Optional;
+
+/** The ClusterConfiguration in the ConfigMap {@code kubeadm-config} of a simulated cluster. A new cluster has no such ConfigMap. */
+public final class SimKubeadmConfig {
+    private static final String API_DOWN = "the connection to the API server was refused";
+
+    private Optional<String> text = Optional.empty();
+
+    public Optional<String> text() {
+        return text;
+    }
+
+    public void set(String configuration) {
+        text = Optional.of(configuration);
+    }
+
+    Answer read(SimNode node) {
+        if (text.isEmpty()) {
+            return new Answer.Missing();
+        }
+        return hasApiServer(node) ? new Answer.Text(text.get()) : new Answer.Refused(API_DOWN);
+    }
+
+    ActionResult replace(SimNode node, ReplaceKubeadmConfig replace) {
+        if (!hasApiServer(node)) {
+            return SimTree.refused(API_DOWN);
+        }
+        if (text.isEmpty()) {
+            // Recorded facts do not include the ConfigMap.
+            node.programs().assume("the update of kubeadm-config is assumed to succeed");
+            return SimTree.done();
+        }
+        if (text.get().equals(replace.after())) {
+            return SimTree.already();
+        }
+        if (!text.get().equals(replace.before())) {
+            return SimTree.refused("the ConfigMap kube-system/kubeadm-config was edited after the plan was made");
+        }
+        set(replace.after());
+        return SimTree.done();
+    }
+
+    private static boolean hasApiServer(SimNode node) {
+        return node.services.containers.contains("kube-apiserver");
+    }
+}

@@ -1,0 +1,165 @@
+package dev.runbook.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.facts.ClusterFacts;
+import dev.runbook.kubeadm.KubeadmConfigUpdate;
+import dev.runbook.model.Attributes;
+import dev.runbook.model.KubeadmFiles;
+import dev.runbook.node.Node;
+import dev.runbook.node.NodeSet;
+import dev.runbook.node.sim.Fault;
+import dev.runbook.plan.AbsentHosts;
+import dev.runbook.plan.FactEdits;
+import dev.runbook.plan.Plan;
+import dev.runbook.plan.Planner;
+import dev.runbook.plan.SampleFacts;
+import dev.runbook.plan.SamplePlans;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs on simulated nodes keep the ConfigMap kubeadm-config consistent with the manifests. */
+class KubeadmConfigUpdateTest {
+    private static final String ORIGINAL = """
+        apiVersion: kubeadm.k8s.io/v1beta4
+        etcd:
+          local:
+            dataDir: /var/lib/etcd
+        imageRepository: registry.k8s.io
+        """;
+    private static final String RAISE_QUOTA = "- restart-etcd: {flags: {quota-backend-bytes: '8589934592'}}";
+
+    @TempDir
+    private Path folder;
+
+    private ClusterFacts facts = SampleFacts.stacked();
+    private MemoryFleet fleet = kubeadmFleet(facts);
+
+    @Test
+    void recordsImageAfterUpgradeAndDowngrade() throws IOException {
+        for (var change : List.of(List.of("upgrade-etcd.yml", "3.5.30"), List.of("downgrade-etcd.yml", "3.5.12"))) {
+            fleet = kubeadmFleet(facts);
+            var plan = withUpdate(new SamplePlans(folder, facts).shipped(change.get(0), "version=" + change.get(1)));
+
+            assertThat(fleet.apply(plan)).isEqualTo(new RunOutcome.Succeeded());
+            assertThat(configuration())
+                    .isEqualTo(ORIGINAL.replace("/etcd\n", "/etcd\n    imageTag: \"" + change.get(1) + "-0\"\n"));
+            assertThat(AbsentHosts.afterwards(plan.warnings())).anyMatch(line -> line.contains("pins etcd"));
+        }
+    }
+
+    @Test
+    void recordsFlagsOfCustomRunbook() throws IOException {
+        var plan = plan(RAISE_QUOTA + "\n- patch-manifest: {part: kube-scheduler, flags: {v: '4'}}");
+
+        assertThat(fleet.apply(plan)).isEqualTo(new RunOutcome.Succeeded());
+        assertThat(configuration())
+                .contains("- name: \"quota-backend-bytes\"\n      value: \"8589934592\"")
+                .contains("scheduler:\n  extraArgs:\n  - name: \"v\"\n    value: \"4\"");
+    }
+
+    @Test
+    void rollbackRestoresConfigMapAndManifests() throws IOException {
+        var plan = plan(RAISE_QUOTA);
+        var rehearsal = kubeadmFleet(facts);
+        rehearsal.apply(plan);
+        var before = fleet.view();
+        fleet.node("cp1").faults().failAt(rehearsal.node("cp1").performed().size() - 1, Fault.FAILED_AFTER);
+
+        assertThat(fleet.apply(plan)).isInstanceOf(RunOutcome.RolledBack.class);
+        assertThat(fleet.node("cp1").undone()).anyMatch(action -> action.contains("kubeadm-config"));
+        assertThat(configuration()).isEqualTo(ORIGINAL);
+        assertThat(fleet.view()).isEqualTo(before);
+    }
+
+    @Test
+    void neverOverwritesConcurrentEdit() throws IOException {
+        var plan = plan(RAISE_QUOTA);
+        assertThat(KubeadmConfigUpdate.findStaleHost(plan, nodes())).isEmpty();
+        fleet.cluster.kubeadmConfig().set(ORIGINAL + "clusterName: other\n");
+
+        assertThat(KubeadmConfigUpdate.findStaleHost(plan, nodes())).contains("cp1");
+        assertThat(fleet.apply(plan)).isInstanceOf(RunOutcome.RolledBack.class);
+        assertThat(configuration()).isEqualTo(ORIGINAL + "clusterName: other\n");
+    }
+
+    @Test
+    void warnsOfFlagThatOnlyOneHostGets() throws IOException {
+        var plan = plan("- {hosts: cp2, patch-manifest: {part: kube-scheduler, flags: {v: '4'}}}");
+
+        assertThat(hasUpdate(plan)).isFalse();
+        assertThat(AbsentHosts.afterwards(plan.warnings()))
+                .singleElement()
+                .asString()
+                .contains("kube-scheduler --v", "--patches");
+    }
+
+    @Test
+    void warnsWhenNoApiServerCanReadTheConfigMap() throws IOException {
+        var planned = new SamplePlans(folder, facts).steps(RAISE_QUOTA);
+        fleet.nodes.values().forEach(node -> node.reachable(false));
+
+        assertThat(AbsentHosts.afterwards(withUpdate(planned).warnings()))
+                .singleElement()
+                .asString()
+                .contains("not recorded", "etcd --quota-backend-bytes", "kubectl -n kube-system edit");
+    }
+
+    @Test
+    void recordsEndpointsOfExternalEtcd() throws IOException {
+        facts = FactEdits.everywhere(
+                SampleFacts.external(),
+                FactEdits.manifests(
+                        "- kube-apiserver\n",
+                        "- kube-apiserver\n    - --etcd-servers=https://10.0.0.1:2379,https://10.0.0.3:2379\n"));
+        fleet = kubeadmFleet(facts);
+        fleet.cluster.kubeadmConfig().set("apiVersion: kubeadm.k8s.io/v1beta4\netcd:\n  external: {}\n");
+
+        assertThat(fleet.apply(plan("- {hosts: kube_control_plane, update-etcd-servers: {add: etcd2, remove: etcd3}}")))
+                .isEqualTo(new RunOutcome.Succeeded());
+        assertThat(configuration())
+                .endsWith("endpoints:\n    - \"https://10.0.0.1:2379\"\n    - \"https://10.0.0.2:2379\"\n");
+    }
+
+    @Test
+    void leavesRestoresAndOtherInstallersAlone() throws IOException {
+        var plans = new SamplePlans(folder, facts);
+        var restore = plans.shipped("restore.yml", plans.snapshotValue());
+        assertThat(withUpdate(restore)).isEqualTo(SamplePlans.planned(restore));
+
+        fleet = new MemoryFleet(facts);
+        var quota = plans.steps(RAISE_QUOTA);
+        assertThat(withUpdate(quota)).isEqualTo(SamplePlans.planned(quota));
+    }
+
+    private static MemoryFleet kubeadmFleet(ClusterFacts facts) {
+        var fleet = new MemoryFleet(facts);
+        fleet.nodes.values().forEach(node -> node.tree().setUp(KubeadmFiles.ADMIN, "", Attributes.PRIVATE_FILE));
+        fleet.cluster.kubeadmConfig().set(ORIGINAL);
+        return fleet;
+    }
+
+    private Plan plan(String steps) throws IOException {
+        return withUpdate(new SamplePlans(folder, facts).steps(steps));
+    }
+
+    private Plan withUpdate(Planner.Result result) {
+        return KubeadmConfigUpdate.addTo(SamplePlans.planned(result), List.of(), nodes());
+    }
+
+    private static boolean hasUpdate(Plan plan) {
+        return plan.steps().getLast().type().equals("update-kubeadm-config");
+    }
+
+    private NodeSet nodes() {
+        return new NodeSet(new LinkedHashMap<String, Node>(fleet.nodes));
+    }
+
+    private String configuration() {
+        return fleet.cluster.kubeadmConfig().text().orElseThrow();
+    }
+}
