@@ -61,7 +61,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.host }}: a certificate of the control plane expires in {{ $value | humanizeDuration }}"
-          description: Apply runbooks/renew-certificates.yml.
+          description: Run `runbook apply renew-certificates -i INVENTORY`.
 
       - alert: RunbookAuthorityExpires
         expr: min by (subject) (runbook_certificate_expiry_timestamp_seconds{authority="true"}) - time() < 365 * 86400

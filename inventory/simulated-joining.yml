@@ -1,11 +1,11 @@
 # yaml-language-server: $schema=../docs/schema/inventory.schema.json
 # Simulated external etcd whose third member lost its data, and the API servers that do without it.
 #
-#   runbook apply runbooks/rejoin.yml -i inventory/simulated-joining.yml -e member=etcd3 -y
-#   runbook prove runbooks/rejoin.yml -i inventory/simulated-joining.yml -e member=etcd3
+#   runbook apply rejoin -i simulated-joining -e member=etcd3 -y
+#   runbook prove rejoin -i simulated-joining -e member=etcd3
 #
-# etcd_member: new          for runbooks/add-member.yml
-# etcd_member: replacement  for runbooks/replace-member.yml with -e gone=gone
+# etcd_member: new          for `runbook apply add-member`
+# etcd_member: replacement  for `runbook apply replace-member` with -e gone=gone
 all:
   vars:
     ansible_connection: simulated

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/schema/inventory.schema.json
 # Three simulated control-plane nodes whose etcd lost its quorum: the data of one member alone can be read, and none runs.
 #
-#   runbook apply runbooks/salvage.yml -i inventory/simulated-lost-quorum.yml -e to=/tmp/salvaged.db -y
+#   runbook apply salvage -i simulated-lost-quorum -e to=/tmp/salvaged.db -y
 all:
   vars:
     ansible_connection: simulated

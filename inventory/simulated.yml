@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/schema/inventory.schema.json
 # Three simulated control-plane nodes with stacked etcd, for trying any runbook without a machine.
 #
-#   runbook apply runbooks/backup.yml -i inventory/simulated.yml -e to=/tmp/simulated.db -y
-#   runbook apply runbooks/restore.yml -i inventory/simulated.yml -e snapshot=/tmp/simulated.db -y
+#   runbook apply backup -i simulated -e to=/tmp/simulated.db -y
+#   runbook apply restore -i simulated -e snapshot=/tmp/simulated.db -y
 #
 # Each process starts with new nodes: healthy, with few keys.
 all:

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Adds a member on a host that has none yet, while the others serve: from 1 to 3, or from 3 to 5, in two runs.
 #
-#   runbook apply runbooks/add-member.yml -i inventory/prod.yml -e member=etcd4
+#   runbook apply add-member -i inventory/prod.yml -e member=etcd4
 #
 # First put the host into the inventory's group etcd, and install etcd there with its configuration and certificates; do not start it.
 # A new host of a stacked control plane (kubeadm) is in kube_control_plane too, and needs a container runtime with the images, kubelet and

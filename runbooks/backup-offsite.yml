@@ -5,7 +5,7 @@
 #
 #   age-keygen -o backup.key       once; prints the public key. Keep the file where the cluster's end does not reach it.
 #   ssh-keygen -t ed25519 -N '' -f signing.key     once; a restore checks the backup with --allowed-signers signing.key.pub
-#   runbook apply runbooks/backup-offsite.yml -i inventory/prod.yml -e to=s3://bucket/prod -e encrypt_to=age1... -e sign_with=signing.key
+#   runbook apply backup-offsite -i inventory/prod.yml -e to=s3://bucket/prod -e encrypt_to=age1... -e sign_with=signing.key
 #   runbook backups list s3://bucket/prod
 name: Back up etcd to a store
 hosts: etcd

@@ -2,7 +2,7 @@
 # Takes one snapshot of the cluster, checks its hash, saves it on this machine, and compares the members. Changes nothing on any
 # node.
 #
-#   runbook apply runbooks/backup.yml -i inventory/prod.yml -e to=backup.db
+#   runbook apply backup -i inventory/prod.yml -e to=backup.db
 name: Back up etcd
 hosts: etcd
 

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Returns etcd to an earlier release on the present data, one member after the other, while the cluster serves. No write is lost.
 #
-#   runbook revert RUN                                                             after an upgrade by upgrade-etcd.yml
-#   runbook apply runbooks/downgrade-etcd.yml -i inventory/prod.yml -e version=3.6.14
+#   runbook revert RUN     after an upgrade by upgrade-etcd.yml
+#   runbook apply downgrade-etcd -i inventory/prod.yml -e version=3.6.14
 #
 #   * To an earlier patch release, or from 3.6 on by one MINOR, with etcd's own downgrade. Every member must serve.
 #   * Any failure before the commit puts the present release back on every member, and cancels the downgrade.
-#   * Where members do not serve, runbooks/restore-before-upgrade.yml leads back with a snapshot.
+#   * Where members do not serve, `runbook apply restore-before-upgrade` leads back with a snapshot.
 name: Downgrade etcd
 hosts: etcd
 

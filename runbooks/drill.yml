@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Rehearses a restore: does this snapshot restore, how long does that take, and how old is its data?
 #
-#   runbook apply runbooks/drill.yml -i inventory/prod.yml -e snapshot=backup.db
+#   runbook apply drill -i inventory/prod.yml -e snapshot=backup.db
 #
 # The snapshot is restored into a throw-away cluster on one host of group `etcd`, beside the member that serves there, proven
 # as a restore is, and removed. To use another machine, give an inventory whose group `etcd` has that machine alone: it needs

@@ -2,7 +2,7 @@
 # Sends the program that restores snapshots to hosts that neither have it nor a runtime that could run it from etcd's image.
 # Needs no network but SSH; the file's SHA-256 is compared on each host.
 #
-#   runbook apply runbooks/etcd-tools.yml -i inventory/prod.yml -e program=etcd-v3.5.16-linux-amd64/etcdutl
+#   runbook apply etcd-tools -i inventory/prod.yml -e program=etcd-v3.5.16-linux-amd64/etcdutl
 name: Send etcd's restore tool
 hosts: etcd
 

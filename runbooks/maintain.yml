@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Regular care of etcd while it serves: compacts where nothing else does, and defragments the members that need it.
 #
-#   runbook apply runbooks/maintain.yml -i inventory/prod.yml
-#   runbook schedule render --systemd runbooks/maintain.yml -i /etc/runbook/prod.yml --at 'Sun 03:00'
+#   runbook apply maintain -i inventory/prod.yml
+#   runbook schedule render --systemd maintain -i /etc/runbook/prod.yml --at 'Sun 03:00'
 #
 #   * One member at a time, the leader last. It answers no request meanwhile, nor does an API server that asks this member alone.
 #   * Every member must serve. The run ends at the first one that is slow or differs.

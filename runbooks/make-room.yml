@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # For the night of "database space exceeded": makes a full etcd take writes again. No key is deleted.
 #
-#   runbook apply runbooks/make-room.yml -i inventory/prod.yml
-#   runbook apply runbooks/make-room.yml -i inventory/prod.yml -e quota_mib=8192
+#   runbook apply make-room -i inventory/prod.yml
+#   runbook apply make-room -i inventory/prod.yml -e quota_mib=8192
 #
 # These are two runs. The first one, backup.yml, saves a snapshot with all the history. The plan of the second one shows from it what
 # fills the database, and is refused where only a larger quota helps.

@@ -1,13 +1,13 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Moves one host of a stacked control plane (kubeadm) to a new one, while the cluster serves. A run for each host moves all of it.
 #
-#   runbook apply runbooks/move.yml -i inventory/prod.yml -e leaves=cp1 -e member=new1
+#   runbook apply move -i inventory/prod.yml -e leaves=cp1 -e member=new1
 #
 #   * First put the new host into the groups etcd and kube_control_plane; afterwards take the old one out.
 #   * The new host has a container runtime with the images, kubelet and kubeadm, and reaches the others.
 #   * The old host stops once the new one serves; until then, and if that fails, the run rolls back. Its data stays where it is.
 #   * Drain the old host before, if it has other pods: its kubelet may know no API server but its own.
-#   * A cluster of one grows first: runbooks/add-member.yml.
+#   * A cluster of one grows first: `runbook apply add-member`.
 name: Move a host of the control plane
 hosts: etcd
 

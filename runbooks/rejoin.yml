@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Brings a member home that lost or spoiled its data, or that was left out of a restore, while the others serve.
 #
-#   runbook plan  runbooks/rejoin.yml -i inventory/prod.yml -e member=etcd3
-#   runbook apply runbooks/rejoin.yml -i inventory/prod.yml -e member=etcd3
+#   runbook plan  rejoin -i inventory/prod.yml -e member=etcd3
+#   runbook apply rejoin -i inventory/prod.yml -e member=etcd3
 #
 # For etcd under systemd and for kubeadm's static pods. The API is not interrupted.
 #
-#   * The others must serve and have a leader. Without quorum use runbooks/restore-lost-quorum.yml.
+#   * The others must serve and have a leader. Without quorum use `runbook apply restore-lost-quorum`.
 #   * A member that serves, or that only has to be started, is refused: nothing has to join.
 #   * Until the commit any failure rolls the host back. Ctrl-C once rolls back too.
 #   * Nothing is deleted: the old data is retained as <data-dir>.runbook-<run>/old.

@@ -1,14 +1,14 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Removes a member from the cluster, while the others serve: from 5 to 3 in two runs.
 #
-#   runbook apply runbooks/remove-member.yml -i inventory/prod.yml -e member=etcd4
-#   runbook apply runbooks/remove-member.yml -i inventory/prod.yml -e member=8e9e05c52164694d     a host that is gone
+#   runbook apply remove-member -i inventory/prod.yml -e member=etcd4
+#   runbook apply remove-member -i inventory/prod.yml -e member=8e9e05c52164694d     a host that is gone
 #
 # For a host that is gone, first remove it from the inventory.
 #
 #   * It is refused where the others would have no quorum.
 #   * Its etcd stops before the commit: should the cluster not live without it, the run rolls back. Then it leaves the member list.
-#   * Its data stays where it is, and its unit or manifest is held. runbooks/rejoin.yml brings it home again.
+#   * Its data stays where it is, and its unit or manifest is held. `runbook apply rejoin` brings it home again.
 name: Remove a member from the cluster
 hosts: etcd
 

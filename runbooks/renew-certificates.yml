@@ -2,7 +2,7 @@
 # Renews the certificates of the control plane and its kubeconfigs, also when all of them have expired.
 #
 #   runbook inventory certificates -i inventory/prod.yml
-#   runbook apply runbooks/renew-certificates.yml -i inventory/prod.yml [-e within_days=60]
+#   runbook apply renew-certificates -i inventory/prod.yml [-e within_days=60]
 #
 #   * Names and private keys stay. Each authority's key is read from a host that has it, or from -e authority_keys=FILE.
 #   * Any failure puts the old files back on every host, byte for byte; in an outage only until all hosts have the new ones.

@@ -1,10 +1,10 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Replaces a member whose host is gone for good by one on a new host, while the others serve.
 #
-#   runbook apply runbooks/replace-member.yml -i inventory/prod.yml -e gone=etcd2 -e member=etcd4
+#   runbook apply replace-member -i inventory/prod.yml -e gone=etcd2 -e member=etcd4
 #
 # First put the new host into the inventory's group etcd in place of the one that is gone, and install etcd there with its configuration
-# and certificates; do not start it. For a kubeadm node, use runbooks/remove-member.yml and then runbooks/add-member.yml.
+# and certificates; do not start it. For a kubeadm node, use `runbook apply remove-member` and then `runbook apply add-member`.
 name: Replace a member that is gone for good
 hosts: etcd
 

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Back to the evening before an upgrade: restores a snapshot together with the manifests, or the release of etcd, of its time.
 #
-#   runbook apply runbooks/restore-before-upgrade.yml -i inventory/prod.yml -e snapshot=s3://bucket/prod/prod-20261218T145500Z-r12345
+#   runbook apply restore-before-upgrade -i inventory/prod.yml -e snapshot=s3://bucket/prod/prod-20261218T145500Z-r12345
 #   ... -e snapshot=backup.db -e manifests=kubeadm                  the manifests that the last `kubeadm upgrade` kept on each host
 #   ... -e snapshot=backup.db -e version=3.6.14 -e programs=FOLDER  etcd alone; programs for members under systemd
 #

@@ -1,12 +1,12 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
-# Makes a stacked control plane (kubeadm) on hosts with other names and addresses, from one backup of runbooks/backup-offsite.yml.
+# Makes a stacked control plane (kubeadm) on hosts with other names and addresses, from one backup of `runbook apply backup-offsite`.
 #
-#   runbook apply runbooks/restore-elsewhere.yml -i inventory/new-site.yml -e backup=s3://bucket/prod/latest -e endpoint=api.example:6443 \
+#   runbook apply restore-elsewhere -i inventory/new-site.yml -e backup=s3://bucket/prod/latest -e endpoint=api.example:6443 \
 #     --allowed-signers signing.key.pub
 #
 #   * The hosts have a container runtime with the images, kubelet and kubeadm of the backup's release, and nothing else.
 #   * The host files of the backup need --allowed-signers FILE with the public key that signed the backup, or -e allow=unsigned-host-files.
-#   * It is refused while the old site answers. For a cluster that serves there is runbooks/move.yml.
+#   * It is refused while the old site answers. For a cluster that serves there is `runbook apply move`.
 #   * Until the commit any failure rolls every host back, and the command can be repeated. The backup is only read.
 #   * The last lines say what is left to do: DNS, workers, load balancers, volumes, webhooks.
 name: Restore a control plane on new hosts

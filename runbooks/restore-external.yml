@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Restores one snapshot on every member of an external etcd (systemd), with the API servers on other hosts.
 #
-#   runbook plan  runbooks/restore-external.yml -i inventory/external.yml -e snapshot=backup.db
-#   runbook apply runbooks/restore-external.yml -i inventory/external.yml -e snapshot=backup.db
+#   runbook plan  restore-external -i inventory/external.yml -e snapshot=backup.db
+#   runbook apply restore-external -i inventory/external.yml -e snapshot=backup.db
 #
 # The inventory has the members in group `etcd` and every API server's host in group `kube_control_plane`. Leave that
 # group empty to restore etcd alone. An API server that has a lease in this etcd and is not in the inventory blocks the

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # For the night when most members are lost: restores etcd on every member from what the others left.
 #
-#   runbook plan  runbooks/restore-lost-quorum.yml -i inventory/prod.yml     shows how far each member's data goes
-#   runbook apply runbooks/restore-lost-quorum.yml -i inventory/prod.yml     salvages, shows the plan, asks, restores
+#   runbook plan  restore-lost-quorum -i inventory/prod.yml     shows how far each member's data goes
+#   runbook apply restore-lost-quorum -i inventory/prod.yml     salvages, shows the plan, asks, restores
 #
 # These are two runs. The first one, salvage.yml, makes a snapshot of the best data that is left, with every write that a
 # client was promised and that any of the hosts still has. The second one restores it, as restore.yml does: stacked

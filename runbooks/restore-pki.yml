@@ -3,8 +3,8 @@
 # restore.yml, with the host's packages installed (kubelet and container runtime, or etcd), and its name and address as before.
 #
 #   runbook backups fetch s3://bucket/prod/latest --files pki/
-#   runbook apply runbooks/restore-pki.yml -i inventory/prod.yml -e from=pki/ --limit cp2,cp3 --allowed-signers signing.key.pub
-#   runbook apply runbooks/restore.yml -i inventory/prod.yml -e snapshot=s3://bucket/prod/latest
+#   runbook apply restore-pki -i inventory/prod.yml -e from=pki/ --limit cp2,cp3 --allowed-signers signing.key.pub
+#   runbook apply restore -i inventory/prod.yml -e snapshot=s3://bucket/prod/latest
 #
 # What the hosts have at these paths is retained in the run's folder, and a rollback restores it.
 name: Restore the files of hosts that lost them

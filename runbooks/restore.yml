@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Restores one snapshot on every member of a stacked control plane (kubeadm: etcd as a static pod).
 #
-#   runbook plan  runbooks/restore.yml -i inventory/prod.yml -e snapshot=backup.db     shows the plan, changes nothing
-#   runbook apply runbooks/restore.yml -i inventory/prod.yml -e snapshot=backup.db     shows the plan, asks, restores
+#   runbook plan  restore -i inventory/prod.yml -e snapshot=backup.db     shows the plan, changes nothing
+#   runbook apply restore -i inventory/prod.yml -e snapshot=backup.db     shows the plan, asks, restores
 #
 # What to know at 3 a.m.:
 #   * Until step 10 (the commit) any failure, on any node, rolls every node back. Ctrl-C once rolls back too.

@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Makes a snapshot of a cluster that lost its quorum, from what its members left. Changes nothing of theirs.
 #
-#   runbook apply runbooks/salvage.yml -i inventory/prod.yml -e to=salvaged.db
+#   runbook apply salvage -i inventory/prod.yml -e to=salvaged.db
 #
-# runbooks/restore-lost-quorum.yml does this and the restore in one command.
+# `runbook apply restore-lost-quorum` does this and the restore in one command.
 name: Salvage the data of a cluster without quorum
 hosts: etcd
 

@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=../docs/schema/runbook.schema.json
 # Upgrades etcd, one member after the other and the leader last, while the cluster serves.
 #
-#   runbook plan  runbooks/upgrade-etcd.yml -i inventory/prod.yml -e version=3.5.30
-#   runbook apply runbooks/upgrade-etcd.yml -i inventory/prod.yml -e version=3.5.30 -e programs=etcd-v3.5.30-linux-amd64
+#   runbook plan  upgrade-etcd -i inventory/prod.yml -e version=3.5.30
+#   runbook apply upgrade-etcd -i inventory/prod.yml -e version=3.5.30 -e programs=etcd-v3.5.30-linux-amd64
 #
 # Static pods get another image: that of the present repository with the tag VERSION-0, or -e image=NAME:TAG. Members under systemd get
 # the programs of -e programs=FOLDER, which the run sends.
@@ -11,7 +11,7 @@
 #   * Any failure before the commit puts the old release back on every member, on the same data.
 #   * Once all members run the new MINOR, the cluster's version follows within seconds, and the old release does not start any more. A
 #     rollback asks for that first, and leaves all members on the new release then.
-#   * After the commit, `runbook revert RUN` leads back by runbooks/downgrade-etcd.yml.
+#   * After the commit, `runbook revert RUN` leads back by `runbook apply downgrade-etcd`.
 #   * On a kubeadm cluster, the run pins the image in the ConfigMap kubeadm-config, so that `kubeadm upgrade` keeps it.
 name: Upgrade etcd
 hosts: etcd

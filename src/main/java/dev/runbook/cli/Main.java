@@ -46,9 +46,9 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Examples:",
-            "  runbook apply runbooks/backup.yml -i inventory.yml -e to=backup.db",
-            "  runbook plan runbooks/restore.yml -i inventory.yml -e snapshot=backup.db",
-            "  runbook apply runbooks/restore.yml -i inventory.yml -e snapshot=backup.db",
+            "  runbook apply backup -i inventory.yml -e to=backup.db",
+            "  runbook plan restore -i inventory.yml -e snapshot=backup.db",
+            "  runbook apply restore -i inventory.yml -e snapshot=backup.db",
             "",
             "Exit codes: 0 done; 1 failed and rolled back; 2 invalid input, nothing changed; 3 manual intervention"
                 + " required, or your decision needed; 4 interrupted; 5 hosts unreachable or pre-flight checks failed,"
@@ -119,7 +119,8 @@ public final class Main implements Runnable {
                 .toList();
         (named.isEmpty() || DESCRIBE_ALL.contains(first) ? COMMANDS : named).forEach(program::addSubcommand);
         versioned(program.getCommandSpec());
-        return program;
+        // In `-e @vars.yml` the file holds YAML. picocli would read it as more arguments, and print them when it fails.
+        return program.setExpandAtFiles(false);
     }
 
     /** Every command has {@code --version}, which says that of the program. */

@@ -314,6 +314,36 @@ class HintsTest {
         assertThat(missing).isEmpty();
     }
 
+    /** A path works only in a checkout. The bare name works in every directory. */
+    @Test
+    void namesShippedRunbooksByBareName() throws IOException {
+        var texts = everything();
+        var files = new ArrayList<>(List.of(Program.home().resolve("README.md")));
+        for (var directory : List.of("runbooks", "inventory")) {
+            try (var found = Files.list(Program.home().resolve(directory))) {
+                found.filter(Files::isRegularFile).forEach(files::add);
+            }
+        }
+        for (var file : files) {
+            Files.readAllLines(file).forEach(line -> texts.add(new SourceTexts.Text(file.toString(), line)));
+        }
+        var path = Pattern.compile("(?<!\\]\\()runbooks/[a-z-]+\\.yml(?!\\]\\()|-i inventory/simulated");
+        var name =
+                Pattern.compile("(?:`|/|try: |^#? *)runbook (?:apply|plan|validate|prove) +([a-z][a-z-]*)(?=[ `]|$)");
+        var wrong = new ArrayList<String>();
+        for (var text : texts) {
+            if (path.matcher(text.text()).find()) {
+                wrong.add(text.toString());
+            }
+            name.matcher(text.text())
+                    .results()
+                    .map(match -> match.group(1))
+                    .filter(each -> !each.equals("show") && !Files.exists(Program.shipped(each + ".yml")))
+                    .forEach(each -> wrong.add(text + ": no shipped runbook " + each));
+        }
+        assertThat(wrong).isEmpty();
+    }
+
     /** Every user of the machine reads command lines in ps. */
     @Test
     void noHintPutsASecretOnACommandLine() throws IOException {

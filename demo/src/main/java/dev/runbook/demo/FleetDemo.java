@@ -60,7 +60,7 @@ public final class FleetDemo implements ContainerDemo {
         scenario.prepare(terminal, fleet);
 
         terminal.line("");
-        heading(terminal, "2. Take a backup", ": runbook apply runbooks/backup.yml -i INVENTORY -e to=snapshot.db");
+        heading(terminal, "2. Take a backup", ": runbook apply backup -i INVENTORY -e to=snapshot.db");
         var backup = run.apply(
                 DemoCommand.request(ShippedFiles.home(), "backup.yml", inventories, "to=" + snapshot),
                 connections,
@@ -77,7 +77,8 @@ public final class FleetDemo implements ContainerDemo {
         heading(
                 terminal,
                 "4. Restore the backup",
-                ": runbook apply runbooks/" + scenario.restoreRunbook() + " -i INVENTORY -e snapshot=snapshot.db");
+                ": runbook apply " + scenario.restoreRunbook().replace(".yml", "")
+                        + " -i INVENTORY -e snapshot=snapshot.db");
         var restore = run.apply(
                 DemoCommand.request(
                         ShippedFiles.home(), scenario.restoreRunbook(), inventories, "snapshot=" + snapshot),

@@ -4,17 +4,23 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchRule;
 import dev.runbook.node.shell.wire.Channel;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data flows one way. Who may know whom stands here, and in docs/architecture.md as a picture. */
 class ArchitectureTest {
@@ -151,18 +157,45 @@ class ArchitectureTest {
                 .check(ENGINE);
     }
 
+    private static final ArchRule NO_PROCESS_ACCESS = noClasses()
+            .should()
+            .accessTargetWhere(describe(
+                    "prints, exits or reads the environment",
+                    access -> (access.getTargetOwner().isEquivalentTo(System.class)
+                                    && Set.of("out", "err", "exit", "getenv").contains(access.getName()))
+                            || (access.getTargetOwner().isEquivalentTo(Runtime.class)
+                                    && Set.of("exit", "halt").contains(access.getName()))));
+
     @Test
     void theEngineNeitherPrintsNorExitsNorReadsTheEnvironment() {
-        noClasses()
-                .should()
-                .callMethodWhere(com.tngtech.archunit.base.DescribedPredicate.describe(
-                        "System.exit, System.getenv or a print to System.out",
-                        call -> call.getTargetOwner().isEquivalentTo(System.class)
-                                && (call.getName().equals("exit")
-                                        || call.getName().equals("getenv"))))
-                .andShould()
-                .accessField(System.class, "out")
-                .check(ENGINE);
+        NO_PROCESS_ACCESS.check(ENGINE);
+    }
+
+    record Prints(Supplier<?> use) {
+        Prints() {
+            this(() -> System.out);
+        }
+    }
+
+    record Exits(IntConsumer use) {
+        Exits() {
+            this(System::exit);
+        }
+    }
+
+    record ReadsEnvironment(Supplier<?> use) {
+        ReadsEnvironment() {
+            this(() -> System.getenv());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Prints.class, Exits.class, ReadsEnvironment.class})
+    void detectsEachKindOfProcessAccessOnItsOwn(Class<?> offender) {
+        assertThat(NO_PROCESS_ACCESS
+                        .evaluate(new ClassFileImporter().importClasses(offender))
+                        .hasViolation())
+                .isTrue();
     }
 
     /** A read from a pipe keeps its carrier thread, of which there is one for each processor: all other virtual threads may starve. */
@@ -172,6 +205,7 @@ class ArchitectureTest {
                 .should()
                 .callMethodWhere(describe(
                         "starts virtual threads", call -> call.getName().contains("Virtual")))
+                // Only the combination is prohibited.
                 .andShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(Process.class, Channel.class)

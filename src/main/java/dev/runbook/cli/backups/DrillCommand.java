@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = "Rehearses a restore: fetches a backup, restores it into a throw-away cluster on one host of the"
                 + " inventory's group etcd, proves and removes it, and notes in the store how long that took. Changes"
-                + " nothing of the live cluster. With other steps or inputs: `runbook apply runbooks/drill.yml`.")
+                + " nothing of the live cluster. With other steps or inputs: `runbook apply drill`.")
 public final class DrillCommand implements Callable<Integer> {
     @Parameters(paramLabel = OpenedBackup.LABEL, description = OpenedBackup.DESCRIPTION)
     String location = "";
@@ -43,7 +43,7 @@ public final class DrillCommand implements Callable<Integer> {
     @Option(
             names = {"-e", "--extra-vars"},
             paramLabel = "NAME=VALUE",
-            description = "More inputs of runbooks/drill.yml, such as members=1; may be given several times.")
+            description = "More inputs of the drill runbook, such as members=1; may be given several times.")
     List<String> values = new ArrayList<>();
 
     @Mixin
@@ -64,7 +64,7 @@ public final class DrillCommand implements Callable<Integer> {
 
     private ExitCode drill(ReportCollector reporting, Clock clock) throws IOException, UsageError {
         var terminal = reporting.terminal();
-        var runbook = ShippedFiles.home().resolve("runbooks/drill.yml");
+        var runbook = ShippedFiles.runbook("drill");
         try (var opened = OpenedBackup.find(terminal, access, location);
                 var folder = scratch.create()) {
             var backup = opened.backup();

@@ -46,7 +46,7 @@ final class FetchCommand implements Callable<Integer> {
             names = "--files",
             paramLabel = "DIR",
             description = "Write the files of every host into this folder instead, as HOST.tar, for"
-                    + " runbooks/restore-pki.yml.")
+                    + " `runbook apply restore-pki`.")
     @Nullable
     Path files;
 

@@ -58,8 +58,7 @@ final class SimulatedDemo {
         sim.cluster().put(DemoCommand.BEFORE, "{}");
 
         terminal.line("");
-        terminal.line(style.bold("2. A snapshot")
-                + ": runbook apply runbooks/backup.yml -i inventory/simulated.yml -e to=snapshot.db");
+        terminal.line(style.bold("2. A snapshot") + ": runbook apply backup -i simulated -e to=snapshot.db");
         var snapshot = folder.resolve("snapshot.db");
         var backup = apply(run, "backup.yml", inventories, "to=" + snapshot, false);
         if (backup != ExitCode.DONE) {
@@ -71,8 +70,7 @@ final class SimulatedDemo {
         sim.cluster().put(DemoCommand.AFTER, "{}");
 
         terminal.line("");
-        terminal.line(style.bold("4. The restore")
-                + ": runbook apply runbooks/restore.yml -i inventory/simulated.yml -e snapshot=snapshot.db");
+        terminal.line(style.bold("4. The restore") + ": runbook apply restore -i simulated -e snapshot=snapshot.db");
         var restore = apply(run, "restore.yml", inventories, "snapshot=" + snapshot, true);
         return restore == ExitCode.DONE ? showResult(sim) : restore;
     }

@@ -97,7 +97,7 @@ final class CertificatesCommand implements Callable<Integer> {
                     all.stream().filter(file -> file.notAfter().isBefore(soon)).toList();
             if (due.stream().anyMatch(file -> !file.authority())) {
                 terminal.note(due.size() + " of " + all.size() + " expire within " + within
-                        + "; try: runbook apply runbooks/renew-certificates.yml -i INVENTORY");
+                        + "; try: runbook apply renew-certificates -i INVENTORY");
             }
             return (due.isEmpty() ? ExitCode.DONE : ExitCode.CHANGES).number();
         }

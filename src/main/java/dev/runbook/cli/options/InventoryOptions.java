@@ -18,11 +18,12 @@ public final class InventoryOptions {
             paramLabel = "FILE",
             description =
                     "Ansible inventory, YAML or INI, or a folder of them, or hosts with a comma, as in `h1,`; may be"
-                            + " given several times, and a later one may map groups.")
+                            + " given several times, and a later one may map groups. The name `simulated` selects three"
+                            + " simulated hosts.")
     List<Path> inventories = new ArrayList<>();
 
     public List<Path> inventories() {
-        return inventories.stream().map(ShippedFiles::orGivenInventory).toList();
+        return inventories.stream().map(ShippedFiles::resolveInventory).toList();
     }
 
     /** For a command that has no other way to hosts. */

@@ -1,11 +1,16 @@
 package dev.runbook.cli.options;
 
+import dev.runbook.model.DidYouMean;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The runbooks and inventories that come with the program. */
 public final class ShippedFiles {
+    private static final String EXTENSION = ".yml";
+
     private ShippedFiles() {}
 
     /** The folder that contains {@code runbooks/} and {@code inventory/}; the launcher names it. */
@@ -19,21 +24,48 @@ public final class ShippedFiles {
         return Files.exists(packaged) ? packaged : home().resolve("runbook");
     }
 
-    /** The same for an inventory, of simulated nodes only: the others are examples, whose addresses may be those of real hosts. */
-    public static Path orGivenInventory(Path given) {
-        return given.toString().startsWith("inventory/simulated") ? orGiven(given) : given;
+    /** Returns the file of a shipped runbook, such as {@code rejoin}. */
+    public static Path runbook(String name) {
+        return home().resolve("runbooks").resolve(name + EXTENSION);
+    }
+
+    /** Returns the names of the shipped runbooks. */
+    static List<String> runbookNames() {
+        var files = home().resolve("runbooks").toFile().list((_, name) -> name.endsWith(EXTENSION));
+        return files == null
+                ? List.of()
+                : Stream.of(files).map(ShippedFiles::withoutExtension).sorted().toList();
+    }
+
+    /** Returns the shipped runbook that an argument selects. Only a bare name selects one; a path never does. */
+    static Optional<Path> findRunbook(Path argument) {
+        return isBareName(argument) && runbookNames().contains(argument.toString())
+                ? Optional.of(runbook(argument.toString()))
+                : Optional.empty();
     }
 
     /**
-     * A path as it is given, or, if nothing is there, the shipped file of that name: hints say {@code runbooks/rejoin.yml}. A
-     * runbook's name alone is enough: {@code rejoin}.
+     * Returns the shipped inventory of simulated nodes that a bare name selects, or else the argument. The other shipped
+     * inventories are examples whose addresses may belong to real hosts, so no name selects them.
      */
-    public static Path orGiven(Path given) {
-        if (given.isAbsolute() || Files.exists(given)) {
-            return given;
+    static Path resolveInventory(Path argument) {
+        if (!isBareName(argument) || !argument.toString().startsWith("simulated") || Files.exists(argument)) {
+            return argument;
         }
-        boolean name = given.getNameCount() == 1 && !given.toString().contains(".");
-        var shipped = home().resolve(name ? Path.of("runbooks", given + ".yml") : given);
-        return Files.isRegularFile(shipped) ? shipped : given;
+        var shipped = home().resolve("inventory").resolve(argument + EXTENSION);
+        return Files.isRegularFile(shipped) ? shipped : argument;
+    }
+
+    /** Returns the name of the shipped runbook that the user may have meant by a file that does not exist. */
+    static Optional<String> suggestRunbook(Path missing) {
+        return DidYouMean.nearest(withoutExtension(String.valueOf(missing.getFileName())), runbookNames());
+    }
+
+    private static boolean isBareName(Path argument) {
+        return argument.toString().matches("[a-z][a-z0-9-]*");
+    }
+
+    private static String withoutExtension(String file) {
+        return file.replaceFirst("\\.ya?ml$", "");
     }
 }

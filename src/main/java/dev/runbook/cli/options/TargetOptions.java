@@ -2,6 +2,7 @@ package dev.runbook.cli.options;
 
 import dev.runbook.load.Request;
 import dev.runbook.load.source.Surroundings;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -59,11 +60,34 @@ public final class TargetOptions {
     @Option(names = "--tags", paramLabel = "TAG", split = ",", description = "Run only steps with one of these tags.")
     List<String> tags = new ArrayList<>();
 
+    /** Returns the runbook's file: the argument, or the shipped runbook if the argument is its bare name. */
     public Path runbook() {
+        return shippedRunbook().orElseGet(this::argument);
+    }
+
+    /** Returns the shipped runbook that the command line selects, if any. */
+    public Optional<Path> shippedRunbook() {
+        var name = argument();
+        var shipped = ShippedFiles.findRunbook(name);
+        if (shipped.isPresent() && Files.isRegularFile(name)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    name + " is both a file in the current directory and a shipped runbook; give ./" + name + " or "
+                            + shipped.get());
+        }
+        return shipped;
+    }
+
+    /** Returns the name of a similar shipped runbook if the runbook's file does not exist. */
+    public Optional<String> suggestedRunbook() {
+        return Files.exists(runbook()) ? Optional.empty() : ShippedFiles.suggestRunbook(argument());
+    }
+
+    private Path argument() {
         if (runbook == null) {
             throw new ParameterException(spec.commandLine(), "Missing required parameter: 'RUNBOOK'");
         }
-        return ShippedFiles.orGiven(runbook);
+        return runbook;
     }
 
     public List<Path> inventories() {

@@ -55,7 +55,7 @@ record EarlierRelease(String version, Optional<String> image, boolean upgraded) 
 
     /** The shipped one that leads back. */
     Path runbook() {
-        return ShippedFiles.home().resolve(upgraded ? "runbooks/downgrade-etcd.yml" : "runbooks/upgrade-etcd.yml");
+        return ShippedFiles.runbook(upgraded ? "downgrade-etcd" : "upgrade-etcd");
     }
 
     List<String> inputs(String run) {

@@ -40,7 +40,7 @@ record RevertRun(EarlierRunCommand.Session session) {
                         + " <data-dir>.runbook-" + run.run()
                         + "/old. To return to that data, restore a copy of member/snap/db with -e skip_hash_check=true"
                 : "the run neither restored a snapshot nor changed the version of etcd. To undo a change of"
-                        + " membership, apply runbooks/remove-member.yml or runbooks/rejoin.yml";
+                        + " membership, use `runbook apply remove-member` or `runbook apply rejoin`";
     }
 
     ExitCode revert(EarlierRun earlier) throws UsageError, IOException {
@@ -89,8 +89,8 @@ record RevertRun(EarlierRunCommand.Session session) {
     }
 
     private static String restoreWithRelease(EarlierRun earlier, List<String> inputs) throws UsageError {
-        return "runbook apply runbooks/restore-before-upgrade.yml -i INVENTORY -e snapshot=" + safetySnapshot(earlier)
-                + " -e " + String.join(" -e ", inputs);
+        return "runbook apply restore-before-upgrade -i INVENTORY -e snapshot=" + safetySnapshot(earlier) + " -e "
+                + String.join(" -e ", inputs);
     }
 
     private ExitCode restoreSafetySnapshot(EarlierRun earlier) throws UsageError, IOException {

@@ -87,7 +87,7 @@ record RollbackRun(EarlierRunCommand.Session session) {
             return view.finish(run, outcome.get());
         }
         view.warnOfUnreleasedLocks();
-        terminal.line("Done. To rejoin each host, try: runbook apply runbooks/rejoin.yml -i INVENTORY -e member=HOST");
+        terminal.line("Done. To rejoin each host, try: runbook apply rejoin -i INVENTORY -e member=HOST");
         return ExitCode.DONE;
     }
 }

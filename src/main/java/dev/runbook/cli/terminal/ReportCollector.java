@@ -46,6 +46,9 @@ public final class ReportCollector {
     private Optional<Sarif> sarif = Optional.empty();
     private Optional<PlanPage.Context> context = Optional.empty();
 
+    /** A shipped runbook that resembles the subject, if the subject does not exist. */
+    private Optional<String> suggestedRunbook = Optional.empty();
+
     /** A file for code scanning, and the source of the rules in it. */
     private record Sarif(Path file, RuleLookup rules) {}
 
@@ -67,12 +70,15 @@ public final class ReportCollector {
 
     /** A collector for a command on a runbook. */
     public static ReportCollector of(RunbookOptions options, Clock clock, String command) {
-        return new ReportCollector(
-                Terminal.ofProcess(options.output()),
-                options.reports(),
-                clock,
-                command,
-                options.runbook().toString());
+        var terminal = Terminal.ofProcess(options.output());
+        options.target().shippedRunbook().ifPresent(file -> {
+            terminal.emit(new InvocationLine.ShippedRunbook(file.toString()));
+            terminal.line("Using the shipped runbook " + file + ".");
+        });
+        var collector = new ReportCollector(
+                terminal, options.reports(), clock, command, options.runbook().toString());
+        collector.suggestedRunbook = options.target().suggestedRunbook();
+        return collector;
     }
 
     /** A collector for a command that writes no reports. */
@@ -116,8 +122,20 @@ public final class ReportCollector {
     }
 
     public void problems(List<Problem> found) {
-        terminal.problems(found);
-        problems.addAll(found);
+        var shown = found.stream().map(this::withSuggestedRunbook).toList();
+        terminal.problems(shown);
+        problems.addAll(shown);
+    }
+
+    private Problem withSuggestedRunbook(Problem problem) {
+        return suggestedRunbook.isPresent()
+                        && problem.code().equals("file-missing")
+                        && problem.summary().startsWith(subject + " ")
+                ? Problem.ofCall(
+                        problem.code(),
+                        problem.summary(),
+                        problem.next() + ". To use the shipped runbook, give only its name: " + suggestedRunbook.get())
+                : problem;
     }
 
     public void plan(Plan made) {

@@ -56,7 +56,11 @@ class AbsentHostTest {
         var restored = program.run(members.apply(runbook, Login.ROOT, snapshot, "--unreachable", dead.name()))
                 .expect(ExitCode.DONE);
         assertThat(restored.stdout())
-                .contains("2 members agree", "runbook rollback " + stuck.run(), "rejoin.yml", "member=" + dead.name());
+                .contains(
+                        "2 members agree",
+                        "runbook rollback " + stuck.run(),
+                        "runbook apply rejoin",
+                        "member=" + dead.name());
 
         dead.start();
         program.run(members.onRun("rollback", stuck.run())).expect(ExitCode.DONE);

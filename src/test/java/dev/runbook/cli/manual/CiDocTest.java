@@ -149,7 +149,7 @@ class CiDocTest {
               - fetch: {src: /etc/kubernetes/manifests/etcd.yaml, dest: kept}
               - confirm: Continue?
             """);
-        var apply = List.of("apply", "asking.yml", "-i", "inventory/simulated.yml");
+        var apply = List.of("apply", "asking.yml", "-i", "simulated");
         var program = new Program(folder.resolve("state"));
         assertThat(program.run(checkout, Map.of(), apply)
                         .expect(ExitCode.BAD_INPUT)

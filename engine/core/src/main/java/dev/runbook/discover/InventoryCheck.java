@@ -150,8 +150,8 @@ public record InventoryCheck(Roster roster, ClusterFacts facts, Set<String> unre
                     "other-cluster",
                     "its member " + member.name() + " serves another cluster, " + served.get() + ": " + roster.source()
                             + " is of " + roster.clusterId().get(),
-                    "if it was restored alone, runbooks/rejoin.yml -e member=" + host.host()
-                            + " brings it home; if it belongs elsewhere, correct its ansible_host, or remove the host"
+                    "if it was restored alone, run `runbook apply rejoin -i INVENTORY -e member=" + host.host()
+                            + "`; if it belongs elsewhere, correct its ansible_host, or remove the host"
                             + " from the group etcd"));
         }
         if (member.entryIn(roster.members()).isEmpty()) {

@@ -27,13 +27,13 @@ public enum Sign {
             "",
             0,
             "it has raised an alarm",
-            "`etcdctl alarm list` names it; for NOSPACE see runbooks/make-room.yml"),
+            "`etcdctl alarm list` names it; for NOSPACE run `runbook apply make-room`"),
     QUOTA_USED(
             "quota used",
             "%",
             80,
             "its database is nearly full",
-            "see runbooks/maintain.yml and runbooks/make-room.yml");
+            "run `runbook apply maintain` or `runbook apply make-room`");
 
     private final String label;
     private final String unit;

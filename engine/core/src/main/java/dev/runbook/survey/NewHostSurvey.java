@@ -335,7 +335,7 @@ final class NewHostSurvey {
                 "host-not-new",
                 why,
                 "check the inventory; `runbook runs` tells whether an earlier run is to be resumed or rolled back; for"
-                        + " a host that has its control plane use runbooks/restore.yml or runbooks/rejoin.yml");
+                        + " a host that has its control plane use `runbook apply restore` or `runbook apply rejoin`");
     }
 
     private void problem(String code, String summary, String next) {

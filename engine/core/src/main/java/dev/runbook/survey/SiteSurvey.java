@@ -95,9 +95,9 @@ public final class SiteSurvey {
             problems.add(Problem.ofCall(
                     "no-model-host",
                     "no host can be made after the old ones: " + e.getMessage(),
-                    "it takes a stacked control plane as kubeadm makes it, and a backup of it by"
-                            + " runbooks/backup-offsite.yml; give other hosts their certificates and configuration with"
-                            + " what installed the old ones"));
+                    "it takes a stacked control plane as kubeadm makes it, and a backup of it by `runbook apply"
+                        + " backup-offsite`; give other hosts their certificates and configuration with what installed"
+                        + " the old ones"));
         } catch (NodeUnreachable | MemberUnreachable | BadSnapshot | IOException e) {
             problems.add(Problem.ofCall(
                     "no-model-host",

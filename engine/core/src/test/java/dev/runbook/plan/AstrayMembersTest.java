@@ -87,7 +87,7 @@ class AstrayMembersTest {
                         .filteredOn(problem -> problem.code().equals("member-never-started"))
                         .singleElement()
                         .satisfies(problem -> assertThat(problem.summary() + problem.next())
-                                .contains("abc123 at https://10.0.0.4:2380", "remove-member.yml", "member=abc123"));
+                                .contains("abc123 at https://10.0.0.4:2380", "apply remove-member", "member=abc123"));
             }
             assertThat(check(facts))
                     .filteredOn(problem -> problem.code().startsWith("member-"))

@@ -56,7 +56,7 @@ public final class BundleCheck {
                                 State.OK,
                                 host.host(),
                                 "its files are enough for hosts with other names and addresses"
-                                        + " (runbooks/restore-elsewhere.yml)")));
+                                        + " (`runbook apply restore-elsewhere`)")));
             }
             findings.addAll(own);
         }

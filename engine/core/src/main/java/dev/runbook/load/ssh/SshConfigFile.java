@@ -2,7 +2,6 @@ package dev.runbook.load.ssh;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,19 +174,10 @@ public final class SshConfigFile {
     }
 
     private void include(String name, int depth) {
-        var path = name.startsWith("~/") ? home.resolve(name.substring(2)) : folder.resolve(name);
-        var parent = path.getParent();
-        if (parent == null) {
-            return;
-        }
-        var glob = FileSystems.getDefault().getPathMatcher("glob:" + path);
-        try (var found = Files.list(parent)) {
-            found.filter(glob::matches).sorted().forEach(file -> {
-                blocks.add(new Block(around, new LinkedHashMap<>()));
-                read(file, depth + 1);
-            });
-        } catch (IOException missing) {
-            // As ssh does: what is not found is not included.
+        var base = name.startsWith("~/") ? home : name.startsWith("/") ? Path.of("/") : folder;
+        for (var file : PathGlob.expand(base, name.startsWith("~/") ? name.substring(2) : name)) {
+            blocks.add(new Block(around, new LinkedHashMap<>()));
+            read(file, depth + 1);
         }
     }
 }

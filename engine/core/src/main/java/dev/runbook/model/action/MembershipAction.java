@@ -112,7 +112,7 @@ public sealed interface MembershipAction extends Action {
             // Added again it would have another ID, so that its old data could not return either.
             return new Compensation.Remains(
                     "member " + id + " (" + name + "), which was down, is no longer in the member list: the cluster"
-                            + " tolerates as many failures as before, and runbooks/rejoin.yml"
+                            + " tolerates as many failures as before, and `runbook apply rejoin`"
                             + " adds it again");
         }
     }

@@ -16,12 +16,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import net.schmizz.sshj.common.Buffer;
 import net.schmizz.sshj.common.KeyType;
 
 /** The known host keys, from OpenSSH's files. Read anew for each connection, because the operator may have just mended them. */
 final class KnownHosts {
-    private static final ReentrantLock APPENDING = new ReentrantLock();
+    /**
+     * Guards every access to the files. Closing any descriptor of a file releases all POSIX locks that the process holds on
+     * it, so no thread may read while another one appends.
+     */
+    private static final ReentrantLock FILE_ACCESS = new ReentrantLock();
 
     /** The type of a certificate for a host; one for a user proves no machine. */
     private static final long OF_A_HOST = 2;
@@ -49,7 +54,7 @@ final class KnownHosts {
                 continue;
             }
             var number = 0;
-            for (var text : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
+            for (var text : readLines(file)) {
                 number++;
                 KnownHost.parse(file, number, text)
                         .filter(line -> line.appliesTo(name))
@@ -57,6 +62,15 @@ final class KnownHosts {
             }
         }
         return found;
+    }
+
+    private static List<String> readLines(Path file) throws IOException {
+        FILE_ACCESS.lock();
+        try {
+            return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+        } finally {
+            FILE_ACCESS.unlock();
+        }
     }
 
     /**
@@ -102,8 +116,13 @@ final class KnownHosts {
 
     /** Adds a line to the first file. One write at its end, so that readers see all of it or nothing. */
     void add(String name, String type, String key) throws IOException {
+        append(() -> name + " " + type + " " + key + "\n");
+    }
+
+    /** Appends a line to the first file. The line is computed and written while the file is locked. */
+    void append(Supplier<String> line) throws IOException {
         var file = files.getFirst();
-        APPENDING.lock();
+        FILE_ACCESS.lock();
         try {
             var folder = file.toAbsolutePath().getParent();
             if (folder != null && !Files.exists(folder)) {
@@ -113,24 +132,24 @@ final class KnownHosts {
             var options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             var mine = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
             try (var channel = FileChannel.open(file, options, mine);
+                    // The reader stays open until the lock is released.
+                    var reader = FileChannel.open(file, StandardOpenOption.READ);
                     var _ = channel.lock()) {
-                var line = (endsInLine(file) ? "" : "\n") + name + " " + type + " " + key + "\n";
-                channel.write(ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII)));
+                var text = (endsWithLineBreak(reader) ? "" : "\n") + line.get();
+                channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
                 channel.force(true);
             }
         } finally {
-            APPENDING.unlock();
+            FILE_ACCESS.unlock();
         }
     }
 
-    private static boolean endsInLine(Path file) throws IOException {
-        try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            if (channel.size() == 0) {
-                return true;
-            }
-            var last = ByteBuffer.allocate(1);
-            channel.read(last, channel.size() - 1);
-            return last.get(0) == '\n';
+    private static boolean endsWithLineBreak(FileChannel reader) throws IOException {
+        if (reader.size() == 0) {
+            return true;
         }
+        var last = ByteBuffer.allocate(1);
+        reader.read(last, reader.size() - 1);
+        return last.get(0) == '\n';
     }
 }

@@ -36,7 +36,7 @@ final class AddPlanning {
                     context,
                     "no etcd member is configured here, so none can join",
                     "install etcd with its configuration and certificates first; a new kubeadm host gets them from"
-                            + " runbooks/add-member.yml; where an earlier run removed the"
+                            + " `runbook apply add-member`; where an earlier run removed the"
                             + " member, move etcd.yaml back from /etc/kubernetes/runbook-RUN/manifests"));
         }
         return switch (ServingCluster.without(context, context.host())) {

@@ -45,7 +45,7 @@ final class JoinChecks {
                     host,
                     "data-not-empty",
                     member.data().path() + " has the data of a member already",
-                    "use runbooks/rejoin.yml, which moves it to the run's folder"));
+                    "use `runbook apply rejoin`, which moves it to the run's folder"));
         }
         parameters.replaces().ifPresent(gone -> replaced(gone, cluster).ifPresent(problems::add));
         var leaving = AddPlanning.leaving(parameters, member, cluster);
@@ -84,15 +84,15 @@ final class JoinChecks {
             return Optional.of(Problem.ofCall(
                     "no-such-member",
                     found.size() + " members have the name or ID " + gone + ": " + cluster.describe(),
-                    "give the ID of one of that list; where it was removed already, use runbooks/add-member.yml"));
+                    "give the ID of one of that list; where it was removed already, use `runbook apply add-member`"));
         }
         return cluster.serves(found.getFirst())
                 ? Optional.of(Problem.ofCall(
                         "member-serves",
                         "member " + gone + " serves, so it is not gone",
                         "check the name with `etcdctl member list`, because nothing is to be done for a member that"
-                                + " serves; to have it on another host, use runbooks/remove-member.yml and then"
-                                + " runbooks/add-member.yml"))
+                                + " serves; to have it on another host, use `runbook apply remove-member` and then"
+                                + " `runbook apply add-member`"))
                 : Optional.empty();
     }
 
@@ -110,7 +110,7 @@ final class JoinChecks {
                     "member " + peer.id() + " (" + name + ") is a learner, and etcd allows one at a time",
                     "wait if it is only about to join, by another run or by kubeadm; where it is left over, promote it"
                             + " (`etcdctl member promote " + peer.id() + "`), or remove it with"
-                            + " runbooks/remove-member.yml -e member=" + peer.id()));
+                            + " `runbook apply remove-member -i INVENTORY -e member=" + peer.id() + "`"));
         }
         return cluster.serves(peer)
                 ? Optional.empty()
@@ -118,8 +118,9 @@ final class JoinChecks {
                         "other-member-down",
                         "member " + peer.id() + " (" + name + ") does not serve either, and etcd adds no member while a"
                                 + " voter is away",
-                        "start it; if its host is gone for good, remove it first: runbooks/remove-member.yml -e member="
-                                + peer.id()));
+                        "start it; if its host is gone for good, remove it first: `runbook apply remove-member -i"
+                                + " INVENTORY -e member="
+                                + peer.id() + "`"));
     }
 
     private static boolean isStopped(StepContext context, MemberFacts member) {
@@ -133,6 +134,7 @@ final class JoinChecks {
     }
 
     private static String removeFirst(String host) {
-        return "if its data is spoiled, remove it first: runbooks/remove-member.yml -e member=" + host;
+        return "if its data is spoiled, remove it first: `runbook apply remove-member -i INVENTORY -e member=" + host
+                + "`";
     }
 }

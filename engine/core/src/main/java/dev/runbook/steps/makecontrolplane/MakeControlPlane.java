@@ -110,7 +110,7 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
                             context.host(),
                             "host-not-new",
                             "it has a member, or no member that serves is a static pod",
-                            "use runbooks/add-member.yml and runbooks/remove-member.yml"));
+                            "use `runbook apply add-member` and `runbook apply remove-member`"));
         }
         if (!context.cluster()
                 .groups()

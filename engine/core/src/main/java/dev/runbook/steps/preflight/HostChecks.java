@@ -91,7 +91,7 @@ final class HostChecks {
                         certificate.path()
                                 + (certificate.notAfter().isBefore(now) ? " expired at " : " expires at ")
                                 + certificate.notAfter(),
-                        "renew it first (runbooks/renew-certificates.yml), because members and API servers"
+                        "renew it first (`runbook apply renew-certificates`), because members and API servers"
                                 + " would not start with it"))
                 .toList();
     }

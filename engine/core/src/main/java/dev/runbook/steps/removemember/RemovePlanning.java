@@ -74,7 +74,7 @@ final class RemovePlanning {
             return Optional.of(refused(
                     "member-runs",
                     "member " + gone.id() + " runs on " + name + ", and no step before this one stops it",
-                    "use runbooks/remove-member.yml with -e member=" + name));
+                    "use `runbook apply remove-member -i INVENTORY -e member=" + name + "`"));
         }
         // It stops first, so it counts as a voter that is away until it is removed.
         var during = withJoined(cluster.quorum());

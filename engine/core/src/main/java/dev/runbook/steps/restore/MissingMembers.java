@@ -56,6 +56,6 @@ final class MissingMembers {
     }
 
     private static String rejoin(String host) {
-        return "`runbook apply runbooks/rejoin.yml -i INVENTORY -e member=" + host + "`";
+        return "`runbook apply rejoin -i INVENTORY -e member=" + host + "`";
     }
 }

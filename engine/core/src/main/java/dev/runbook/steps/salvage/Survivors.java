@@ -96,7 +96,7 @@ record Survivors(List<Survivor> ranked, List<String> without, Optional<String> l
             return List.of(Problem.ofCall(
                     "etcd-has-quorum",
                     "etcd has a leader (member " + leader.get() + "), so its data need not be salvaged",
-                    "save a snapshot: `runbook apply runbooks/backup.yml -i INVENTORY -e to=backup.db`; or, if it is a"
+                    "save a snapshot: `runbook apply backup -i INVENTORY -e to=backup.db`; or, if it is a"
                             + " new cluster on emptied disks, name the host and the folder of the old data: -e"
                             + " data=HOST:/var/lib/etcd"));
         }

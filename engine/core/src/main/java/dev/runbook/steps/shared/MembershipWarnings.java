@@ -23,8 +23,9 @@ public final class MembershipWarnings {
                                     + clusters.stream()
                                             .map(ServedCluster::toString)
                                             .collect(Collectors.joining("; ")),
-                            "where one host was restored alone, runbooks/rejoin.yml -e member=HOST brings it home; a"
-                                    + " restore makes them one cluster, with the data of the snapshot alone")
+                            "where one host was restored alone, run `runbook apply rejoin -i INVENTORY -e"
+                                    + " member=HOST`; a restore makes them one cluster, with the data of the snapshot"
+                                    + " alone")
                     .asWarning());
         }
         return problems;
@@ -36,7 +37,7 @@ public final class MembershipWarnings {
                         "the member list has " + peer.id() + " at " + String.join(", ", peer.peerUrls())
                                 + (peer.learner() ? ", a learner," : "")
                                 + " which was added and never started; a restored cluster does not have it",
-                        "unless it is being added now: `runbook apply runbooks/remove-member.yml -i INVENTORY -e"
+                        "unless it is being added now: `runbook apply remove-member -i INVENTORY -e"
                                 + " member="
                                 + peer.id() + "`, or `etcdctl member remove " + peer.id() + "`")
                 .asWarning();

@@ -55,7 +55,7 @@ public record ServingCluster(String id, Optional<String> leader, List<Peer> memb
                     "no-quorum",
                     "no other member that answers knows a leader: a cluster without quorum changes no member list",
                     MemberSilence.START + "; where a majority is lost for good, restore with"
-                            + " runbooks/restore-lost-quorum.yml"));
+                            + " `runbook apply restore-lost-quorum`"));
         }
         var clusters = answers.stream().map(Answers::clusterId).distinct().toList();
         if (clusters.size() > 1) {

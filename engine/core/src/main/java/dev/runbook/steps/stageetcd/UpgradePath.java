@@ -23,7 +23,7 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
     Optional<Problem> problem(boolean downgrade) {
         if (!serving.answer().alarms().isEmpty()) {
             return Optional.of(
-                    Problem.ofCall("alarm", "alarm NOSPACE is raised", "first apply runbooks/make-room.yml"));
+                    Problem.ofCall("alarm", "alarm NOSPACE is raised", "first run `runbook apply make-room`"));
         }
         return downgrade ? ofDowngrade(serving.version()) : ofUpgrade(serving.version());
     }
@@ -45,7 +45,7 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
             return problem(
                     "older-release",
                     "which is later than " + wanted,
-                    "give a later release; back to an earlier one leads runbooks/downgrade-etcd.yml");
+                    "give a later release; back to an earlier one leads `runbook apply downgrade-etcd`");
         }
         if (running.sameMinor(wanted)) {
             return Optional.empty();
@@ -68,7 +68,7 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
 
     private Optional<Problem> ofDowngrade(EtcdVersion running) {
         if (running.isBefore(wanted)) {
-            return problem("later-release", "which is earlier than " + wanted, "use runbooks/upgrade-etcd.yml");
+            return problem("later-release", "which is earlier than " + wanted, "use `runbook apply upgrade-etcd`");
         }
         if (running.sameMinor(wanted)) {
             return Optional.empty();
@@ -77,7 +77,7 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
             return problem(
                     "no-downgrade",
                     "and etcd has its downgrade from 3.6 on",
-                    "runbooks/restore-before-upgrade.yml leads back with a snapshot of that time; what was written"
+                    "`runbook apply restore-before-upgrade` leads back with a snapshot of that time; what was written"
                             + " since is lost");
         }
         return wanted.isMinorBefore(running)

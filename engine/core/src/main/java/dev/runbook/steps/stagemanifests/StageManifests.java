@@ -127,7 +127,7 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
                 context.host(),
                 "no-earlier-manifests",
                 why,
-                "name a backup that runbooks/backup-offsite.yml wrote before the upgrade (`runbook backups"
+                "name a backup that `runbook apply backup-offsite` wrote before the upgrade (`runbook backups"
                         + " list STORE`); after `kubeadm upgrade` there is -e manifests=kubeadm, and for etcd"
                         + " alone -e version=RELEASE"));
     }

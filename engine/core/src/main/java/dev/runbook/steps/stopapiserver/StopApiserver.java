@@ -93,8 +93,9 @@ public final class StopApiserver extends NamedStepType<StopApiserver.Parameters>
         var diffs = endpoints.remove().diffs();
         var notes = diffs.isEmpty()
                 ? List.<String>of()
-                : List.of("members of unreachable hosts are taken out of --etcd-servers; runbooks/rejoin.yml adds them"
-                        + " again");
+                : List.of(
+                        "members of unreachable hosts are taken out of --etcd-servers; `runbook apply rejoin` adds them"
+                                + " again");
         return new StepPlan.Planned(actions.list(), Map.of(), notes, diffs, endpoints.warnings(), false);
     }
 

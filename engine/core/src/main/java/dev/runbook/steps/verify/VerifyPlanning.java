@@ -133,7 +133,7 @@ final class VerifyPlanning {
                 .answer()
                 .filter(answer -> answer.leaderId().isPresent())
                 .map(answer -> "it serves another cluster than the others, " + answer.clusterId()
-                        + "; where it was restored alone, runbooks/rejoin.yml brings it home")
+                        + "; if it was restored alone, rejoin it with `runbook apply rejoin`")
                 .orElse("it answers, and knows no leader");
     }
 
@@ -169,7 +169,7 @@ final class VerifyPlanning {
         return Problem.ofCall(
                         "alarm",
                         "alarm " + alarm + " is raised, and a cluster restored from a snapshot of now has it too",
-                        "after NOSPACE, runbooks/make-room.yml lets it take writes again")
+                        "after NOSPACE, `runbook apply make-room` lets it take writes again")
                 .asWarning();
     }
 

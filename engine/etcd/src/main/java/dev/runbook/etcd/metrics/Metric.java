@@ -12,7 +12,7 @@ public enum Metric {
     DB_SIZE(
             Unit.BYTES,
             "etcd_mvcc_db_total_size_in_bytes",
-            "at its quota etcd refuses writes: runbooks/make-room.yml frees space, and raises the quota where told"),
+            "at its quota etcd refuses writes: `runbook apply make-room` frees space, and raises the quota where told"),
     DB_IN_USE(
             Unit.BYTES,
             "etcd_mvcc_db_total_size_in_use_in_bytes",

@@ -19,6 +19,11 @@ public sealed interface InvocationLine extends Line {
             List<String> missingInputs)
             implements InvocationLine {}
 
+    @Doc("The command line selected a shipped runbook by its name.")
+    record ShippedRunbook(
+            @Doc("The path of the runbook in the installation.")
+            String file) implements InvocationLine {}
+
     @Doc("A file was written.")
     record Written(@Doc("As the command line names it.") String file, LineVocabulary.Content content)
             implements InvocationLine {}

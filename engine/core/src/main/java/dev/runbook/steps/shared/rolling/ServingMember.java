@@ -49,7 +49,7 @@ public record ServingMember(
                             + MemberSilence.reason(context.facts())
                                     .map(why -> ": " + why)
                                     .orElse(""),
-                    "every member must serve: start it, or bring it home with runbooks/rejoin.yml"));
+                    "every member must serve: start it, or rejoin it with `runbook apply rejoin`"));
         }
         return switch (ServingCluster.without(context, "")) {
             case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
@@ -84,7 +84,7 @@ public record ServingMember(
                         "member-away",
                         name + " does not serve, or its host is not in this run",
                         "every member must serve: start it; one that is gone for good is removed by"
-                                + " runbooks/remove-member.yml"));
+                                + " `runbook apply remove-member`"));
             }
         }
         answer.alarms().stream()
