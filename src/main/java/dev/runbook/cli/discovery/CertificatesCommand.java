@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "certificates",
         mixinStandardHelpOptions = true,
-        description = "Lists every certificate of the control plane with its expiry, those in kubeconfigs too."
+        description = "Lists the certificates on the control plane hosts with their expiry, including those of kubeconfigs and kubelets."
                 + " Exit code 6 if one expires soon; changes nothing.")
 final class CertificatesCommand implements Callable<Integer> {
     private static final String METRIC = "runbook_certificate_expiry_timestamp_seconds";
@@ -78,6 +78,7 @@ final class CertificatesCommand implements Callable<Integer> {
         try (var cluster = opened.get()) {
             var facts = CertificateFiles.addTo(cluster.facts(), cluster.fleet());
             var all = facts.forSteps().certificates().stream()
+                    .filter(file -> file.role() != CertificateFile.Role.UNMANAGED)
                     .sorted(Comparator.comparing(CertificateFile::notAfter))
                     .toList();
             show(terminal, all, now);

@@ -17,9 +17,9 @@ public record StepFacts(List<FolderFacts> folders, List<CertificateFile> certifi
         certificates = List.copyOf(certificates);
     }
 
-    /** Whether the run renews certificates that have expired: members that cannot be asked now can be then. */
+    /** Returns whether the run renews expired certificates of the control plane. Members that cannot be queried now may respond afterwards. */
     public boolean renewsExpired(Instant now) {
         return certificates.stream()
-                .anyMatch(file -> file.renewal().isPresent() && file.notAfter().isBefore(now));
+                .anyMatch(file -> file.role() == CertificateFile.Role.CONTROL_PLANE && file.isRenewedAfterExpiry(now));
     }
 }

@@ -300,6 +300,27 @@ public sealed interface Probe {
     }
 
     /**
+     * Kubelets have renewed their node leases since a revision, and since the last API server started.
+     *
+     * @param nodes names of the nodes that must have done so; if empty, all nodes are checked and the result is only reported
+     */
+    record KubeletsConnected(EtcdAccess access, long since, List<String> nodes) implements Tunnelled {
+        public KubeletsConnected {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String describe() {
+            return "the kubelets of " + (nodes.isEmpty() ? "all nodes" : String.join(", ", nodes)) + " reach the API";
+        }
+
+        @Override
+        public boolean isAdvisory() {
+            return nodes.isEmpty();
+        }
+    }
+
+    /**
      * The member's own metrics are within limits.
      *
      * @param page where it serves them; empty where it does at {@code access}

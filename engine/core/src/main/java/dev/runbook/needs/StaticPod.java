@@ -1,11 +1,15 @@
 package dev.runbook.needs;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import static dev.runbook.needs.KubeletYaml.text;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The pod that a file of the kubelet's folder defines.
@@ -36,6 +40,40 @@ public record StaticPod(String id, Map<String, String> programs) {
         } catch (JacksonException noYaml) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * A hostPath volume that a container mounts.
+     *
+     * @param hostPath including the mount's subPath
+     * @param created whether the kubelet creates the path if it is missing
+     */
+    public record Mount(String container, String hostPath, boolean created) {}
+
+    /** Returns the hostPath mounts of a manifest, which are none if the text is not YAML. */
+    public static List<Mount> mounts(String manifest) {
+        JsonNode spec;
+        try {
+            spec = KubeletYaml.MAPPER.readTree(manifest).path("spec");
+        } catch (JacksonException notYaml) {
+            return List.of();
+        }
+        var mounts = new ArrayList<Mount>();
+        for (var container : spec.path("containers")) {
+            for (var mount : container.path("volumeMounts")) {
+                for (var volume : spec.path("volumes")) {
+                    var hostPath = volume.path("hostPath");
+                    var path = text(hostPath.path("path"));
+                    if (path.startsWith("/") && volume.path("name").equals(mount.path("name"))) {
+                        mounts.add(new Mount(
+                                text(container.path("name")),
+                                Path.of(path, text(mount.path("subPath"))).normalize().toString(),
+                                text(hostPath.path("type")).endsWith("OrCreate")));
+                    }
+                }
+            }
+        }
+        return mounts;
     }
 
     /** The container that is or runs a component, such as {@code etcd}. */

@@ -1,5 +1,6 @@
 package dev.runbook.node;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,39 @@ final class LeaseCheck {
         return found.isEmpty()
                 ? new ProbeResult.Holds()
                 : new ProbeResult.DoesNotHold("no lease renewed by " + String.join("; ", found));
+    }
+
+    /**
+     * Names the nodes whose kubelets do not reach the API.
+     *
+     * @param since 0 if the revision was unknown when the plan was made
+     * @param required names of the nodes to check; empty for all
+     */
+    static ProbeResult checkKubelets(MemberReader member, long since, List<String> required) throws MemberUnreachable {
+        var known = revisions(member, NODES).keySet();
+        if (known.isEmpty()) {
+            return new ProbeResult.Holds(Optional.of("etcd has no nodes under " + NODES + ", so no kubelet was checked"));
+        }
+        // An API server creates its lease when it starts, so a later revision is from after the restarts of this run.
+        var start = new AtomicLong(since);
+        member.visitKeys(0, API_SERVER_LEASES, key -> start.accumulateAndGet(key.createRevision(), Math::max));
+        if (start.get() == 0) {
+            return new ProbeResult.DoesNotHold("no API server has a lease in etcd, so kubelets cannot be checked");
+        }
+        var leases = revisions(member, NODE_LEASES);
+        var silent = (required.isEmpty() ? known : required)
+                .stream()
+                        .filter(node -> leases.getOrDefault(node, 0L) <= start.get())
+                        .toList();
+        if (silent.isEmpty()) {
+            return new ProbeResult.Holds();
+        }
+        var hint = required.isEmpty()
+                ? "if a kubelet's certificate has expired, add its host to the inventory group kube_node and run"
+                        + " `runbook apply renew-certificates -i INVENTORY -e within_days=1`"
+                : "see `journalctl -u kubelet` on these nodes";
+        return new ProbeResult.DoesNotHold(
+                "these nodes do not reach the API: " + String.join(", ", silent) + "; " + hint);
     }
 
     private static void add(List<String> found, String what, List<String> names, String next) {

@@ -217,6 +217,12 @@ public final class MemberProbes {
         }
     }
 
+    public ProbeResult kubeletsConnected(Probe.KubeletsConnected probe) throws NodeUnreachable, MemberUnreachable {
+        try (var member = members.open(probe.access())) {
+            return LeaseCheck.checkKubelets(member, probe.since(), probe.nodes());
+        }
+    }
+
     private static Optional<String> differing(String what, List<String> values) {
         return values.stream().distinct().count() > 1
                 ? Optional.of(what + " differ: " + String.join(", ", values))

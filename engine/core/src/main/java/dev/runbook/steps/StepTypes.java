@@ -1,5 +1,7 @@
 package dev.runbook.steps;
 
+import dev.runbook.steps.verifykubelets.VerifyKubelets;
+import dev.runbook.steps.restartstaticpods.RestartStaticPods;
 import dev.runbook.step.StepCatalog;
 import dev.runbook.steps.addmember.AddMember;
 import dev.runbook.steps.aftercare.Aftercare;
@@ -77,6 +79,8 @@ public final class StepTypes {
             new RestartEtcd(),
             new RenewCertificates(),
             new RestartApiserver(),
+new RestartStaticPods(),
+new VerifyKubelets(),
             new Verify(),
             new Commit(),
             new StartApiserver(),

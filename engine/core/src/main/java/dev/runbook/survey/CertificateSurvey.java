@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Reads the certificates that the control plane needs to start. Keys are not read. */
-final class CertificateSurvey {
+public final class CertificateSurvey {
     private static final String KUBEADM = "/etc/kubernetes/pki/";
     private static final List<String> KUBEADM_CERTIFICATES = List.of(
             "ca.crt",
@@ -64,7 +64,7 @@ final class CertificateSurvey {
     }
 
     /** DNS names and IP addresses, types 2 and 7 of RFC 5280's GeneralName. */
-    static Optional<List<String>> names(X509Certificate certificate) {
+    public static Optional<List<String>> names(X509Certificate certificate) {
         try {
             return Optional.ofNullable(certificate.getSubjectAlternativeNames())
                     .map(names -> names.stream()

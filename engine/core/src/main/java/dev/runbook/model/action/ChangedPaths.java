@@ -17,6 +17,7 @@ public final class ChangedPaths {
             case FileAction.UndoReplaceFile undo -> List.of(undo.kept(), undo.path());
             case FileAction.CopyReplacing copy -> List.of(copy.copy());
             case FileAction.PlaceFile place -> List.of(place.staged(), place.path(), place.kept());
+            case FileAction.ReplaceExpiredCertificate(var place) -> of(place);
             case FileAction.UndoPlaceFile undo -> List.of(undo.path(), undo.kept(), undo.staged());
             case FileAction.MatchAttributes match -> List.of(match.path());
             case FileAction.UnpackFolder unpack -> List.of(unpack.path());

@@ -211,6 +211,25 @@ public sealed interface FileAction extends Action {
         }
     }
 
+    /** Places a file like {@link PlaceFile}, but a rollback keeps it, because the replaced file holds an expired certificate. */
+    record ReplaceExpiredCertificate(PlaceFile place) implements FileAction {
+        @Override
+        public String describe() {
+            return place.describe() + " (a rollback keeps it)";
+        }
+
+        @Override
+        public Compensation compensation() {
+            return new Compensation.Remains(
+                    place.path() + " keeps its renewed certificate, because the old one has expired or is about to");
+        }
+
+        @Override
+        public NodeState effectOn(NodeState before) {
+            return place.effectOn(before);
+        }
+    }
+
     /** Undoes {@link PlaceFile}: the file moves back to where it was staged, and the retained one to its place. */
     record UndoPlaceFile(String path, String kept, String staged) implements FileAction {
         @Override

@@ -37,6 +37,7 @@ final class TunnelledProbes {
                     result(probes.keyPresence(access, key, present));
                 case Probe.KeyCount count -> result(probes.keyCount(count));
                 case Probe.LeasesRenewed(var access, var since) -> probes.leasesRenewed(access, since);
+                case Probe.KubeletsConnected kubelets -> probes.kubeletsConnected(kubelets);
                 case Probe.WithinLimits limits -> probes.withinLimits(limits);
             };
         } catch (MemberUnreachable e) {

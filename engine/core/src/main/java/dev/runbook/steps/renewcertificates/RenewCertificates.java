@@ -1,5 +1,11 @@
 package dev.runbook.steps.renewcertificates;
 
+import dev.runbook.model.action.Action;
+import dev.runbook.model.KubeadmFiles;
+import dev.runbook.facts.ApiServerFacts;
+import dev.runbook.facts.NewSite;
+import dev.runbook.facts.CertificateFile.Role;
+import java.util.Set;
 import dev.runbook.facts.CertificateFile;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.FileAction;
@@ -26,6 +32,12 @@ import java.util.Optional;
 
 /** Replaces certificates by the same ones for a later time. It asks no member and no API server, so it works when all have expired. */
 public final class RenewCertificates extends NamedStepType<RenewCertificates.Parameters> {
+    /** A certificate that expires within this period may have expired by the time of a rollback. */
+    private static final Duration ROLLBACK_MARGIN = Duration.ofDays(1);
+
+    private static final Set<Role> KUBELET_ROLES =
+            Set.of(Role.KUBELET_CLIENT, Role.KUBELET_SERVING, Role.KUBELET_SELF_SIGNED);
+
     /** Fields of the step. */
     public record Parameters(
             @Doc("Days that a renewed certificate is valid, 1 to 36500.") @Default("365")
@@ -38,16 +50,20 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
             List<Path> authorityKeys,
 
             @Doc("Files that stay as they are, such as those of a public authority.")
-            List<String> except) {
+            List<String> except,
+
+            @Doc("DNS names and IP addresses to add to the certificate of every API server.")
+            List<String> sans) {
         public Parameters {
             if (days < 1 || days > 36_500 || withinDays < 0 || withinDays > days) {
                 throw new IllegalArgumentException("days is 1 to 36500, and within_days 0 to days");
             }
+            sans.forEach(Renewal::requireValidSan);
         }
 
         Renewal renewal() {
             return new Renewal(
-                    Duration.ofDays(days), Duration.ofDays(withinDays == 0 ? days : withinDays), authorityKeys);
+                    Duration.ofDays(days), Duration.ofDays(withinDays == 0 ? days : withinDays), authorityKeys, sans);
         }
     }
 
@@ -55,8 +71,9 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         super(
                 "renew-certificates",
                 Parameters.class,
-                "Signs the certificates of the control plane anew, those in kubeconfigs too, with the same names and"
-                        + " private keys. It restarts nothing, and retains the old files.");
+                "Renews the certificates of the control plane, of kubelets, and in kubeconfigs and their copies. Names and"
+                        + " private keys stay, and the old files are retained. It restarts nothing. A rollback never"
+                        + " restores an expired certificate.");
     }
 
     @Override
@@ -67,9 +84,10 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
     @Override
     public List<Output> outputs() {
         return List.of(
-                new Output("renewed", ValueType.BOOL, "Whether any of this host is."),
-                new Output(
-                        "outage", ValueType.BOOL, "Whether some have expired, and not all members are seen to serve."));
+                new Output("renewed", ValueType.BOOL, "Whether a certificate of this host's control plane is renewed."),
+                new Output("kubelet", ValueType.BOOL, "Whether this host's kubelet must restart for a certificate that `renewed` does not cover."),
+                new Output("expired", ValueType.BOOL, "Whether an expired certificate of the control plane or of a kubelet's client is renewed on any host."),
+                new Output("outage", ValueType.BOOL, "Whether certificates have expired and not all members are healthy."));
     }
 
     @Override
@@ -97,43 +115,98 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
                 .toList();
         var own =
                 all.stream().filter(file -> file.host().equals(context.host())).toList();
-        var problems = own.stream()
-                .flatMap(file -> problem(file, own, parameters.renewal(), now).stream())
-                .toList();
+        var problems = new ArrayList<Problem>();
+        own.forEach(file -> problem(file, own, parameters.renewal(), now).ifPresent(problems::add));
+        if (!parameters.sans().isEmpty()
+                && ApiServerFacts.of(context.facts()).isPresent()
+                && own.stream().noneMatch(CertificateFile::isApiServerCertificate)) {
+            problems.add(Problem.on(
+                    context.host(),
+                    "no-such-file",
+                    "SANs cannot be added, because the API server's certificate was not found or is listed in except",
+                    "remove the certificate from except, or run without sans"));
+        }
         if (problems.stream().anyMatch(Problem::isError)) {
             return new StepPlan.Refused(problems);
         }
-        var actions = new Actions(context.state());
         var renewed = own.stream().filter(file -> file.renewal().isPresent()).toList();
-        for (int number = 0; number < renewed.size(); number++) {
-            var file = renewed.get(number);
-            var folder =
-                    RunFolder.parent(file.path()) + "/.runbook-" + context.run().id();
-            // A kubeconfig may have several.
-            var copy = folder + "/" + RunFolder.name(file.path())
-                    + (actions.state().present(file.path()) ? "." + number : "");
-            RunFolder.ensure(actions, folder);
-            actions.add(new FileAction.CopyReplacing(
-                    file.path(), copy, file.written(), file.renewal().orElseThrow()));
-            actions.add(new FileAction.PlaceFile(copy, file.path(), copy + ".before"));
-        }
+        problems.addAll(notRenewed(own, renewed, parameters.renewal(), now));
         boolean outage = context.cluster().forSteps().renewsExpired(now)
                 && context.cluster()
                                 .answers()
                                 .filter(answer -> answer.leaderId().isPresent())
                                 .count()
                         < context.cluster().members().size();
-        var note = renewed.isEmpty()
+        boolean expired = all.stream()
+                .anyMatch(file -> file.isRenewedAfterExpiry(now)
+                        && (file.role() == Role.CONTROL_PLANE || file.role() == Role.KUBELET_CLIENT));
+        var roles = renewed.stream().map(CertificateFile::role).toList();
+        var notes = new ArrayList<String>();
+        notes.add(renewed.isEmpty()
                 ? "none of " + own.size() + " certificates is due"
-                : renewed.size() + " certificates last until "
-                        + now.plus(parameters.renewal().life()).truncatedTo(ChronoUnit.SECONDS);
+                : "renews " + renewed.size() + " of " + own.size() + " certificates, valid until "
+                        + now.plus(parameters.renewal().life()).truncatedTo(ChronoUnit.SECONDS));
+        for (var file : renewed) {
+            var added = parameters.renewal().missingSans(file);
+            if (!added.isEmpty()) {
+                notes.add("adds " + String.join(", ", added) + " to " + file.path());
+            }
+        }
         return new StepPlan.Planned(
-                actions.list(),
-                Map.of("renewed", !renewed.isEmpty(), "outage", outage),
-                List.of(note),
+                replace(renewed, context),
+                Map.of(
+                        "renewed", roles.contains(Role.CONTROL_PLANE),
+                        "kubelet", roles.stream().anyMatch(KUBELET_ROLES::contains),
+                        "expired", expired,
+                        "outage", outage),
+                notes,
                 List.of(),
                 problems,
                 false);
+    }
+
+    private static List<Action> replace(List<CertificateFile> renewed, StepContext context) {
+        var expiring = renewed.stream()
+                .filter(file -> file.notAfter().isBefore(context.run().planned().plus(ROLLBACK_MARGIN)))
+                .map(CertificateFile::path)
+                .toList();
+        var actions = new Actions(context.state());
+        for (int number = 0; number < renewed.size(); number++) {
+            var file = renewed.get(number);
+            var folder = RunFolder.parent(file.path()) + "/.runbook-" + context.run().id();
+            // A kubeconfig may hold several certificates.
+            var copy = folder + "/" + RunFolder.name(file.path())
+                    + (actions.state().present(file.path()) ? "." + number : "");
+            RunFolder.ensure(actions, folder);
+            actions.add(new FileAction.CopyReplacing(
+                    file.path(), copy, file.written(), file.renewal().orElseThrow()));
+            var place = new FileAction.PlaceFile(copy, file.path(), copy + ".before");
+            actions.add(expiring.contains(file.path()) ? new FileAction.ReplaceExpiredCertificate(place) : place);
+        }
+        return actions.list();
+    }
+
+    /** Names the credentials that the operator has to replace. */
+    private static List<Problem> notRenewed(
+            List<CertificateFile> own, List<CertificateFile> renewed, Renewal wanted, Instant now) {
+        var warnings = new ArrayList<Problem>();
+        for (var file : own) {
+            if (file.role() == Role.UNMANAGED && wanted.expiresSoon(file, now)) {
+                warnings.add(NewSite.left(
+                        file.host() + ":" + file.path() + " is not renewed: its certificate for " + file.subject()
+                                + (file.notAfter().isBefore(now) ? " expired at " : " expires at ") + file.notAfter()
+                                + ", and is not a copy of a current one",
+                        file.subject().contains("CN=kubernetes-admin")
+                                ? "copy " + KubeadmFiles.ADMIN + " from a control plane host over it"
+                                : "issue a new certificate for it"));
+            }
+        }
+        if (renewed.stream().anyMatch(file -> file.path().endsWith("/admin.conf"))) {
+            warnings.add(NewSite.left(
+                    "copies of admin.conf on other machines keep the old certificate",
+                    "copy " + KubeadmFiles.ADMIN + " from a control plane host again"));
+        }
+        return warnings;
     }
 
     private static Optional<Problem> problem(

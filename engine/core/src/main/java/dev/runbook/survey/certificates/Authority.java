@@ -1,5 +1,15 @@
 package dev.runbook.survey.certificates;
 
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.asn1.x509.GeneralNamesBuilder;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.DEROctetString;
+import dev.runbook.step.Renewal;
+import java.security.PublicKey;
+import java.util.Optional;
+import java.util.List;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -29,8 +39,30 @@ final class Authority {
         this.key = key;
     }
 
-    /** Subject, public key and extensions stay; serial number and time are new. */
-    X509Certificate renew(X509Certificate old, Instant now, Duration life) throws GeneralSecurityException {
+    static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException signedByAnother) {
+            return false;
+        }
+    }
+
+    /** Returns the certificate with a new serial number and validity period. Subject, public key and extensions stay, plus the given SANs. */
+    X509Certificate renew(X509Certificate old, Instant now, Duration life, List<String> addedSans)
+            throws GeneralSecurityException {
+        return sign(old, old.getPublicKey(), now, life, addedSans);
+    }
+
+    /** Returns a self-signed CA certificate that is like an old one, but for this CA's key. */
+    X509Certificate replace(X509Certificate old, PublicKey publicKey, Instant now, Duration life)
+            throws GeneralSecurityException {
+        return sign(old, publicKey, now, life, List.of());
+    }
+
+    private X509Certificate sign(
+            X509Certificate old, PublicKey publicKey, Instant now, Duration life, List<String> addedSans)
+            throws GeneralSecurityException {
         var template = new JcaX509CertificateHolder(old);
         var builder = new X509v3CertificateBuilder(
                 template.getIssuer(),
@@ -38,7 +70,7 @@ final class Authority {
                 Date.from(now.minus(BACKDATED)),
                 Date.from(now.plus(life)),
                 template.getSubject(),
-                template.getSubjectPublicKeyInfo());
+                SubjectPublicKeyInfo.getInstance(publicKey.getEncoded()));
         var algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
@@ -46,12 +78,29 @@ final class Authority {
         };
         try {
             for (var extension : template.getExtensionOIDs()) {
-                builder.addExtension(template.getExtension((ASN1ObjectIdentifier) extension));
+                if (addedSans.isEmpty() || !Extension.subjectAlternativeName.equals(extension)) {
+                    builder.addExtension(template.getExtension((ASN1ObjectIdentifier) extension));
+                }
+            }
+            if (!addedSans.isEmpty()) {
+                builder.addExtension(Extension.subjectAlternativeName, false, withSans(template, addedSans));
             }
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(key)));
         } catch (CertIOException | OperatorCreationException e) {
             throw new GeneralSecurityException(e);
         }
+    }
+
+    private static GeneralNames withSans(JcaX509CertificateHolder template, List<String> added) {
+        var names = new GeneralNamesBuilder();
+        Optional.ofNullable(GeneralNames.fromExtensions(template.getExtensions(), Extension.subjectAlternativeName))
+                .ifPresent(names::addNames);
+        for (var name : added) {
+            names.addName(Renewal.ipAddress(name)
+                    .map(address -> new GeneralName(GeneralName.iPAddress, new DEROctetString(address.getAddress())))
+                    .orElseGet(() -> new GeneralName(GeneralName.dNSName, name)));
+        }
+        return names.build();
     }
 }

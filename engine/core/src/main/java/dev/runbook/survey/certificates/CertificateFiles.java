@@ -1,57 +1,48 @@
 package dev.runbook.survey.certificates;
 
 import dev.runbook.facts.CertificateFile;
+import dev.runbook.facts.CertificateFile.Role;
 import dev.runbook.facts.ClusterFacts;
-import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.StepFacts;
-import dev.runbook.model.Answer;
-import dev.runbook.model.Need;
 import dev.runbook.model.Problem;
-import dev.runbook.model.Query;
-import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
 import dev.runbook.node.NodeUnreachable;
-import java.security.cert.CertificateException;
-import java.time.Duration;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Stream;
+import java.util.Optional;
 
-/** Looks for certificates in all files that a host's control plane needs to start, and in kubeadm's kubeconfigs. */
+/** Finds the certificates of the control plane, of kubelets, and in copies of kubeconfigs, on all hosts. */
 public final class CertificateFiles {
-    private static final Duration DEADLINE = Duration.ofSeconds(60);
-    private static final int LARGEST = 256 * 1024;
-    private static final List<String> KUBECONFIGS =
-            List.of("admin", "super-admin", "kubelet", "controller-manager", "scheduler");
-
     private CertificateFiles() {}
 
-    /** The facts with the certificates of all hosts; what cannot be read is among the problems of its host. */
+    /** Returns the facts with the certificates of all hosts. A file that cannot be read becomes a problem of its host. */
     public static ClusterFacts addTo(ClusterFacts facts, NodeSet fleet) {
+        var surveys = NodeSet.onEach(facts.hosts().keySet(), name -> {
+            var survey = new HostCertificates(fleet.node(name), facts.of(name), isWorker(facts, name));
+            try {
+                survey.gather();
+            } catch (NodeUnreachable e) {
+                survey.problems().add(Problem.on(name, "unreadable", String.valueOf(e.getMessage()), "try again"));
+            }
+            return survey;
+        });
+        var ofControlPlane = surveys.values().stream()
+                .flatMap(survey -> survey.found().stream())
+                .filter(found -> found.role() == Role.CONTROL_PLANE)
+                .map(found -> found.written().certificate())
+                .toList();
         var hosts = new LinkedHashMap<>(facts.hosts());
         var certificates = new ArrayList<CertificateFile>();
         hosts.replaceAll((name, host) -> {
-            var problems = new ArrayList<>(host.problems());
-            try {
-                texts(fleet.node(name), paths(host)).forEach((path, text) -> {
-                    try {
-                        WrittenCertificate.in(text).forEach(found -> certificates.add(found.at(name, path)));
-                    } catch (CertificateException e) {
-                        problems.add(Problem.on(
-                                name,
-                                "bad-certificate",
-                                path + " cannot be read: " + e.getMessage(),
-                                "put the right file back from a backup"));
-                    }
-                });
-            } catch (NodeUnreachable e) {
-                problems.add(Problem.on(name, "unreadable", String.valueOf(e.getMessage()), "try again"));
+            var survey = Optional.ofNullable(surveys.get(name)).orElseThrow();
+            for (var found : survey.found()) {
+                role(found, ofControlPlane)
+                        .map(role -> found.written().at(name, found.path(), role, survey.mounting(found.path())))
+                        .ifPresent(certificates::add);
             }
-            return host.with(problems);
+            return host.with(survey.problems());
         });
         return new ClusterFacts(
                 hosts,
@@ -60,35 +51,30 @@ public final class CertificateFiles {
                 new StepFacts(facts.forSteps().folders(), certificates));
     }
 
-    private static List<String> paths(HostFacts host) {
-        var paths = new TreeSet<String>();
-        // No other files of their folders: the certificate of an administrator who has left must not be renewed.
-        for (var certificate : host.certificates()) {
-            paths.add(certificate.path());
-            paths.add(certificate.path().replaceFirst("[^/]*$", "healthcheck-client.crt"));
-        }
-        KUBECONFIGS.forEach(name -> paths.add("/etc/kubernetes/" + name + ".conf"));
-        for (var found : host.start().orElse(List.of())) {
-            if (found.need() instanceof Need.AtPath file && file.isOwnFile()) {
-                paths.add(file.path());
-            }
-        }
-        return List.copyOf(paths);
+    /** A host's own files do not decide this, because a worker is trusted less than the control plane. */
+    private static boolean isWorker(ClusterFacts facts, String host) {
+        var trusted = new ArrayList<>(facts.groups().getOrDefault("etcd", List.of()));
+        trusted.addAll(facts.groups().getOrDefault("kube_control_plane", List.of()));
+        return !trusted.isEmpty() && !trusted.contains(host);
     }
 
-    /** Those that are text files, by where their paths lead. */
-    static SortedMap<String, String> texts(Node node, List<String> paths) throws NodeUnreachable {
-        var queries = paths.stream()
-                .flatMap(path -> Stream.<Query>of(new Query.Place(path), new Query.ReadText(path, LARGEST)))
-                .toList();
-        var answers = node.ask(queries, DEADLINE);
-        var texts = new TreeMap<String, String>();
-        for (int index = 0; index < answers.size(); index += 2) {
-            if (answers.get(index) instanceof Answer.Place place
-                    && answers.get(index + 1) instanceof Answer.Text(var text)) {
-                texts.put(place.path(), text);
-            }
+    /**
+     * Decides about a certificate of unknown origin. It is a copy if the control plane has a certificate with the same subject and key.
+     * Certificates of other clusters are ignored.
+     */
+    private static Optional<Role> role(HostCertificates.Found found, List<X509Certificate> ofControlPlane) {
+        if (found.role() != Role.UNMANAGED) {
+            return Optional.of(found.role());
         }
-        return texts;
+        var certificate = found.written().certificate();
+        if (certificate.getBasicConstraints() >= 0
+                || ofControlPlane.stream()
+                        .noneMatch(ca -> ca.getBasicConstraints() >= 0 && Authority.hasSigned(ca, certificate))) {
+            return Optional.empty();
+        }
+        boolean copy = ofControlPlane.stream()
+                .anyMatch(original -> original.getPublicKey().equals(certificate.getPublicKey())
+                        && original.getSubjectX500Principal().equals(certificate.getSubjectX500Principal()));
+        return Optional.of(copy ? Role.KUBECONFIG_COPY : Role.UNMANAGED);
     }
 }

@@ -31,6 +31,9 @@ public final class Renewals {
     private final Renewal wanted;
     private final Instant now;
     private final Map<X509Certificate, Authority> authorities = new HashMap<>();
+    private final Map<Request, X509Certificate> signed = new HashMap<>();
+
+    private record Request(X509Certificate old, List<String> addedSans) {}
 
     public Renewals(Renewal wanted, Instant now) {
         this.wanted = wanted;
@@ -49,17 +52,7 @@ public final class Renewals {
         try {
             findKeys(facts.forSteps().certificates(), fleet);
             for (var file : facts.forSteps().certificates()) {
-                var old = WrittenCertificate.of(file.written());
-                var authority = simulated && !file.authority()
-                        ? Optional.of(new Authority(KeyPairGenerator.getInstance("EC")
-                                .generateKeyPair()
-                                .getPrivate()))
-                        : issuerOf(old.certificate()).filter(_ -> wanted.isDue(file, now));
-                all.add(
-                        authority.isEmpty()
-                                ? file
-                                : file.renewedBy(Optional.of(
-                                        old.replacedBy(authority.get().renew(old.certificate(), now, wanted.life())))));
+                all.add(file.renewedBy(renew(file, simulated)));
             }
         } catch (GeneralSecurityException | EtcdFailure | NodeUnreachable e) {
             throw new IOException(e.getMessage(), e);
@@ -69,6 +62,48 @@ public final class Renewals {
                 facts.groups(),
                 facts.unreachable(),
                 new StepFacts(facts.forSteps().folders(), all));
+    }
+
+    private Optional<String> renew(CertificateFile file, boolean simulated) throws GeneralSecurityException {
+        var old = WrittenCertificate.of(file.written());
+        if (simulated && !file.authority()) {
+            var authority = new Authority(generateKey().getPrivate());
+            return Optional.of(old.replacedBy(authority.renew(old.certificate(), now, wanted.life(), List.of())));
+        }
+        if (!wanted.isDue(file, now)) {
+            return Optional.empty();
+        }
+        if (file.role() == CertificateFile.Role.KUBELET_SELF_SIGNED) {
+            return Optional.of(renewSelfSigned(file.written()));
+        }
+        var authority = issuerOf(old.certificate());
+        if (authority.isEmpty()) {
+            return Optional.empty();
+        }
+        // A copy of a kubeconfig gets the same certificate as its original, so that the files stay identical.
+        var request = new Request(old.certificate(), wanted.missingSans(file));
+        var certificate = signed.get(request);
+        if (certificate == null) {
+            certificate = authority.get().renew(old.certificate(), now, wanted.life(), request.addedSans());
+            signed.put(request, certificate);
+        }
+        return Optional.of(old.replacedBy(certificate));
+    }
+
+    /** Signs the certificate with a new CA whose key is discarded, as the kubelet does. */
+    private String renewSelfSigned(String file) throws GeneralSecurityException {
+        var chain = WrittenCertificate.in(file);
+        var key = generateKey();
+        var authority = new Authority(key.getPrivate());
+        var leaf = authority.renew(chain.getFirst().certificate(), now, wanted.life(), List.of());
+        var ca = authority.replace(chain.getLast().certificate(), key.getPublic(), now, wanted.life());
+        return chain.getFirst().replacedBy(leaf) + "\n" + chain.getLast().replacedBy(ca) + "\n";
+    }
+
+    private static java.security.KeyPair generateKey() throws GeneralSecurityException {
+        var generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(256);
+        return generator.generateKeyPair();
     }
 
     /** Beside ca.crt kubeadm has ca.key, and beside ca.pem kubespray and cfssl have ca-key.pem. */
@@ -84,7 +119,7 @@ public final class Renewals {
             }
             var stem = file.path().replaceFirst("\\.[^./]*$", "");
             var keys = new ArrayList<>(
-                    CertificateFiles.texts(fleet.node(file.host()), List.of(stem + ".key", stem + "-key.pem"))
+                    HostCertificates.texts(fleet.node(file.host()), List.of(stem + ".key", stem + "-key.pem"))
                             .values());
             for (var given : wanted.keys()) {
                 keys.add(Files.readString(given, StandardCharsets.ISO_8859_1));
@@ -100,17 +135,8 @@ public final class Renewals {
     /** By its signature and not by its name: nothing is signed that the authority has not signed before. */
     private Optional<Authority> issuerOf(X509Certificate certificate) {
         return authorities.entrySet().stream()
-                .filter(each -> hasSigned(each.getKey(), certificate))
+                .filter(each -> Authority.hasSigned(each.getKey(), certificate))
                 .map(Map.Entry::getValue)
                 .findFirst();
-    }
-
-    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
-        try {
-            certificate.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException another) {
-            return false;
-        }
     }
 }

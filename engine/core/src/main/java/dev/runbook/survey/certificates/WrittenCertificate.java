@@ -1,5 +1,6 @@
 package dev.runbook.survey.certificates;
 
+import dev.runbook.survey.CertificateSurvey;
 import dev.runbook.facts.CertificateFile;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -62,15 +63,43 @@ record WrittenCertificate(String text, X509Certificate certificate) {
                 : Base64.getEncoder().encodeToString(pem.getBytes(StandardCharsets.US_ASCII));
     }
 
-    CertificateFile at(String host, String path) {
+    /**
+     * Returns the whole file as one entry if it is a serving certificate that a kubelet generated. Such a file holds the certificate and a CA
+     * certificate named HOST-ca@TIME (client-go: GenerateSelfSignedCertKey).
+     */
+    static Optional<WrittenCertificate> selfSignedByKubelet(String file) {
+        try {
+            var chain = in(file);
+            return file.startsWith(BEGIN)
+                            && chain.size() == 2
+                            && chain.getLast().certificate().getSubjectX500Principal().getName().matches("CN=.*-ca@\\d+")
+                    ? Optional.of(of(file))
+                    : Optional.empty();
+        } catch (CertificateException notGeneratedByKubelet) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether the subject is a node in the group system:nodes, and in no other group. */
+    boolean isNodeIdentity() {
+        return certificate
+                .getSubjectX500Principal()
+                .getName()
+                .matches("CN=system:node:[^,+]+,O=system:nodes|O=system:nodes,CN=system:node:[^,+]+");
+    }
+
+    CertificateFile at(String host, String path, CertificateFile.Role role, List<String> mountedBy) {
         return new CertificateFile(
                 host,
                 path,
+                role,
                 certificate.getSubjectX500Principal().getName(),
                 certificate.getIssuerX500Principal().getName(),
+                CertificateSurvey.names(certificate).orElse(List.of()),
                 certificate.getNotAfter().toInstant(),
                 certificate.getBasicConstraints() >= 0,
                 text,
+                mountedBy,
                 Optional.empty());
     }
 }

@@ -104,6 +104,7 @@ final class NowText {
             case Probe.KeyPresence key -> "waiting until " + key.describe();
             case Probe.KeyCount count ->
                 "counting the keys at " + count.access().url();
+            case Probe.KubeletsConnected _ -> "waiting for kubelets to reach the API";
             case Probe.LeasesRenewed _ -> "waiting for kubelets, controllers and API servers to renew their leases";
             case Probe.WithinLimits member ->
                 "reading the metrics of the member at " + member.access().url();

@@ -154,7 +154,7 @@ final class StepEstimate {
                     Probe.KeyPresence _,
                     Probe.KeyCount _,
                     Probe.WithinLimits _ -> PROOF;
-            case Probe.LeasesRenewed _ -> LEASES;
+            case Probe.LeasesRenewed _, Probe.KubeletsConnected _ -> LEASES;
             // Those of the order among hosts are counted by host.
             case Probe.PeerServes _,
                     Probe.PeerStopped _,

@@ -33,6 +33,7 @@ final class SimFileActions {
             case FileAction.UndoReplaceFile undo -> tree.undoReplaceFile(undo);
             case FileAction.CopyReplacing copy -> copy(copy);
             case FileAction.PlaceFile place -> tree.placeFile(place);
+            case FileAction.ReplaceExpiredCertificate(var place) -> tree.placeFile(place);
             case FileAction.UndoPlaceFile undo -> tree.undoPlaceFile(undo);
             case FileAction.MatchAttributes match -> tree.matchAttributes(match);
             case FileAction.UnpackFolder unpack -> unpackFolder(unpack);

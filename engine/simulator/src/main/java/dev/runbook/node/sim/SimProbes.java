@@ -94,7 +94,7 @@ final class SimProbes {
                     result(members.keyPresence(access, key, present));
                 case Probe.HttpsOk _, Probe.ApiServes _ -> result(apiServer());
                 // Kubelets and controllers are not simulated: they do so as soon as an API server answers.
-                case Probe.LeasesRenewed _ ->
+                case Probe.LeasesRenewed _, Probe.KubeletsConnected _ ->
                     result(unless(node.cluster().apiServerAnswers(), "no API server answers"));
                 case Probe.KeyCount count -> result(members.keyCount(count));
                 case Probe.PeerStopped peer ->
@@ -161,7 +161,7 @@ final class SimProbes {
                         .max(Duration::compareTo)
                         .orElse(Duration.ZERO);
             case Probe.ApiServes _ -> time.settled(host + SimServices.SERVES);
-            case Probe.HttpsOk _, Probe.LeasesRenewed _ -> time.settled(host + SimServices.READY);
+            case Probe.HttpsOk _, Probe.LeasesRenewed _, Probe.KubeletsConnected _ -> time.settled(host + SimServices.READY);
             case Probe.PeerServes peer -> settledAt(peer.host(), SimServices.PEERS);
             case Probe.PeerStopped peer -> settledAt(peer.host(), SimServices.STOPPED);
             case Probe.LockFree _ -> time.settled(host + SimServices.STOPPED);

@@ -51,6 +51,7 @@ final class FileScript {
                         ScriptArguments.path(staged),
                         ScriptArguments.path(path),
                         ScriptArguments.path(kept));
+            case FileAction.ReplaceExpiredCertificate(var place) -> render(place);
             case FileAction.UndoPlaceFile(var path, var kept, var staged) ->
                 List.of(
                         "rb_undo_place_file",
