@@ -15,6 +15,8 @@ import java.util.List;
  * @param registers whether its kubelet creates a Node object
  * @param tainted whether that keeps other pods away
  * @param rotates whether its kubelet renews its own certificate
+ * @param staticPods additional static pods of the template host
+ * @param bindsKubeletClient whether the run creates the ClusterRoleBinding that lets API servers access kubelets
  */
 public record NewHost(
         HostFacts predicted,
@@ -27,10 +29,21 @@ public record NewHost(
         Certificates certificates,
         boolean registers,
         boolean tainted,
-        boolean rotates) {
+        boolean rotates,
+        List<StaticPodCopy> staticPods,
+        boolean bindsKubeletClient) {
     public NewHost {
         folders = List.copyOf(folders);
         files = List.copyOf(files);
+        staticPods = List.copyOf(staticPods);
+    }
+
+    /** An additional static pod. Its manifest may hold secrets, so plans show the text only in masked form. */
+    public record StaticPodCopy(Copied manifest, String text) {
+        /** Returns the path at which the manifest waits until the host's API server is ready. */
+        public String stagedIn(String runFolder) {
+            return runFolder + "/static-pods" + manifest.path().substring(manifest.path().lastIndexOf('/'));
+        }
     }
 
     /**

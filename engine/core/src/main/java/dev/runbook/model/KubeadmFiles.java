@@ -14,6 +14,9 @@ public final class KubeadmFiles {
     public static final String ADMIN = FOLDER + "/admin.conf";
     public static final String KUBELET = "/var/lib/kubelet/config.yaml";
 
+    /** Grants the API server's kubelet client certificate access to kubelets. Only {@code kubeadm init} and {@code upgrade} create it. */
+    public static final String KUBELET_CLIENT_BINDING = "kubeadm:apiserver-kubelet-client";
+
     /** The same on every host of a control plane. */
     public static final List<String> AUTHORITIES =
             in(PKI, "ca.crt ca.key front-proxy-ca.crt front-proxy-ca.key etcd/ca.crt etcd/ca.key sa.key sa.pub");

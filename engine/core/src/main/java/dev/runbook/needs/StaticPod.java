@@ -52,12 +52,7 @@ public record StaticPod(String id, Map<String, String> programs) {
 
     /** Returns the hostPath mounts of a manifest, which are none if the text is not YAML. */
     public static List<Mount> mounts(String manifest) {
-        JsonNode spec;
-        try {
-            spec = KubeletYaml.MAPPER.readTree(manifest).path("spec");
-        } catch (JacksonException notYaml) {
-            return List.of();
-        }
+        var spec = spec(manifest);
         var mounts = new ArrayList<Mount>();
         for (var container : spec.path("containers")) {
             for (var mount : container.path("volumeMounts")) {
@@ -74,6 +69,25 @@ public record StaticPod(String id, Map<String, String> programs) {
             }
         }
         return mounts;
+    }
+
+    /** Returns the literal values that the containers of a manifest have for an environment variable. */
+    public static List<String> environmentValues(String manifest, String variable) {
+        return spec(manifest)
+                .path("containers")
+                .valueStream()
+                .flatMap(container -> container.path("env").valueStream())
+                .filter(entry -> text(entry.path("name")).equals(variable))
+                .map(entry -> text(entry.path("value")))
+                .toList();
+    }
+
+    private static JsonNode spec(String manifest) {
+        try {
+            return KubeletYaml.MAPPER.readTree(manifest).path("spec");
+        } catch (JacksonException notYaml) {
+            return KubeletYaml.MAPPER.missingNode();
+        }
     }
 
     /** The container that is or runs a component, such as {@code etcd}. */

@@ -1,5 +1,7 @@
 package dev.runbook.survey;
 
+import dev.runbook.needs.StaticPod;
+import java.util.ArrayList;
 import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.etcd.aftercare.SiteObjects;
 import dev.runbook.etcd.config.ConfigProblem;
@@ -48,6 +50,7 @@ final class ModelHost {
     private final String host;
     private final FileSource source;
     private final SortedMap<String, FileFacts> files = new TreeMap<>();
+    private final List<FileFacts> additionalPods = new ArrayList<>();
     private final Needs needs = new Needs();
     private final MemberConfig member;
 
@@ -115,6 +118,24 @@ final class ModelHost {
                 return archive.bytes(file.path()).orElseThrow();
             }
         };
+    }
+
+    /** Reads the static pods other than those of the control plane. Paths that the kubelet does not load are ignored. */
+    void readAdditionalPods(Stream<String> paths) throws NodeUnreachable {
+        var candidates = paths.filter(path -> path.matches(KubeadmFiles.MANIFESTS + "/[^./][^/]*") && !provides(path))
+                .toList();
+        for (var file : source.read(candidates)) {
+            // A forgotten copy of a control plane manifest must not start a second instance of that component.
+            if (StaticPod.read(file.text())
+                    .filter(pod -> HostSurvey.PODS.stream().noneMatch(pod::isNamed))
+                    .isPresent()) {
+                additionalPods.add(file);
+            }
+        }
+    }
+
+    List<FileFacts> additionalPods() {
+        return List.copyOf(additionalPods);
     }
 
     /** Returns the bytes that a new host gets for one of the {@link #shared} files. */

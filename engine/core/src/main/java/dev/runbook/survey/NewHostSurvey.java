@@ -41,7 +41,9 @@ import java.util.stream.Stream;
 /** Asks a host without a control plane whether it can run that of another host, and predicts its facts with it. */
 final class NewHostSurvey {
     private static final String KUBELET = "kubelet.service";
-    private static final Pattern RELEASE = Pattern.compile("(?:^|[ :])v1\\.(\\d{1,3})\\.\\d+");
+    private static final Pattern RELEASE = Pattern.compile("(?:^|[ :])v1\\.(\\d{1,3})\\.(\\d{1,4})");
+    private static final Map<Integer, Integer> FIRST_PATCH_WITHOUT_GROUP = Map.of(33, 12, 34, 8, 35, 5, 36, 1);
+    private static final Query.FindTool KUBECTL = new Query.FindTool("kubectl", List.of("version", "--client"));
     private static final Query.FindTool KUBEADM = new Query.FindTool("kubeadm", List.of("version", "-o", "short"));
     private static final Query.FindTool KUBELET_PROGRAM = new Query.FindTool("kubelet", List.of("--version"));
 
@@ -96,8 +98,9 @@ final class NewHostSurvey {
      *
      * @param gone names and addresses that its certificates are not for
      * @param endpoint at which clients reach the API
+     * @param hasBinding whether the cluster has {@link KubeadmFiles#KUBELET_CLIENT_BINDING}
      */
-    NewHost survey(ModelHost model, Set<String> gone, String endpoint, boolean tainted, SiteSurvey.PrivateFiles copies)
+    NewHost survey(ModelHost model, Set<String> gone, String endpoint, boolean tainted, boolean hasBinding, SiteSurvey.PrivateFiles copies)
             throws ConfigProblem, IOException, NodeUnreachable {
         model.otherAddresses()
                 .ifPresent(what -> problems.add(NewSite.left(
@@ -135,9 +138,40 @@ final class NewHostSurvey {
                         names(model, "etcd/server.crt", gone)),
                 !kubelet.contains("register-node=false") && !kubelet.contains("registerNode: false"),
                 tainted,
-                kubelet.contains("rotateCertificates: true"));
+                kubelet.contains("rotateCertificates: true"),
+new StaticPodCopies(host, model, gone, problems).plan(copies),
+!hasBinding && canCreateBinding());
         problems.addAll(host.problems());
         return made;
+    }
+
+    /**
+     * Returns whether the host has kubectl. A missing kubectl is a problem only if the host's certificate is known to need the binding.
+     * With kubectl the binding is always created: it is harmless, and vendors may backport the change to other versions.
+     */
+    private boolean canCreateBinding() throws NodeUnreachable {
+        if (host.once(KUBECTL) instanceof Answer.Tool) {
+            return true;
+        }
+        if (issuesKubeletClientWithoutGroup(version(KUBEADM))) {
+            problem(
+                    "new-host-lacks",
+                    "kubeadm " + version(KUBEADM) + " needs the ClusterRoleBinding " + KubeadmFiles.KUBELET_CLIENT_BINDING
+                            + ", which the cluster does not have, and this host has no kubectl to create it",
+                    "install kubectl on this host");
+        }
+        return false;
+    }
+
+    /** Returns whether a version of kubeadm issues apiserver-kubelet-client.crt without a group (kubernetes/kubernetes#138957). */
+    static boolean issuesKubeletClientWithoutGroup(String kubeadmVersion) {
+        var version = RELEASE.matcher(kubeadmVersion);
+        if (!version.find()) {
+            return false;
+        }
+        int minor = Integer.parseInt(version.group(1));
+        int patch = Integer.parseInt(version.group(2));
+        return minor > 36 || patch >= FIRST_PATCH_WITHOUT_GROUP.getOrDefault(minor, Integer.MAX_VALUE);
     }
 
     private static List<String> names(ModelHost model, String certificate, Set<String> gone) throws ConfigProblem {

@@ -1,5 +1,7 @@
 package dev.runbook.survey;
 
+import dev.runbook.model.KubeadmFiles;
+import dev.runbook.facts.FileFacts;
 import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.etcd.aftercare.SiteObjects;
 import dev.runbook.etcd.bbolt.BadSnapshot;
@@ -40,6 +42,8 @@ import java.util.stream.Stream;
 public final class SiteSurvey {
     /** Names in a message; the rest is counted. */
     private static final int NAMED = 30;
+
+    private static final String BINDING_KEY = "/registry/clusterrolebindings/" + KubeadmFiles.KUBELET_CLIENT_BINDING;
 
     private final NodeSet fleet;
     private final ClusterFacts facts;
@@ -123,9 +127,11 @@ public final class SiteSurvey {
         var model = new ModelHost(source.host(), new QueryingNode(node)::readable);
         String endpoint;
         Optional<byte[]> stored;
+        boolean hasBinding;
         try (var member = node.openMember(source.member().orElseThrow().access())) {
             endpoint = model.endpoint(member.value(SiteObjects.CLUSTER_INFO));
             stored = member.value(model.nodeKey());
+            hasBinding = member.value(BINDING_KEY).isPresent();
         }
         var own = new TreeSet<>(model.addresses());
         own.add(model.member().name());
@@ -154,14 +160,14 @@ public final class SiteSurvey {
                         "give the machine a host name of its own"));
             }
         });
-        notCopied(
+        reviewOtherFiles(
                 model,
                 source.manifests().stream()
                         .flatMap(folder -> folder.strangers().stream().map(name -> folder.path() + "/" + name)));
         if (replaced.isEmpty() || !own.contains(ModelHost.hostOf(endpoint))) {
             lead(endpoint);
         }
-        return new NewSite(made(model, stored, own, endpoint), problems, new TreeMap<>(), List.of());
+        return new NewSite(made(model, stored, own, endpoint, hasBinding), problems, new TreeMap<>(), List.of());
     }
 
     private NewSite ofBackup(Path snapshot, Optional<String> given)
@@ -226,7 +232,8 @@ public final class SiteSurvey {
         changes.left().forEach((why, keys) -> problems.add(left(why, listed(keys))));
         var stored =
                 store.find(model.nodeKey().getBytes(StandardCharsets.UTF_8)).map(StoredKey::valueBytes);
-        return new NewSite(made(model, stored, gone, endpoint), problems, changes.written(), changes.removed());
+        boolean hasBinding = store.find(BINDING_KEY.getBytes(StandardCharsets.UTF_8)).isPresent();
+        return new NewSite(made(model, stored, gone, endpoint, hasBinding), problems, changes.written(), changes.removed());
     }
 
     /** Those after which others can be made: at least one. */
@@ -239,7 +246,7 @@ public final class SiteSurvey {
                 usable.add(new ModelHost(each.getKey(), ModelHost.in(archive)));
                 if (usable.size() == 1) {
                     // The kubelet's unit and certificates are the machine's own.
-                    notCopied(
+                    reviewOtherFiles(
                             usable.getFirst(),
                             archive.listing().keySet().stream()
                                     .filter(path -> !path.matches(".*/kubelet(\\.service.*|/pki/.*)")));
@@ -257,18 +264,22 @@ public final class SiteSurvey {
         return usable;
     }
 
-    private Map<String, NewHost> made(ModelHost model, Optional<byte[]> itsNode, Set<String> gone, String endpoint)
+    private Map<String, NewHost> made(ModelHost model, Optional<byte[]> itsNode, Set<String> gone, String endpoint, boolean hasBinding)
             throws ConfigProblem, IOException, NodeUnreachable {
         boolean tainted = itsNode.map(SiteObjects::isTainted).orElse(true);
         var made = new HashMap<String, NewHost>();
         for (var host : hosts.entrySet()) {
-            made.put(host.getKey(), host.getValue().survey(model, gone, endpoint, tainted, copies));
+            made.put(host.getKey(), host.getValue().survey(model, gone, endpoint, tainted, hasBinding, copies));
         }
         return made;
     }
 
-    private void notCopied(ModelHost model, Stream<String> paths) {
-        var others = paths.filter(path -> !model.provides(path)).toList();
+    /** Adds the static pods among a template host's other files to the template, and warns about the rest. */
+    private void reviewOtherFiles(ModelHost model, Stream<String> paths) throws NodeUnreachable {
+        var all = paths.toList();
+        model.readAdditionalPods(all.stream());
+        var pods = model.additionalPods().stream().map(FileFacts::path).toList();
+        var others = all.stream().filter(path -> !model.provides(path) && !pods.contains(path)).toList();
         if (!others.isEmpty()) {
             problems.add(NewSite.left(
                     "files of " + model.host() + " that new hosts do not get: " + listed(others),

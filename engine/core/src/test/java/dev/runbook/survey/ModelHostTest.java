@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What of an old host's files is changed for a new one. */
 class ModelHostTest {
-    private static final String API_SERVER = """
+    static final String API_SERVER = """
         kind: Pod
         metadata:
           annotations:
@@ -38,7 +38,7 @@ class ModelHostTest {
               httpGet:
                 host: OWN
         """;
-    private static final String ETCD = """
+    static final String ETCD = """
         kind: Pod
         spec:
           containers:

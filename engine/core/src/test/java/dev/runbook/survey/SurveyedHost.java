@@ -61,8 +61,8 @@ record SurveyedHost(
         }
     }
 
-    HostFacts survey() {
-        var node = (Node) Proxy.newProxyInstance(
+    Node node() {
+        return (Node) Proxy.newProxyInstance(
                 Node.class.getClassLoader(),
                 new Class<?>[] {Node.class},
                 (_, method, arguments) -> switch (method.getName()) {
@@ -73,8 +73,11 @@ record SurveyedHost(
                     case "openMember" -> throw new NodeUnreachable("connection refused", "start the member");
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
+    }
+
+    HostFacts survey() {
         try {
-            return new HostSurvey(node, Clock.fixed(NOW, ZoneOffset.UTC), true).survey(NeededFacts.CONTROL_PLANE);
+            return new HostSurvey(node(), Clock.fixed(NOW, ZoneOffset.UTC), true).survey(NeededFacts.CONTROL_PLANE);
         } catch (NodeUnreachable e) {
             throw new IllegalStateException(e);
         }

@@ -1,5 +1,6 @@
 package dev.runbook.node.shell;
 
+import dev.runbook.model.KubeadmFiles;
 import dev.runbook.etcd.client.EtcdFailure;
 import dev.runbook.etcd.client.TlsMaterial;
 import dev.runbook.model.EtcdAccess;
@@ -30,6 +31,12 @@ import javax.net.ssl.TrustManagerFactory;
 /** GET over TLS through a tunnel. The certificate must be of the address that the node dials, not of the tunnel's. */
 final class HttpsProbe {
     private static final String NOT_READY = "it answers HTTP/1\\.[01] 500( .*)?";
+    private static final String FORBIDDEN = "it answers HTTP/1\\.[01] 403( .*)?";
+
+    /** A restore can remove the binding that a kubelet client certificate without a group depends on. */
+    private static final String BINDING_HINT = ". If `kubectl logs` is forbidden after the run, run `kubectl create clusterrolebinding " + KubeadmFiles.KUBELET_CLIENT_BINDING
+            + " --clusterrole=system:kubelet-api-admin --user=kube-apiserver-kubelet-client`";
+
     private static final Duration REQUEST = Duration.ofSeconds(2);
 
     private final ShellNode node;
@@ -51,7 +58,7 @@ final class HttpsProbe {
         if (request.isPresent() && ready.isPresent()) {
             return new ProbeResult.DoesNotHold(request.get());
         }
-        return new ProbeResult.Holds(request.map(found -> "only /readyz tells, as with its own certificate " + found));
+        return new ProbeResult.Holds(request.map(found -> "only /readyz tells, as with its own certificate " + found + (found.matches(FORBIDDEN) ? BINDING_HINT : "")));
     }
 
     /**

@@ -48,12 +48,8 @@ final class HostSetup {
         }
         RunFolder.ensure(actions, runFolder);
         RunFolder.ensure(actions, runFolder + "/pki");
-        for (var file : host.files()) {
-            var local = context.files().read(file.source()).orElseThrow();
-            RunFolder.ensure(actions, RunFolder.parent(staged(file.path())));
-            actions.add(new TransferAction.SendFile(
-                    file.source(), staged(file.path()), local.size(), local.sha256(), file.attributes()));
-        }
+        host.files().forEach(file -> send(file, staged(file.path())));
+        host.staticPods().forEach(pod -> send(pod.manifest(), pod.stagedIn(runFolder)));
         var issued = new ArrayList<>(KubeadmFiles.ISSUED);
         if (host.certificates().minor() >= 29) {
             issued.add(KubeadmFiles.SUPER_ADMIN);
@@ -82,6 +78,12 @@ final class HostSetup {
         var parking = new ManifestParking(context, manifests, Duration.ZERO);
         manifests.byComponent().forEach((pod, file) -> write(parking.parked(pod), file.text()));
         return actions.list();
+    }
+
+    private void send(NewHost.Copied file, String staged) {
+        var local = context.files().read(file.source()).orElseThrow();
+        RunFolder.ensure(actions, RunFolder.parent(staged));
+        actions.add(new TransferAction.SendFile(file.source(), staged, local.size(), local.sha256(), file.attributes()));
     }
 
     private void issue(Stream<String> files, String... phase) {

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /** Gives a host that has a container runtime, kubelet and kubeadm the files of a stacked control plane. */
 public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Parameters> {
     /** With any other problem the run could only fail. */
-    private static final Set<String> ACCEPTABLE = Set.of("old-site-answers", "other-kubernetes", "endpoint-leaves");
+    private static final Set<String> ACCEPTABLE = Set.of("old-site-answers", "other-kubernetes", "endpoint-leaves", "static-pod-not-copied");
 
     /** Fields of the step. */
     public record Parameters(
@@ -45,7 +45,7 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
             Optional<String> replaces,
 
             @Doc("Codes of problems to accept: old-site-answers, other-kubernetes, endpoint-leaves,"
-                    + " unsigned-host-files.")
+                    + " unsigned-host-files, static-pod-not-copied.")
             List<String> allow) {
         public Parameters {
             address = address.filter(text -> !text.isEmpty());
@@ -131,6 +131,7 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
                     .manifests()
                     .forEach(file -> manifests.put(file.path(), file.text()));
         }
+        made.staticPods().forEach(pod -> manifests.put(pod.manifest().path(), pod.text()));
         var notes = new ArrayList<>(List.of(
                 "node " + made.name() + " at " + made.address() + ", with the files of " + made.origin(),
                 "its API server's certificate is also for "

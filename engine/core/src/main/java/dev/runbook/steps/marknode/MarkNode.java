@@ -1,5 +1,8 @@
 package dev.runbook.steps.marknode;
 
+import dev.runbook.model.action.FileAction;
+import dev.runbook.model.Attributes;
+import dev.runbook.needs.StaticPod;
 import dev.runbook.facts.NewHost;
 import dev.runbook.facts.NewSite;
 import dev.runbook.model.KubeadmFiles;
@@ -25,6 +28,16 @@ import java.util.Optional;
 public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
     private static final String RENEWED = "/var/lib/kubelet/pki/kubelet-client-current.pem";
 
+    /** The object that kubeadm creates in AllowAPIServerToAccessKubeletAPI. */
+    private static final String BINDING = """
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: ClusterRoleBinding
+        metadata: {name: "%s"}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:kubelet-api-admin"}
+        subjects:
+        - {apiGroup: rbac.authorization.k8s.io, kind: User, name: kube-apiserver-kubelet-client}
+        """.formatted(KubeadmFiles.KUBELET_CLIENT_BINDING);
+
     /** No fields. */
     public record Parameters() {}
 
@@ -32,8 +45,9 @@ public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
         super(
                 "mark-node",
                 Parameters.class,
-                "Has kubeadm give the Node of a host from make-control-plane its label, and its taint where the old"
-                        + " one has it, and point its kubelet.conf at the certificate that the kubelet renews.");
+                "Finishes a host from make-control-plane once its API server is ready. Labels and taints its Node,"
+                        + " switches its kubelet to the rotated certificate, lets its API server access kubelets, and"
+                        + " starts the template host's additional static pods, such as kube-vip.");
     }
 
     @Override
@@ -43,24 +57,55 @@ public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var host = context.site().host(context.host()).filter(NewHost::registers);
+        var host = context.site().host(context.host());
         if (host.isEmpty()) {
-            return StepPlan.Planned.nothing("no new node registers here");
+            return StepPlan.Planned.nothing("this host is not new");
         }
         var deadline = context.timeoutOr(Duration.ofMinutes(5));
         var actions = new ArrayList<Action>();
-        actions.add(kubeadm(context, deadline, "mark-control-plane"));
-        if (host.get().rotates()) {
+        if (host.get().registers()) {
+            actions.add(kubeadm(context, deadline, "mark-control-plane"));
+        }
+        if (host.get().bindsKubeletClient()) {
+            actions.addAll(bindKubeletClient(context, deadline));
+        }
+        if (host.get().registers() && host.get().rotates()) {
             actions.add(new Await(new Probe.PathPresent(RENEWED), deadline, Direction.FORWARD));
             actions.add(kubeadm(context, deadline, "kubelet-finalize", "all"));
         }
-        var warnings = host.get().certificates().minor() >= 34
+        host.get().staticPods().forEach(pod -> actions.addAll(start(pod, context, deadline)));
+        var warnings = host.get().certificates().minor() >= 34 || !host.get().registers()
                 ? List.<Problem>of()
                 : List.of(NewSite.left(
                         "before 1.34 `kubeadm upgrade` reads the runtime's socket from the Node",
                         "for each new one: `kubectl annotate node NAME"
                                 + " kubeadm.alpha.kubernetes.io/cri-socket=SOCKET`"));
         return new StepPlan.Planned(actions, Map.of(), List.of(), List.of(), warnings, false);
+    }
+
+    /** Server-side apply succeeds if the binding exists, also when several new hosts apply it at the same time. */
+    private static List<Action> bindKubeletClient(StepContext context, Duration deadline) {
+        var file = context.run().folderIn(KubeadmFiles.FOLDER) + "/kubelet-client-binding.yaml";
+        return List.of(
+                new FileAction.CreateFile(file, BINDING, Attributes.PRIVATE_FILE, file + ".undone"),
+                new RunProgram(
+                        List.of("kubectl", "--kubeconfig", KubeadmFiles.ADMIN, "apply", "--server-side", "-f", file),
+                        Optional.empty(),
+                        deadline,
+                        new RunProgram.ProgramEffect.Irreversible()));
+    }
+
+    /** The pod starts only now, so that a virtual IP address never leads to a host without an API server. */
+    private static List<Action> start(NewHost.StaticPodCopy pod, StepContext context, Duration deadline) {
+        var staged = pod.stagedIn(context.run().folderIn(KubeadmFiles.FOLDER));
+        var actions = new ArrayList<Action>();
+        actions.add(new FileAction.PlaceFile(staged, pod.manifest().path(), staged + ".before"));
+        StaticPod.read(pod.text()).stream()
+                .flatMap(found -> found.programs().keySet().stream())
+                .sorted()
+                .forEach(container ->
+                        actions.add(new Await(new Probe.ContainerRunning(container), deadline, Direction.FORWARD)));
+        return actions;
     }
 
     private static Action kubeadm(StepContext context, Duration deadline, String... phase) {
