@@ -43,8 +43,8 @@ class HintsTest {
     private static final Set<String> FOREIGN = Set.of(
             "--add-age",
             "--patches",
-"--clusterrole",
-"--user",
+            "--clusterrole",
+            "--user",
             "--field-manager",
             "--server-side",
             "--for",

@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.step.Renewal;
 import dev.runbook.cli.inventory.BackupPlaces;
 import dev.runbook.cli.inventory.HostNodes;
 import dev.runbook.cli.inventory.Passwords;
@@ -34,6 +33,7 @@ import dev.runbook.plan.Plan;
 import dev.runbook.plan.Planner;
 import dev.runbook.report.line.InvocationLine;
 import dev.runbook.step.LocalFiles;
+import dev.runbook.step.Renewal;
 import dev.runbook.step.RunIdentity;
 import dev.runbook.steps.StepTypes;
 import dev.runbook.survey.ClusterSurvey;
@@ -232,7 +232,8 @@ public final class PlanPreparation {
         return switch (Planner.plan(loaded, all, site, run, snapshots, files, leftOut)) {
             case Planner.Result.Refused(var problems) -> stopped(fleet, problems);
             case Planner.Result.Planned(var ofRunbook) -> {
-                var plan = KubeadmConfigUpdate.addTo(ofRunbook, renewal.map(Renewal::sans).orElse(List.of()), fleet);
+                var plan = KubeadmConfigUpdate.addTo(
+                        ofRunbook, renewal.map(Renewal::sans).orElse(List.of()), fleet);
                 var stores = SimulatedNodes.of(fleet) ? List.<Problem>of() : BackupPlaces.problems(plan, connections);
                 if (!stores.isEmpty()) {
                     yield stopped(fleet, stores);

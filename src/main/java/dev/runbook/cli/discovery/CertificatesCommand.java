@@ -38,8 +38,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "certificates",
         mixinStandardHelpOptions = true,
-        description = "Lists the certificates on the control plane hosts with their expiry, including those of kubeconfigs and kubelets."
-                + " Exit code 6 if one expires soon; changes nothing.")
+        description =
+                "Lists the certificates on the control plane hosts with their expiry, including those of kubeconfigs"
+                        + " and kubelets. Exit code 6 if one expires soon; changes nothing.")
 final class CertificatesCommand implements Callable<Integer> {
     private static final String METRIC = "runbook_certificate_expiry_timestamp_seconds";
 

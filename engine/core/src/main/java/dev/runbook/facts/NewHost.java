@@ -42,7 +42,8 @@ public record NewHost(
     public record StaticPodCopy(Copied manifest, String text) {
         /** Returns the path at which the manifest waits until the host's API server is ready. */
         public String stagedIn(String runFolder) {
-            return runFolder + "/static-pods" + manifest.path().substring(manifest.path().lastIndexOf('/'));
+            return runFolder + "/static-pods"
+                    + manifest.path().substring(manifest.path().lastIndexOf('/'));
         }
     }
 

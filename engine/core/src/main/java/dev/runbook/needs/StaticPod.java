@@ -1,11 +1,11 @@
 package dev.runbook.needs;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import static dev.runbook.needs.KubeletYaml.text;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
@@ -62,7 +62,9 @@ public record StaticPod(String id, Map<String, String> programs) {
                     if (path.startsWith("/") && volume.path("name").equals(mount.path("name"))) {
                         mounts.add(new Mount(
                                 text(container.path("name")),
-                                Path.of(path, text(mount.path("subPath"))).normalize().toString(),
+                                Path.of(path, text(mount.path("subPath")))
+                                        .normalize()
+                                        .toString(),
                                 text(hostPath.path("type")).endsWith("OrCreate")));
                     }
                 }

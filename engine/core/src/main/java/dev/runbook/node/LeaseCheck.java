@@ -1,12 +1,12 @@
 package dev.runbook.node;
 
-import java.util.concurrent.atomic.AtomicLong;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Finds parts of Kubernetes that have not renewed their lease since a revision. Only names and revisions are read, so that neither clocks nor
@@ -72,7 +72,8 @@ final class LeaseCheck {
     static ProbeResult checkKubelets(MemberReader member, long since, List<String> required) throws MemberUnreachable {
         var known = revisions(member, NODES).keySet();
         if (known.isEmpty()) {
-            return new ProbeResult.Holds(Optional.of("etcd has no nodes under " + NODES + ", so no kubelet was checked"));
+            return new ProbeResult.Holds(
+                    Optional.of("etcd has no nodes under " + NODES + ", so no kubelet was checked"));
         }
         // An API server creates its lease when it starts, so a later revision is from after the restarts of this run.
         var start = new AtomicLong(since);

@@ -26,9 +26,10 @@ public record Renewal(Duration life, Duration within, List<Path> keys, List<Stri
         sans = sans.stream().distinct().toList();
     }
 
-    /** @throws IllegalArgumentException if the text is neither an IP address nor a DNS name in lower case */
+    /** Throws an IllegalArgumentException unless the text is an IP address or a DNS name in lower case. */
     public static void requireValidSan(String san) {
-        if (ipAddress(san).isEmpty() && (san.length() > 253 || !DNS_NAME.matcher(san).matches())) {
+        if (ipAddress(san).isEmpty()
+                && (san.length() > 253 || !DNS_NAME.matcher(san).matches())) {
             throw new IllegalArgumentException("sans: \"" + san
                     + "\" is neither an IP address nor a DNS name in lower case, such as api.example.com");
         }

@@ -1,7 +1,5 @@
 package dev.runbook.steps;
 
-import dev.runbook.steps.verifykubelets.VerifyKubelets;
-import dev.runbook.steps.restartstaticpods.RestartStaticPods;
 import dev.runbook.step.StepCatalog;
 import dev.runbook.steps.addmember.AddMember;
 import dev.runbook.steps.aftercare.Aftercare;
@@ -27,6 +25,7 @@ import dev.runbook.steps.renewcertificates.RenewCertificates;
 import dev.runbook.steps.restartapiserver.RestartApiserver;
 import dev.runbook.steps.restartetcd.RestartEtcd;
 import dev.runbook.steps.restartkubelet.RestartKubelet;
+import dev.runbook.steps.restartstaticpods.RestartStaticPods;
 import dev.runbook.steps.restore.Restore;
 import dev.runbook.steps.restorepki.RestorePki;
 import dev.runbook.steps.salvage.Salvage;
@@ -44,6 +43,7 @@ import dev.runbook.steps.updateetcdservers.UpdateEtcdServers;
 import dev.runbook.steps.updateobjects.UpdateObjects;
 import dev.runbook.steps.upgradeetcd.UpgradeEtcd;
 import dev.runbook.steps.verify.Verify;
+import dev.runbook.steps.verifykubelets.VerifyKubelets;
 import dev.runbook.steps.waitfor.WaitFor;
 import java.util.List;
 
@@ -79,8 +79,8 @@ public final class StepTypes {
             new RestartEtcd(),
             new RenewCertificates(),
             new RestartApiserver(),
-new RestartStaticPods(),
-new VerifyKubelets(),
+            new RestartStaticPods(),
+            new VerifyKubelets(),
             new Verify(),
             new Commit(),
             new StartApiserver(),

@@ -1,7 +1,5 @@
 package dev.runbook.survey;
 
-import dev.runbook.needs.StaticPod;
-import java.util.ArrayList;
 import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.etcd.aftercare.SiteObjects;
 import dev.runbook.etcd.config.ConfigProblem;
@@ -18,12 +16,14 @@ import dev.runbook.model.UrlHost;
 import dev.runbook.needs.FileFlags;
 import dev.runbook.needs.Needs;
 import dev.runbook.needs.PodNeeds;
+import dev.runbook.needs.StaticPod;
 import dev.runbook.node.NodeUnreachable;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;

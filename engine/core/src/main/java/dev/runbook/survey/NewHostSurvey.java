@@ -100,7 +100,13 @@ final class NewHostSurvey {
      * @param endpoint at which clients reach the API
      * @param hasBinding whether the cluster has {@link KubeadmFiles#KUBELET_CLIENT_BINDING}
      */
-    NewHost survey(ModelHost model, Set<String> gone, String endpoint, boolean tainted, boolean hasBinding, SiteSurvey.PrivateFiles copies)
+    NewHost survey(
+            ModelHost model,
+            Set<String> gone,
+            String endpoint,
+            boolean tainted,
+            boolean hasBinding,
+            SiteSurvey.PrivateFiles copies)
             throws ConfigProblem, IOException, NodeUnreachable {
         model.otherAddresses()
                 .ifPresent(what -> problems.add(NewSite.left(
@@ -139,8 +145,8 @@ final class NewHostSurvey {
                 !kubelet.contains("register-node=false") && !kubelet.contains("registerNode: false"),
                 tainted,
                 kubelet.contains("rotateCertificates: true"),
-new StaticPodCopies(host, model, gone, problems).plan(copies),
-!hasBinding && canCreateBinding());
+                new StaticPodCopies(host, model, gone, problems).plan(copies),
+                !hasBinding && canCreateBinding());
         problems.addAll(host.problems());
         return made;
     }
@@ -156,7 +162,8 @@ new StaticPodCopies(host, model, gone, problems).plan(copies),
         if (issuesKubeletClientWithoutGroup(version(KUBEADM))) {
             problem(
                     "new-host-lacks",
-                    "kubeadm " + version(KUBEADM) + " needs the ClusterRoleBinding " + KubeadmFiles.KUBELET_CLIENT_BINDING
+                    "kubeadm " + version(KUBEADM) + " needs the ClusterRoleBinding "
+                            + KubeadmFiles.KUBELET_CLIENT_BINDING
                             + ", which the cluster does not have, and this host has no kubectl to create it",
                     "install kubectl on this host");
         }

@@ -1,7 +1,5 @@
 package dev.runbook.survey;
 
-import dev.runbook.model.KubeadmFiles;
-import dev.runbook.facts.FileFacts;
 import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.etcd.aftercare.SiteObjects;
 import dev.runbook.etcd.bbolt.BadSnapshot;
@@ -10,9 +8,11 @@ import dev.runbook.etcd.identity.PeerUrl;
 import dev.runbook.etcd.store.StoredKey;
 import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.ClusterFacts;
+import dev.runbook.facts.FileFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.NewHost;
 import dev.runbook.facts.NewSite;
+import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Problem;
 import dev.runbook.model.UrlHost;
 import dev.runbook.node.MemberUnreachable;
@@ -232,8 +232,10 @@ public final class SiteSurvey {
         changes.left().forEach((why, keys) -> problems.add(left(why, listed(keys))));
         var stored =
                 store.find(model.nodeKey().getBytes(StandardCharsets.UTF_8)).map(StoredKey::valueBytes);
-        boolean hasBinding = store.find(BINDING_KEY.getBytes(StandardCharsets.UTF_8)).isPresent();
-        return new NewSite(made(model, stored, gone, endpoint, hasBinding), problems, changes.written(), changes.removed());
+        boolean hasBinding =
+                store.find(BINDING_KEY.getBytes(StandardCharsets.UTF_8)).isPresent();
+        return new NewSite(
+                made(model, stored, gone, endpoint, hasBinding), problems, changes.written(), changes.removed());
     }
 
     /** Those after which others can be made: at least one. */
@@ -264,7 +266,8 @@ public final class SiteSurvey {
         return usable;
     }
 
-    private Map<String, NewHost> made(ModelHost model, Optional<byte[]> itsNode, Set<String> gone, String endpoint, boolean hasBinding)
+    private Map<String, NewHost> made(
+            ModelHost model, Optional<byte[]> itsNode, Set<String> gone, String endpoint, boolean hasBinding)
             throws ConfigProblem, IOException, NodeUnreachable {
         boolean tainted = itsNode.map(SiteObjects::isTainted).orElse(true);
         var made = new HashMap<String, NewHost>();
@@ -279,7 +282,9 @@ public final class SiteSurvey {
         var all = paths.toList();
         model.readAdditionalPods(all.stream());
         var pods = model.additionalPods().stream().map(FileFacts::path).toList();
-        var others = all.stream().filter(path -> !model.provides(path) && !pods.contains(path)).toList();
+        var others = all.stream()
+                .filter(path -> !model.provides(path) && !pods.contains(path))
+                .toList();
         if (!others.isEmpty()) {
             problems.add(NewSite.left(
                     "files of " + model.host() + " that new hosts do not get: " + listed(others),

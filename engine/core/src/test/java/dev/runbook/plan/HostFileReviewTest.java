@@ -98,7 +98,9 @@ class HostFileReviewTest {
                 new NewHost.Certificates(34, 6443, "10.96.0.0/12", List.of(), List.of()),
                 true,
                 true,
-                true, List.of(), false);
+                true,
+                List.of(),
+                false);
         var backup = new RemoteFiles() {
             @Override
             public Optional<Path> localOf(String text) {

@@ -57,13 +57,24 @@ class StaticPodCopiesTest {
         var cp1 = SampleFacts.stacked().of("cp1");
         var certificates = new NewHost.Certificates(34, 6443, "10.96.0.0/12", List.of(), List.of());
         var host = new NewHost(
-                cp1, "cp1", "10.0.0.2", "old1", "api:6443", List.of(), List.of(), certificates, true, true, false,
-                copy(KUBE_VIP), true);
+                cp1,
+                "cp1",
+                "10.0.0.2",
+                "old1",
+                "api:6443",
+                List.of(),
+                List.of(),
+                certificates,
+                true,
+                true,
+                false,
+                copy(KUBE_VIP),
+                true);
         var facts =
                 new ClusterFacts(new LinkedHashMap<>(Map.of("cp1", cp1)), Map.of("kube_control_plane", List.of("cp1")));
 
         var steps = new SamplePlans(folder, facts)
-                .withBackup(RemoteFiles.NONE, new NewSite(Map.of("cp1", host), List.of(), new TreeMap<>(), List.of()))
+                .withBackup(RemoteFiles.UNREAD, new NewSite(Map.of("cp1", host), List.of(), new TreeMap<>(), List.of()))
                 .planned("- make-control-plane:\n- commit:\n- mark-node:")
                 .steps();
 
@@ -89,7 +100,12 @@ class StaticPodCopiesTest {
         var manifest = KUBE_VIP.replace(text, replacement);
 
         assertThat(copy(manifest)).isEmpty();
-        assertThat(problems).singleElement().matches(Problem::isError).extracting(Problem::summary).asString().contains(reason);
+        assertThat(problems)
+                .singleElement()
+                .matches(Problem::isError)
+                .extracting(Problem::summary)
+                .asString()
+                .contains(reason);
 
         problems.clear();
         onNewHost.put(PATH, "adapted");

@@ -85,7 +85,10 @@ class CertificateRenewalTest {
         var ca = certificate(CA, caKey, CA, caKey, NOW.plus(Duration.ofDays(3000)), true);
         for (var host : CONTROL_PLANE) {
             write(host, CA_FILE, ca);
-            write(host, KubeadmFiles.PKI + "/ca.key", pem("PRIVATE KEY", caKey.getPrivate().getEncoded()));
+            write(
+                    host,
+                    KubeadmFiles.PKI + "/ca.key",
+                    pem("PRIVATE KEY", caKey.getPrivate().getEncoded()));
             write(host, API_SERVER, issue("CN=kube-apiserver", VALID));
             write(host, KubeadmFiles.ADMIN, kubeconfig(issue(ADMIN, VALID)));
         }
@@ -101,7 +104,8 @@ class CertificateRenewalTest {
         assertThat(fleet.apply(plan)).isEqualTo(new RunOutcome.Succeeded());
         assertThat(expiry(WORKER, KUBELET_CLIENT)).isEqualTo(RENEWED);
         assertThat(actions(plan, WORKER)).anyMatch(ServiceAction.RestartUnit.class::isInstance);
-        assertThat(CONTROL_PLANE).allSatisfy(host -> assertThat(actions(plan, host)).noneMatch(Action::mutates));
+        assertThat(CONTROL_PLANE)
+                .allSatisfy(host -> assertThat(actions(plan, host)).noneMatch(Action::mutates));
         assertThat(actions(plan, "cp1"))
                 .map(action -> ((Probe.KubeletsConnected) ((Await) action).probe()).nodes())
                 .containsExactly(List.of(WORKER), List.of());
@@ -113,7 +117,10 @@ class CertificateRenewalTest {
         var plan = plan(1);
 
         assertThat(plan.changes()).isFalse();
-        assertThat(AbsentHosts.afterwards(plan.warnings())).singleElement().asString().contains("former-admin");
+        assertThat(AbsentHosts.afterwards(plan.warnings()))
+                .singleElement()
+                .asString()
+                .contains("former-admin");
     }
 
     @Test
@@ -223,9 +230,11 @@ class CertificateRenewalTest {
                 .planned("- renew-certificates:\n- command: {argv: ['false'], read_only: true}");
 
         assertThat(fleet.apply(plan))
-                .isInstanceOfSatisfying(RunOutcome.RolledBack.class, outcome -> assertThat(outcome.remains())
-                        .isNotEmpty()
-                        .allMatch(line -> line.startsWith(API_SERVER + " keeps its renewed certificate")));
+                .isInstanceOfSatisfying(
+                        RunOutcome.RolledBack.class,
+                        outcome -> assertThat(outcome.remains())
+                                .isNotEmpty()
+                                .allMatch(line -> line.startsWith(API_SERVER + " keeps its renewed certificate")));
         assertThat(CONTROL_PLANE).map(host -> expiry(host, API_SERVER)).containsExactly(RENEWED, RENEWED, VALID);
         assertThat(expiry("cp1", KubeadmFiles.ADMIN)).isEqualTo(VALID);
     }
@@ -265,7 +274,9 @@ class CertificateRenewalTest {
     }
 
     private static List<Action> actions(Plan plan, String host) {
-        return plan.steps().stream().flatMap(step -> step.actionsOn(host).stream()).toList();
+        return plan.steps().stream()
+                .flatMap(step -> step.actionsOn(host).stream())
+                .toList();
     }
 
     private NodeSet nodes() {

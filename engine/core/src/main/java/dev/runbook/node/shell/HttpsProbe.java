@@ -1,9 +1,9 @@
 package dev.runbook.node.shell;
 
-import dev.runbook.model.KubeadmFiles;
 import dev.runbook.etcd.client.EtcdFailure;
 import dev.runbook.etcd.client.TlsMaterial;
 import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Probe;
 import dev.runbook.model.UrlHost;
 import dev.runbook.node.MemberUnreachable;
@@ -34,8 +34,10 @@ final class HttpsProbe {
     private static final String FORBIDDEN = "it answers HTTP/1\\.[01] 403( .*)?";
 
     /** A restore can remove the binding that a kubelet client certificate without a group depends on. */
-    private static final String BINDING_HINT = ". If `kubectl logs` is forbidden after the run, run `kubectl create clusterrolebinding " + KubeadmFiles.KUBELET_CLIENT_BINDING
-            + " --clusterrole=system:kubelet-api-admin --user=kube-apiserver-kubelet-client`";
+    private static final String BINDING_HINT =
+            ". If `kubectl logs` is forbidden after the run, run `kubectl create clusterrolebinding "
+                    + KubeadmFiles.KUBELET_CLIENT_BINDING
+                    + " --clusterrole=system:kubelet-api-admin --user=kube-apiserver-kubelet-client`";
 
     private static final Duration REQUEST = Duration.ofSeconds(2);
 
@@ -58,7 +60,8 @@ final class HttpsProbe {
         if (request.isPresent() && ready.isPresent()) {
             return new ProbeResult.DoesNotHold(request.get());
         }
-        return new ProbeResult.Holds(request.map(found -> "only /readyz tells, as with its own certificate " + found + (found.matches(FORBIDDEN) ? BINDING_HINT : "")));
+        return new ProbeResult.Holds(request.map(found -> "only /readyz tells, as with its own certificate " + found
+                + (found.matches(FORBIDDEN) ? BINDING_HINT : "")));
     }
 
     /**

@@ -83,7 +83,8 @@ final class HostSetup {
     private void send(NewHost.Copied file, String staged) {
         var local = context.files().read(file.source()).orElseThrow();
         RunFolder.ensure(actions, RunFolder.parent(staged));
-        actions.add(new TransferAction.SendFile(file.source(), staged, local.size(), local.sha256(), file.attributes()));
+        actions.add(
+                new TransferAction.SendFile(file.source(), staged, local.size(), local.sha256(), file.attributes()));
     }
 
     private void issue(Stream<String> files, String... phase) {

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 /** Gives a host that has a container runtime, kubelet and kubeadm the files of a stacked control plane. */
 public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Parameters> {
     /** With any other problem the run could only fail. */
-    private static final Set<String> ACCEPTABLE = Set.of("old-site-answers", "other-kubernetes", "endpoint-leaves", "static-pod-not-copied");
+    private static final Set<String> ACCEPTABLE =
+            Set.of("old-site-answers", "other-kubernetes", "endpoint-leaves", "static-pod-not-copied");
 
     /** Fields of the step. */
     public record Parameters(

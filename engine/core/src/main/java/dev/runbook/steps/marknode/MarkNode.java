@@ -1,17 +1,17 @@
 package dev.runbook.steps.marknode;
 
-import dev.runbook.model.action.FileAction;
-import dev.runbook.model.Attributes;
-import dev.runbook.needs.StaticPod;
 import dev.runbook.facts.NewHost;
 import dev.runbook.facts.NewSite;
+import dev.runbook.model.Attributes;
 import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
+import dev.runbook.model.action.FileAction;
 import dev.runbook.model.action.RunProgram;
+import dev.runbook.needs.StaticPod;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.NamedStepType;

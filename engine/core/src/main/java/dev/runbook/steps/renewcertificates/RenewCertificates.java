@@ -1,13 +1,12 @@
 package dev.runbook.steps.renewcertificates;
 
-import dev.runbook.model.action.Action;
-import dev.runbook.model.KubeadmFiles;
 import dev.runbook.facts.ApiServerFacts;
-import dev.runbook.facts.NewSite;
-import dev.runbook.facts.CertificateFile.Role;
-import java.util.Set;
 import dev.runbook.facts.CertificateFile;
+import dev.runbook.facts.CertificateFile.Role;
+import dev.runbook.facts.NewSite;
+import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Problem;
+import dev.runbook.model.action.Action;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
@@ -29,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Replaces certificates by the same ones for a later time. It asks no member and no API server, so it works when all have expired. */
 public final class RenewCertificates extends NamedStepType<RenewCertificates.Parameters> {
@@ -71,9 +71,9 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         super(
                 "renew-certificates",
                 Parameters.class,
-                "Renews the certificates of the control plane, of kubelets, and in kubeconfigs and their copies. Names and"
-                        + " private keys stay, and the old files are retained. It restarts nothing. A rollback never"
-                        + " restores an expired certificate.");
+                "Renews the certificates of the control plane, of kubelets, and in kubeconfigs and their copies. Names"
+                    + " and private keys stay, and the old files are retained. It restarts nothing. A rollback never"
+                    + " restores an expired certificate.");
     }
 
     @Override
@@ -85,9 +85,19 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
     public List<Output> outputs() {
         return List.of(
                 new Output("renewed", ValueType.BOOL, "Whether a certificate of this host's control plane is renewed."),
-                new Output("kubelet", ValueType.BOOL, "Whether this host's kubelet must restart for a certificate that `renewed` does not cover."),
-                new Output("expired", ValueType.BOOL, "Whether an expired certificate of the control plane or of a kubelet's client is renewed on any host."),
-                new Output("outage", ValueType.BOOL, "Whether certificates have expired and not all members are healthy."));
+                new Output(
+                        "kubelet",
+                        ValueType.BOOL,
+                        "Whether this host's kubelet must restart for a certificate that `renewed` does not cover."),
+                new Output(
+                        "expired",
+                        ValueType.BOOL,
+                        "Whether an expired certificate of the control plane or of a kubelet's client is renewed on"
+                                + " any host."),
+                new Output(
+                        "outage",
+                        ValueType.BOOL,
+                        "Whether certificates have expired and not all members are healthy."));
     }
 
     @Override
@@ -142,10 +152,11 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
                         && (file.role() == Role.CONTROL_PLANE || file.role() == Role.KUBELET_CLIENT));
         var roles = renewed.stream().map(CertificateFile::role).toList();
         var notes = new ArrayList<String>();
-        notes.add(renewed.isEmpty()
-                ? "none of " + own.size() + " certificates is due"
-                : "renews " + renewed.size() + " of " + own.size() + " certificates, valid until "
-                        + now.plus(parameters.renewal().life()).truncatedTo(ChronoUnit.SECONDS));
+        notes.add(
+                renewed.isEmpty()
+                        ? "none of " + own.size() + " certificates is due"
+                        : "renews " + renewed.size() + " of " + own.size() + " certificates, valid until "
+                                + now.plus(parameters.renewal().life()).truncatedTo(ChronoUnit.SECONDS));
         for (var file : renewed) {
             var added = parameters.renewal().missingSans(file);
             if (!added.isEmpty()) {
@@ -155,10 +166,14 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         return new StepPlan.Planned(
                 replace(renewed, context),
                 Map.of(
-                        "renewed", roles.contains(Role.CONTROL_PLANE),
-                        "kubelet", roles.stream().anyMatch(KUBELET_ROLES::contains),
-                        "expired", expired,
-                        "outage", outage),
+                        "renewed",
+                        roles.contains(Role.CONTROL_PLANE),
+                        "kubelet",
+                        roles.stream().anyMatch(KUBELET_ROLES::contains),
+                        "expired",
+                        expired,
+                        "outage",
+                        outage),
                 notes,
                 List.of(),
                 problems,
@@ -173,7 +188,8 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         var actions = new Actions(context.state());
         for (int number = 0; number < renewed.size(); number++) {
             var file = renewed.get(number);
-            var folder = RunFolder.parent(file.path()) + "/.runbook-" + context.run().id();
+            var folder =
+                    RunFolder.parent(file.path()) + "/.runbook-" + context.run().id();
             // A kubeconfig may hold several certificates.
             var copy = folder + "/" + RunFolder.name(file.path())
                     + (actions.state().present(file.path()) ? "." + number : "");

@@ -1,6 +1,5 @@
 package dev.runbook.steps.verifykubelets;
 
-import java.util.Optional;
 import dev.runbook.facts.CertificateFile;
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Action;
@@ -15,6 +14,7 @@ import dev.runbook.step.WrittenParameter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Checks after a certificate renewal that kubelets reach the API, including those on hosts outside the inventory. */
@@ -74,7 +74,9 @@ public final class VerifyKubelets extends NamedStepType<VerifyKubelets.Parameter
                     Direction.FORWARD));
         }
         actions.add(new Await(
-                new Probe.KubeletsConnected(access, since, List.of()), context.timeoutOr(REPORT_AFTER), Direction.FORWARD));
+                new Probe.KubeletsConnected(access, since, List.of()),
+                context.timeoutOr(REPORT_AFTER),
+                Direction.FORWARD));
         return StepPlan.Planned.of(actions);
     }
 }

@@ -117,7 +117,8 @@ final class HostCertificates {
                 .filter(line -> line.startsWith("tlsCertFile:"))
                 .flatMap(Needs::namedIn)
                 .findFirst();
-        var path = configuration.contains("serverTLSBootstrap: true") ? ROTATED_SERVING : configured.orElse(SELF_SIGNED);
+        var path =
+                configuration.contains("serverTLSBootstrap: true") ? ROTATED_SERVING : configured.orElse(SELF_SIGNED);
         var chain = texts(node, List.of(path));
         for (var file : chain.entrySet()) {
             var selfSigned = WrittenCertificate.selfSignedByKubelet(file.getValue());
@@ -139,7 +140,10 @@ final class HostCertificates {
             return;
         }
         var places = node.ask(
-                declared.stream().<Query>map(mount -> new Query.Place(mount.hostPath())).toList(), DEADLINE);
+                declared.stream()
+                        .<Query>map(mount -> new Query.Place(mount.hostPath()))
+                        .toList(),
+                DEADLINE);
         for (int index = 0; index < declared.size(); index++) {
             if (places.get(index) instanceof Answer.Place place) {
                 mounts.add(new Mount(declared.get(index).container(), place.path()));

@@ -1,7 +1,7 @@
 package dev.runbook.survey.certificates;
 
-import dev.runbook.survey.CertificateSurvey;
 import dev.runbook.facts.CertificateFile;
+import dev.runbook.survey.CertificateSurvey;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
@@ -72,7 +72,11 @@ record WrittenCertificate(String text, X509Certificate certificate) {
             var chain = in(file);
             return file.startsWith(BEGIN)
                             && chain.size() == 2
-                            && chain.getLast().certificate().getSubjectX500Principal().getName().matches("CN=.*-ca@\\d+")
+                            && chain.getLast()
+                                    .certificate()
+                                    .getSubjectX500Principal()
+                                    .getName()
+                                    .matches("CN=.*-ca@\\d+")
                     ? Optional.of(of(file))
                     : Optional.empty();
         } catch (CertificateException notGeneratedByKubelet) {

@@ -59,7 +59,8 @@ class HttpsProbeTest {
             assertThat(serves(pki, port, "server")).isInstanceOf(ProbeResult.DoesNotHold.class);
             // Without rights, or without the files, /readyz decides, and no run waits longer than for that.
             readyz = 200;
-            assertThat(serves(pki, port, "server").toString()).contains("only /readyz tells", "403", "create clusterrolebinding");
+            assertThat(serves(pki, port, "server").toString())
+                    .contains("only /readyz tells", "403", "create clusterrolebinding");
             assertThat(serves(pki, port, "none").toString()).contains("only /readyz tells", "none.crt");
         } finally {
             server.stop(0);

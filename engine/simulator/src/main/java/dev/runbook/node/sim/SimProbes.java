@@ -161,7 +161,8 @@ final class SimProbes {
                         .max(Duration::compareTo)
                         .orElse(Duration.ZERO);
             case Probe.ApiServes _ -> time.settled(host + SimServices.SERVES);
-            case Probe.HttpsOk _, Probe.LeasesRenewed _, Probe.KubeletsConnected _ -> time.settled(host + SimServices.READY);
+            case Probe.HttpsOk _, Probe.LeasesRenewed _, Probe.KubeletsConnected _ ->
+                time.settled(host + SimServices.READY);
             case Probe.PeerServes peer -> settledAt(peer.host(), SimServices.PEERS);
             case Probe.PeerStopped peer -> settledAt(peer.host(), SimServices.STOPPED);
             case Probe.LockFree _ -> time.settled(host + SimServices.STOPPED);

@@ -77,7 +77,8 @@ final class Examples {
                 new FileAction.ReplaceFile("/etc/conf", "new\n", FILE, "0".repeat(64), "/var/kept/conf"),
                 new FileAction.UndoReplaceFile("/var/kept/conf", "/etc/conf"),
                 new FileAction.CopyReplacing("/etc/conf", "/etc/.runbook-1/conf", "old", "new"),
-new FileAction.ReplaceExpiredCertificate(new FileAction.PlaceFile("/etc/.runbook-1/conf", "/etc/conf", "/etc/.runbook-1/conf.before")),
+                new FileAction.ReplaceExpiredCertificate(
+                        new FileAction.PlaceFile("/etc/.runbook-1/conf", "/etc/conf", "/etc/.runbook-1/conf.before")),
                 new FileAction.PlaceFile("/etc/.run/conf", "/etc/conf", "/etc/.run/conf.before"),
                 new FileAction.UndoPlaceFile("/etc/conf", "/etc/.run/conf.before", "/etc/.run/conf"),
                 new FileAction.UnpackFolder("/var/files.tar", "/etc/etcd"),
