@@ -48,6 +48,7 @@ steps:
       programs: ${{ inputs.programs }}
       retained_by: ${{ inputs.retained_by }}
       image: ${{ inputs.image }}
+      allow: ${{ inputs.allow }}
       purpose: downgrade
 
   - name: Lower the cluster's version

@@ -69,6 +69,7 @@ steps:
       programs: ${{ inputs.programs }}
       retained_by: ${{ inputs.retained_by }}
       image: ${{ inputs.image }}
+      allow: ${{ inputs.allow }}
       purpose: restore
 
   - name: Take a safety snapshot of the current cluster
@@ -115,6 +116,7 @@ steps:
   - name: Verify the restored cluster
     verify:
       etcd: true
+      version: '${{ inputs.version != "" ? inputs.version : steps.earlier.etcd_version }}'
 
   # A failure after this step is not rolled back, because clients are about to write.
   - name: Commit

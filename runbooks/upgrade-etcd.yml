@@ -7,7 +7,8 @@
 # Static pods get another image: that of the present repository with the tag VERSION-0, or -e image=NAME:TAG. Members under systemd get
 # the programs of -e programs=FOLDER, which the run sends.
 #
-#   * One MINOR at a time: 3.5, then 3.6, then 3.7. Every member must serve.
+#   * One MINOR at a time: 3.5, then 3.6, then 3.7. Every member must be healthy, except a member that is down because it was left on
+#     the previous minor version. That member is upgraded first.
 #   * Any failure before the commit puts the old release back on every member, on the same data.
 #   * Once all members run the new MINOR, the cluster's version follows within seconds, and the old release does not start any more. A
 #     rollback asks for that first, and leaves all members on the new release then.
@@ -54,6 +55,7 @@ steps:
       programs: ${{ inputs.programs }}
       retained_by: ${{ inputs.retained_by }}
       image: ${{ inputs.image }}
+      allow: ${{ inputs.allow }}
 
   - name: Upgrade the members
     upgrade-etcd:
@@ -67,7 +69,6 @@ steps:
   # HashKV is compared up to 100 MB: meanwhile a member takes no writes.
   - name: Verify every member
     verify:
-      members: quorum
       version: ${{ inputs.version }}
 
   - name: Verify the API servers

@@ -43,6 +43,7 @@ import dev.runbook.survey.LocalFileReader;
 import dev.runbook.survey.SiteSurvey;
 import dev.runbook.survey.SnapshotLibrary;
 import dev.runbook.survey.UnreachableMembers;
+import dev.runbook.survey.VersionSurvey;
 import dev.runbook.survey.certificates.Renewals;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -225,6 +226,7 @@ public final class PlanPreparation {
                                 "no-authority-key", "certificates cannot be signed: " + e.getMessage(), "")));
             }
         }
+        all = VersionSurvey.addTo(all, fleet, InputFiles.probes(loaded, all), InputFiles.needsKubeletVersions(loaded));
 
         var remote = request.surroundings().remote();
         var site = new SiteSurvey(fleet, all, snapshots, remote::archivesBeside, remote::writePrivately)

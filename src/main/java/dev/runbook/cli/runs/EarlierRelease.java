@@ -29,7 +29,7 @@ record EarlierRelease(String version, Optional<String> image, boolean upgraded) 
                 .map(Await.class::cast)
                 .toList();
         var before = versions(waits, Direction.BACKWARD);
-        if (before.size() != 1) {
+        if (before.size() != 1 || before.equals(versions(waits, Direction.FORWARD))) {
             return Optional.empty();
         }
         var image = waits.stream()

@@ -56,7 +56,7 @@ class UpgradeCrashTest {
                 boolean back = number % 2 == 1 && !point.isAfterCommit(points);
                 var ended = program.run(members.onRun(back ? "rollback" : "resume", run));
                 if (back && ended.exitCode() == ExitCode.INTERRUPTED.number()) {
-                    assertThat(ended.stdout()).contains("It cannot be rolled back: every member runs the new release");
+                    assertThat(ended.stdout()).contains("It cannot be rolled back", "etcd 3.4 can no longer start");
                     ended = program.run(members.onRun("resume", run));
                     back = false;
                 }

@@ -198,9 +198,11 @@ public final class Executor {
         };
     }
 
-    /** Before the commit, a run whose host has rebooted is rolled back, as it is while its controller lives. */
+    /** Returns the reboot of a host that requires a rollback. A run that can no longer be rolled back continues instead. */
     private Optional<Cause> reboot(NodeJournals known) {
-        return log.state().phase() == RunState.Phase.COMMITTED ? Optional.empty() : known.reboot(log.state());
+        return log.state().phase() == RunState.Phase.COMMITTED
+                ? Optional.empty()
+                : known.reboot(log.state()).filter(_ -> new RollbackPermit(fleet).isGranted(log.state()));
     }
 
     /** {@link #rollBack(Cause, List)} without decisions on actions in inDoubt. */
@@ -316,7 +318,7 @@ public final class Executor {
         }
         return interrupt.request() == Interrupt.Request.STOP_NOW
                 ? new RunOutcome.Interrupted(cause)
-                : new RunOutcome.Stuck(cause, false, result.leftovers());
+                : new RunOutcome.Stuck(cause, false, result.leftovers(), result.unreachable());
     }
 
     private RunOutcome ended(RunOutcome outcome) {

@@ -20,6 +20,10 @@ final class RollbackPermit {
         this.fleet = fleet;
     }
 
+    boolean isGranted(RunState state) {
+        return denied(state).isEmpty();
+    }
+
     /** Why it cannot, for good; empty while it can, and where no host can tell. */
     Optional<String> denied(RunState state) {
         return new TreeMap<>(state.steps())

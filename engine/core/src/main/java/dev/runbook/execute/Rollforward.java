@@ -302,7 +302,9 @@ final class Rollforward {
         var results = NodeSet.onEach(fleet.nodes().keySet(), host -> {
             try {
                 var journal = fleet.node(host).readJournal(claim.run());
-                var reboot = new NodeJournals(Map.of(host, journal)).reboot(log.state());
+                var reboot = new NodeJournals(Map.of(host, journal))
+                        .reboot(log.state())
+                        .filter(_ -> new RollbackPermit(fleet).isGranted(log.state()));
                 if (reboot.isEmpty()) {
                     fleet.node(host).record(claim, ReconstructedJournal.COMMIT_NOTE);
                 }

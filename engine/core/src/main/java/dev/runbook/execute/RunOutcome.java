@@ -4,6 +4,7 @@ import dev.runbook.journal.RunEvent.Cause;
 import dev.runbook.model.Failure;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** How a run ended. */
 public sealed interface RunOutcome {
@@ -21,10 +22,20 @@ public sealed interface RunOutcome {
         }
     }
 
-    /** Manual intervention is required. */
-    record Stuck(Cause cause, boolean committed, List<Leftover> leftovers) implements RunOutcome {
+    /**
+     * Manual intervention is required.
+     *
+     * @param unreachable hosts that an incomplete rollback could not reach
+     */
+    record Stuck(Cause cause, boolean committed, List<Leftover> leftovers, Set<String> unreachable)
+            implements RunOutcome {
+        public Stuck(Cause cause, boolean committed, List<Leftover> leftovers) {
+            this(cause, committed, leftovers, Set.of());
+        }
+
         public Stuck {
             leftovers = List.copyOf(leftovers);
+            unreachable = Set.copyOf(unreachable);
         }
     }
 

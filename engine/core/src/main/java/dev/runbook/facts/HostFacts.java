@@ -11,7 +11,7 @@ import java.util.Optional;
  * Facts of one host.
  *
  * @param clockSkew the host's clock minus this machine's, with an error of one round trip
- * @param tools programs found, by name
+ * @param tools binaries by name, and by path for a member's binary that is not on the PATH
  * @param manifests the kubelet's folder of static pods, if there is one
  * @param units systemd units that exist, by name with {@code .service}
  * @param containers that run in the kubelet's runtime; empty without one
@@ -132,6 +132,11 @@ public record HostFacts(
         return member.map(MemberFacts::live)
                 .filter(LiveMember.Answers.class::isInstance)
                 .map(LiveMember.Answers.class::cast);
+    }
+
+    /** Returns whether a member is configured on the host and does not respond. */
+    public boolean hasUnresponsiveMember() {
+        return member.isPresent() && answer().isEmpty();
     }
 
     /** Whether its member is the leader. */

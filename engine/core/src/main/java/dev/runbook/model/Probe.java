@@ -136,6 +136,22 @@ public sealed interface Probe {
         }
     }
 
+    /** The latest raft snapshot in this directory has no keys, users or roles of the v2 API. etcd 3.6 does not start with them. */
+    record NoV2Keys(String snapshots) implements OnNode {
+        @Override
+        public String describe() {
+            return "the member's raft snapshot has no v2 data";
+        }
+    }
+
+    /** The WAL in this directory has no request of the v2 API after the latest raft snapshot. etcd 3.6 cannot replay them. */
+    record NoV2Requests(String log) implements OnNode {
+        @Override
+        public String describe() {
+            return "the member's WAL has no v2 requests to replay";
+        }
+    }
+
     /** A member answers for itself, and is who and what it should be. */
     record MemberIs(EtcdAccess access, ExpectedMember expected) implements Tunnelled {
         @Override

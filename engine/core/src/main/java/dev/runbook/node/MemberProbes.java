@@ -6,6 +6,8 @@ import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.ExpectedMember;
 import dev.runbook.model.Probe;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
@@ -156,49 +158,78 @@ public final class MemberProbes {
         }
     }
 
-    /** A member can return to its earlier release. */
+    /**
+     * Checks whether a member can be restarted with its earlier version. etcd refuses to start when the cluster version is
+     * higher than its own, so one member that reports a higher cluster version is enough to refuse for good.
+     */
     public ProbeResult canRollBack(Probe.CanRollBack probe) throws NodeUnreachable {
-        var silent = new ArrayList<String>();
-        boolean allNew = true;
-        for (var access : probe.others()) {
-            try {
-                allNew &= runsLater(access, probe.version());
+        var all = new ArrayList<>(probe.others());
+        all.add(probe.member());
+        var unavailable = new LinkedHashMap<EtcdAccess, String>();
+        var higherCluster = Optional.<String>empty();
+        var listed = List.<MemberReader.Member>of();
+        var healthy = new HashSet<String>();
+        int responding = 0;
+        int upgraded = 0;
+        for (var access : all) {
+            try (var member = members.open(access)) {
+                var status = member.status();
+                responding++;
+                if (status.leaderId().isEmpty()) {
+                    unavailable.put(access, access.url() + " has no leader");
+                } else {
+                    healthy.add(status.memberId());
+                }
+                if (isLaterMinor(status.version(), probe.version())) {
+                    upgraded++;
+                    var reported = clusterVersion(member).filter(cluster -> isLaterMinor(cluster, probe.version()));
+                    if (reported.isPresent()) {
+                        higherCluster = reported;
+                        listed = member.members();
+                    }
+                }
             } catch (MemberUnreachable e) {
-                silent.add(String.valueOf(e.getMessage()));
+                unavailable.put(access, String.valueOf(e.getMessage()));
             }
         }
-        try {
-            allNew &= silent.isEmpty() && runsLater(probe.member(), probe.version());
-        } catch (MemberUnreachable e) {
-            // The new release does not start here, which is what a rollback is for.
-            allNew = false;
-        }
-        if (allNew) {
+        var cannotStart = ", so etcd " + probe.version() + " can no longer start on this data";
+        if (higherCluster.isPresent()) {
+            // Only a probe that queried every member can tell which of them are down.
+            var down = listed.size() > all.size()
+                    ? List.<String>of()
+                    : listed.stream()
+                            .filter(member -> !healthy.contains(member.id()))
+                            .map(MemberReader.Member::name)
+                            .toList();
             return new ProbeResult.DoesNotHold(
-                    "every member runs the new release, and etcd " + probe.version()
-                            + " does not start on this data any more",
+                    "the cluster version is already " + higherCluster.get() + cannotStart
+                            + (down.isEmpty()
+                                    ? ""
+                                    : ". These members must be healthy before you resume: " + String.join(", ", down)),
                     true);
         }
+        // The leader raises the cluster version within seconds.
+        if (upgraded == all.size() && unavailable.isEmpty()) {
+            return new ProbeResult.DoesNotHold("every member runs the new version" + cannotStart, true);
+        }
         int others = probe.others().size();
-        // Of two members none can be spared.
-        return silent.isEmpty() || 2 * (others - silent.size()) > others + 1
+        if (responding == 0 && others > 0) {
+            return new ProbeResult.DoesNotHold(
+                    "no member responds, so the cluster version is unknown. Start the members, then roll back or"
+                            + " resume",
+                    true);
+        }
+        // The member itself may be down: that is what a rollback is for.
+        unavailable.remove(probe.member());
+        return unavailable.isEmpty() || 2 * (others - unavailable.size()) > others + 1
                 ? new ProbeResult.Holds()
                 : new ProbeResult.DoesNotHold(
-                        "without this member the cluster has no quorum: " + String.join("; ", silent));
+                        "without this member the cluster has no quorum: " + String.join("; ", unavailable.values()));
     }
 
-    /** Whether a member, or its whole cluster, is beyond a version. */
-    private boolean runsLater(EtcdAccess access, String version) throws NodeUnreachable, MemberUnreachable {
-        try (var member = members.open(access)) {
-            var status = member.status();
-            if (status.leaderId().isEmpty()) {
-                throw new MemberUnreachable(access.url() + " knows no leader");
-            }
-            int minor = EtcdRelease.find(version).orElseThrow().minor();
-            return EtcdRelease.find(status.version())
-                    .filter(running -> running.minor() <= minor)
-                    .isEmpty();
-        }
+    private static boolean isLaterMinor(String version, String other) {
+        int minor = EtcdRelease.find(other).orElseThrow().minor();
+        return EtcdRelease.find(version).filter(found -> found.minor() <= minor).isEmpty();
     }
 
     private static Optional<String> clusterVersion(MemberReader member) throws MemberUnreachable {

@@ -74,6 +74,7 @@ public interface MemberReader extends AutoCloseable {
             String version,
             long revision,
             long raftTerm,
+            long raftAppliedIndex,
             long databaseSize,
             long databaseInUse,
             boolean learner) {}

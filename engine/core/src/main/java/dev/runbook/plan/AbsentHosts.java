@@ -3,6 +3,7 @@ package dev.runbook.plan;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.NewSite;
+import dev.runbook.facts.VersionFacts;
 import dev.runbook.load.Loaded;
 import dev.runbook.load.Step;
 import dev.runbook.load.inventory.Host;
@@ -31,6 +32,9 @@ public final class AbsentHosts {
 
     /** Codes of warnings that a restore gives for members that it leaves out. */
     private static final Set<String> FOLLOWED_UP = Set.of("fewer-members", "unreachable-majority");
+
+    /** Codes of warnings that a successful run repeats in full, because they leave work for the operator. */
+    private static final Set<String> REPEATED = Set.of(NewSite.LEFT, VersionFacts.KUBELET_SKEW);
 
     private AbsentHosts() {}
 
@@ -197,11 +201,9 @@ public final class AbsentHosts {
     /** What is left to do once the run has succeeded, because it left out members or made new hosts. */
     public static List<String> afterwards(List<Problem> warnings) {
         return warnings.stream()
-                .filter(problem ->
-                        FOLLOWED_UP.contains(problem.code()) || problem.code().equals(NewSite.LEFT))
-                .map(problem -> problem.code().equals(NewSite.LEFT)
-                        ? problem.summary() + "; " + problem.next()
-                        : problem.next())
+                .filter(problem -> FOLLOWED_UP.contains(problem.code()) || REPEATED.contains(problem.code()))
+                .map(problem ->
+                        REPEATED.contains(problem.code()) ? problem.summary() + "; " + problem.next() : problem.next())
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import dev.runbook.load.Step;
 import dev.runbook.load.bind.StepCall;
 import dev.runbook.load.expression.Bound;
 import dev.runbook.load.expression.Scope;
+import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.Renewal;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Files that steps name, known before any host is asked. */
 public final class InputFiles {
@@ -68,6 +70,33 @@ public final class InputFiles {
                         .toList();
             }
         });
+    }
+
+    /** Returns the probes that steps need before planning, by host. */
+    public static Map<String, List<Probe>> probes(Loaded.Ok loaded, ClusterFacts facts) {
+        var probes = onEach(loaded, new Question<Map.Entry<String, Probe>>() {
+            @Override
+            public <P extends Record> List<Map.Entry<String, Probe>> of(StepType<P> type, P parameters, String host) {
+                return Optional.ofNullable(facts.hosts().get(host)).stream()
+                        .flatMap(found -> type.probes(parameters, found).stream())
+                        .map(probe -> Map.entry(host, probe))
+                        .toList();
+            }
+        });
+        return probes.stream()
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+    }
+
+    /** Returns whether a step needs the version of every kubelet. */
+    public static boolean needsKubeletVersions(Loaded.Ok loaded) {
+        return onEach(loaded, new Question<Boolean>() {
+                    @Override
+                    public <P extends Record> List<Boolean> of(StepType<P> type, P parameters, String host) {
+                        return List.of(type.needsKubeletVersions(parameters));
+                    }
+                })
+                .contains(true);
     }
 
     /** Hosts that are to get a control plane. */

@@ -62,7 +62,9 @@ public record PlannedStep(
     List<PlannedStep> inTurn(ClusterFacts facts) {
         var acting = hosts.keySet().stream()
                 .filter(host -> !actionsOn(host).isEmpty())
-                .sorted(Comparator.comparing(host -> facts.of(host).leads()))
+                // A member that is down goes first, so that no healthy member stops while the cluster lacks it.
+                .sorted(Comparator.comparing((String host) -> !facts.of(host).hasUnresponsiveMember())
+                        .thenComparing(host -> facts.of(host).leads()))
                 .toList();
         if (acting.size() < 2) {
             return List.of(this);

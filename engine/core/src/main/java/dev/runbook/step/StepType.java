@@ -1,6 +1,7 @@
 package dev.runbook.step;
 
 import dev.runbook.facts.HostFacts;
+import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +94,16 @@ public interface StepType<P extends Record> {
     /** A folder of this host that the plan needs facts of; with {@code *} at its end, the last of such names. */
     default Optional<String> folder(P parameters, HostFacts host) {
         return Optional.empty();
+    }
+
+    /** Returns read-only probes that are run on the host before planning; their results are in {@code VersionFacts}. */
+    default List<Probe> probes(P parameters, HostFacts host) {
+        return List.of();
+    }
+
+    /** Returns whether the plan needs the version of every kubelet. */
+    default boolean needsKubeletVersions(P parameters) {
+        return false;
     }
 
     /** Certificates that the plan needs renewed. */

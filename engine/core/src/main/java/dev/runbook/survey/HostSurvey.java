@@ -172,7 +172,7 @@ public final class HostSurvey {
     }
 
     private Map<String, Answer.Tool> tools() {
-        var tools = new LinkedHashMap<String, Answer.Tool>();
+        var tools = new LinkedHashMap<>(host.toolsByPath());
         Stream.concat(PLAIN_TOOLS.stream().map(tool -> new Query.FindTool(tool, List.of())), etcdTools())
                 .forEach(query ->
                         host.answer(query, Answer.Tool.class).ifPresent(tool -> tools.put(query.program(), tool)));

@@ -77,6 +77,19 @@ final class QueryingNode {
         return Optional.of(answer(query)).filter(type::isInstance).map(type::cast);
     }
 
+    /** Returns the binaries that {@link Query.FindTool} queried by absolute path, keyed by that path. */
+    Map<String, Answer.Tool> toolsByPath() {
+        var tools = new HashMap<String, Answer.Tool>();
+        answers.forEach((query, answer) -> {
+            if (query instanceof Query.FindTool(var path, var _)
+                    && path.startsWith("/")
+                    && answer instanceof Answer.Tool tool) {
+                tools.put(path, tool);
+            }
+        });
+        return tools;
+    }
+
     static List<Query> fileQueries(String path) {
         return List.of(
                 text(path),

@@ -30,7 +30,7 @@ class HashComparisonTest {
 
         @Override
         public Status status() {
-            return new Status("a1", "c1", Optional.of("a1"), "3.5.16", revision.addAndGet(step), 2, 1, 1, false);
+            return new Status("a1", "c1", Optional.of("a1"), "3.5.16", revision.addAndGet(step), 2, 1, 1, 1, false);
         }
 
         @Override

@@ -121,8 +121,12 @@ public record NextSteps(String run, List<RunEvent> events) {
     private static List<Step> withoutHosts(RunOutcome.Stuck stuck) {
         var hosts = stuck.leftovers().stream()
                 .map(RunOutcome.Leftover::host)
+                .filter(stuck.unreachable()::contains)
                 .distinct()
                 .collect(Collectors.joining(","));
+        if (hosts.isEmpty()) {
+            return List.of();
+        }
         return List.of(new Step(
                 "if " + hosts + " stays down, repeat the command",
                 "runbook apply ... --unreachable " + hosts,

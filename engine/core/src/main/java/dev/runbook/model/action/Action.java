@@ -24,6 +24,7 @@ public sealed interface Action
                 MembershipAction,
                 MaintenanceAction,
                 ScratchAction,
+                AdvanceRaftLog,
                 RunProgram,
                 ReplaceKubeadmConfig,
                 Await {

@@ -48,6 +48,7 @@ final class JetcdReader implements MemberReader {
                 status.version(),
                 status.revision(),
                 status.raftTerm(),
+                status.raftAppliedIndex(),
                 status.dbSize(),
                 status.dbSizeInUse(),
                 status.learner());

@@ -3,6 +3,7 @@ package dev.runbook.node.shell;
 import dev.runbook.etcd.client.SnapshotProgress;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Probe;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.TransferAction;
@@ -79,6 +80,7 @@ final class BatchExecution {
                     case ActionWorker.Fetch(var fetch) -> end(fetch(index, fetch));
                     case ActionWorker.Stream(var stream) -> end(own.stream(stream, watch, received()));
                     case ActionWorker.Backup(var backup) -> end(backUp(backup));
+                    case ActionWorker.Advance(var advance) -> end(advance(index, advance));
                     case ActionWorker.Wait(var await, var probe) -> end(await(await, probe));
                 }
             }
@@ -162,6 +164,11 @@ final class BatchExecution {
     }
 
     /** The node has no part in this wait, so it is asked beside it whether its lock is still this controller's. */
+    private ActionResult advance(int index, AdvanceRaftLog advance) throws ShellLost, NotBegun {
+        flush();
+        return own.advanceRaftLog(advance, watch, seen -> listener.waits(index, seen));
+    }
+
     private ActionResult await(Await await, Probe.Tunnelled probe) throws ShellLost, NotBegun {
         flush();
         var connected = new AtomicBoolean(true);

@@ -4,10 +4,13 @@ import dev.runbook.etcd.client.SnapshotProgress;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Failure;
 import dev.runbook.model.Probe;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.BackupWriter;
+import dev.runbook.node.MemberReader;
 import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.NodeSet;
 import dev.runbook.node.NodeUnreachable;
 import dev.runbook.node.ProbeResult;
 import dev.runbook.node.shell.result.ActionResults;
@@ -32,6 +35,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The part of this machine in actions that the node cannot do alone: transfers, and probes through a tunnel. */
 final class ControllerActions {
@@ -42,6 +46,12 @@ final class ControllerActions {
     private static final Duration LOCK_LOOKS = Duration.ofSeconds(2);
 
     private static final Duration ONE_PROBE = Duration.ofSeconds(10);
+
+    /** Concurrent requests that advance a raft log. etcd writes them to disk together. */
+    private static final int RAFT_CLIENTS = 32;
+
+    /** Requests of each client between two checks of the raft index. */
+    private static final int RAFT_REQUESTS = 10;
 
     private final ShellNode node;
     private final SharedFiles shared;
@@ -195,6 +205,49 @@ final class ControllerActions {
             return new ActionResult.Done(watch.read());
         } catch (IOException | NodeUnreachable | MemberUnreachable e) {
             return ActionResults.failed("no snapshot of " + stream.access().url() + ": " + e.getMessage(), watch);
+        }
+    }
+
+    /** @param progress is told how many entries remain */
+    ActionResult advanceRaftLog(AdvanceRaftLog action, Stopwatch watch, Consumer<String> progress) {
+        var deadline = Deadline.in(action.deadline());
+        try (var member = node.openMember(action.access())) {
+            long target = member.status().raftAppliedIndex() + action.entries();
+            for (long left = action.entries();
+                    left > 0;
+                    left = target - member.status().raftAppliedIndex()) {
+                var remaining = left + " of " + action.entries() + " raft entries remain";
+                if (cancelled.getAsBoolean() || deadline.left().isZero()) {
+                    return ActionResults.failed(
+                            (cancelled.getAsBoolean() ? "cancelled; " : "timed out; ") + remaining, watch);
+                }
+                progress.accept(remaining);
+                var failures =
+                        NodeSet.onEach(IntStream.range(0, RAFT_CLIENTS).boxed().toList(), _ -> listAlarms(member));
+                // Single requests fail during an election.
+                if (failures.values().stream().allMatch(Optional::isPresent)) {
+                    progress.accept(failures.firstEntry().getValue().orElseThrow());
+                    Thread.sleep(PAUSE);
+                }
+            }
+            return new ActionResult.Done(watch.read());
+        } catch (MemberUnreachable | NodeUnreachable e) {
+            return ActionResults.failed(String.valueOf(e.getMessage()), watch);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ActionResults.failed("interrupted", watch);
+        }
+    }
+
+    /** Lists the alarms several times, and returns the error of the first request that fails. */
+    private static Optional<String> listAlarms(MemberReader member) {
+        try {
+            for (int request = 0; request < RAFT_REQUESTS; request++) {
+                member.alarms();
+            }
+            return Optional.empty();
+        } catch (MemberUnreachable e) {
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

@@ -7,7 +7,9 @@ import dev.runbook.facts.MemberSource;
 import dev.runbook.facts.UnitFacts;
 import dev.runbook.model.Problem;
 import dev.runbook.step.StepContext;
+import dev.runbook.steps.shared.ServerProgram;
 import dev.runbook.steps.shared.ServingCluster;
+import dev.runbook.steps.shared.rolling.OutdatedMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,7 @@ final class JoinChecks {
                 .filter(answer -> answer.leaderId().isPresent())
                 .flatMap(answer -> serving(host, answer, parameters, cluster))
                 .ifPresent(problems::add);
+        version(context, member).ifPresent(problems::add);
         if (problems.isEmpty() && former.isPresent() && hasData(member) && isStopped(context, member)) {
             problems.add(Problem.on(
                     host,
@@ -53,6 +56,33 @@ final class JoinChecks {
                 .filter(peer -> !leaving.contains(peer))
                 .forEach(peer -> other(peer, cluster).ifPresent(problems::add));
         return problems;
+    }
+
+    /** A member exits at startup if its minor version is lower than the cluster's, and etcd supports a skew of one minor version. */
+    private static Optional<Problem> version(StepContext context, MemberFacts member) {
+        var own = ServerProgram.versionAfterRestart(context.facts());
+        var others = OutdatedMember.lowestHealthyVersion(context.cluster(), context.host());
+        if (own.isEmpty()
+                || others.isEmpty()
+                || others.get().sameMinor(own.get())
+                || others.get().isMinorBefore(own.get())) {
+            return Optional.empty();
+        }
+        var change = switch (member.source()) {
+            case MemberSource.StaticPod(var manifest) ->
+                "set the image in " + manifest.path() + " to that of etcd " + others.get();
+            case MemberSource.Unit _ -> "install etcd " + others.get() + " on " + context.host();
+        };
+        return OutdatedMember.on(context.cluster(), context.host())
+                .map(OutdatedMember::problem)
+                .map(problem -> problem.withNext(problem.next() + ". If its data is damaged, " + change
+                        + " instead, and run this runbook again"))
+                .or(() -> Optional.of(Problem.on(
+                        context.host(),
+                        "member-version",
+                        "the member is configured with etcd " + own.get() + ", which cannot join members that run "
+                                + others.get(),
+                        change + ", and run this runbook again")));
     }
 
     /** One that was restored alone serves a cluster of its own: to come home it gives that up. */

@@ -7,6 +7,7 @@ import dev.runbook.facts.MemberSource;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Problem;
 import dev.runbook.steps.shared.EtcdVersion;
+import dev.runbook.steps.shared.ServerProgram;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,7 +83,7 @@ final class MemberLeftovers {
     /** A member whose program was replaced while it ran: it shows at the next start only, which is the run's. */
     private static Optional<Problem> otherBinary(HostFacts facts, MemberFacts member) {
         var runs = member.liveVersion().flatMap(EtcdVersion::find);
-        var configured = configured(facts, member);
+        var configured = ServerProgram.configuredVersion(facts);
         if (runs.isEmpty() || configured.isEmpty() || runs.get().sameMinor(configured.get())) {
             return Optional.empty();
         }
@@ -100,24 +101,5 @@ final class MemberLeftovers {
                         ? "configure the version that runs"
                         : "finish the upgrade on every member first, or configure the version that runs");
         return Optional.of(older ? found : found.asWarning());
-    }
-
-    /** The version that the next start takes, where the host tells it. */
-    private static Optional<EtcdVersion> configured(HostFacts facts, MemberFacts member) {
-        return switch (member.source()) {
-            case MemberSource.StaticPod _ ->
-                member.image()
-                        .map(image -> image.substring(image.lastIndexOf(':') + 1))
-                        .filter(tag -> tag.matches("v?\\d+\\.\\d+\\.\\d+.*"))
-                        .flatMap(EtcdVersion::find);
-            case MemberSource.Unit unit ->
-                Optional.ofNullable(facts.tools().get("etcd"))
-                        .filter(tool -> Optional.ofNullable(facts.units().get(unit.unit()))
-                                .filter(found -> found.properties()
-                                        .getOrDefault("ExecStart", "")
-                                        .startsWith("{ path=" + tool.path() + " ;"))
-                                .isPresent())
-                        .flatMap(tool -> EtcdVersion.find(tool.version()));
-        };
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.steps.shared;
 
+import dev.runbook.etcd.config.start.EtcdRelease;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -19,6 +20,13 @@ public record EtcdVersion(int major, int minor, int patch) {
                 Integer.parseInt(matcher.group(1)),
                 Integer.parseInt(matcher.group(2)),
                 patch == null ? -1 : Integer.parseInt(patch)));
+    }
+
+    /** Returns the version in an image's tag; empty if the tag is missing or has no patch number. */
+    public static Optional<EtcdVersion> ofImage(String image) {
+        return EtcdRelease.ofImage(image)
+                .filter(release -> release.patch() >= 0)
+                .map(release -> new EtcdVersion(3, release.minor(), release.patch()));
     }
 
     public boolean sameMinor(EtcdVersion other) {

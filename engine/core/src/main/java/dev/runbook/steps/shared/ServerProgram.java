@@ -30,6 +30,32 @@ public final class ServerProgram {
                         .or(() -> RestoreTool.find(host, image, "etcd", version)));
     }
 
+    /** Returns the version in the member's image tag or of the binary that its unit starts; empty if it is unknown. */
+    public static Optional<EtcdVersion> configuredVersion(HostFacts host) {
+        return host.member().flatMap(member -> switch (member.source()) {
+            case MemberSource.StaticPod _ -> member.image().flatMap(EtcdVersion::ofImage);
+            case MemberSource.Unit _ ->
+                ofUnit(host)
+                        .flatMap(path -> host.tools().values().stream()
+                                .filter(tool -> tool.path().equals(path))
+                                .flatMap(tool -> EtcdVersion.find(tool.version()).stream())
+                                .findFirst());
+        });
+    }
+
+    /** Returns the version that the member runs after a restart: the configured version if it is known, else the running version. */
+    public static Optional<EtcdVersion> versionAfterRestart(HostFacts host) {
+        return configuredVersion(host).or(() -> host.answer().flatMap(answer -> EtcdVersion.find(answer.version())));
+    }
+
+    /** Returns whether the member runs this version now and would also run it after a restart. */
+    public static boolean isOnVersion(HostFacts host, EtcdVersion version) {
+        return host.answer()
+                        .filter(answer -> answer.version().equals(version.toString()))
+                        .isPresent()
+                && versionAfterRestart(host).equals(Optional.of(version));
+    }
+
     /** The path of the program that the member's unit starts. */
     public static Optional<String> ofUnit(HostFacts host) {
         return host.member()

@@ -149,6 +149,14 @@ public final class UnitControl {
             prepare(actions);
             actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.BACKWARD));
         }
+        restartFailed(actions, change);
+    }
+
+    /** Restarts a unit that cannot start without the change. A rollback does not wait for the unit to become active. */
+    public void restartFailed(Actions actions, PodRestart.Edit<ConfigProblem> change) throws ConfigProblem {
+        if (startsSlowly()) {
+            prepare(actions);
+        }
         // Not a restart: systemctl would wait for it, and a large member takes longer than that.
         actions.add(new ServiceAction.StopUnit(unit.unit()));
         change.add();

@@ -1,6 +1,5 @@
 package dev.runbook.steps.stageetcd;
 
-import dev.runbook.etcd.config.start.FlagChanges;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
@@ -26,12 +25,15 @@ import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.RunFolder;
 import dev.runbook.steps.shared.rolling.Images;
 import dev.runbook.steps.shared.rolling.NextRelease;
+import dev.runbook.steps.shared.rolling.OutdatedMember;
 import dev.runbook.steps.shared.rolling.ServingMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Brings a release of etcd to a host whose member runs another one, and checks that the member can get there. */
 public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
@@ -59,8 +61,13 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
 
             @Doc("upgrade and downgrade keep the data, so every member must serve; for a restore none has to.")
             @Default("upgrade")
-            Purpose purpose) {
+            Purpose purpose,
+
+            @Doc("Codes of problems to accept. With flag-lost, the new version may ignore environment variables"
+                    + " that have an effect today.")
+            List<String> allow) {
         public Parameters {
+            allow = List.copyOf(allow);
             NextRelease.of(version, image, programs);
             retainedBy = retainedBy.filter(run -> !run.isEmpty());
             if (retainedBy.filter(run -> !RunIdentity.isId(run)).isPresent()) {
@@ -101,35 +108,67 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
     }
 
     @Override
-    public StepPlan plan(Parameters parameters, StepContext context) {
-        var actions = new Actions(context.state());
-        var member = context.facts().member();
-        if (parameters.purpose() == Purpose.RESTORE && member.isPresent()) {
-            return stage(parameters, context, member.get(), actions);
-        }
-        return ServingMember.plan(context, serving -> {
-            var path = new UpgradePath(serving, parameters.next().version());
-            var problem = path.problem(parameters.purpose() == Purpose.DOWNGRADE);
-            if (problem.isPresent()) {
-                return StepPlan.Refused.because(problem.get());
-            }
-            path.readiness().ifPresent(actions::add);
-            return stage(parameters, context, serving.member(), actions);
-        });
+    public List<Probe> probes(Parameters parameters, HostFacts host) {
+        return readiness(parameters, host).map(RaftReadiness::probes).orElse(List.of());
     }
 
-    private StepPlan stage(Parameters parameters, StepContext context, MemberFacts member, Actions actions) {
-        var next = parameters.next();
-        var lost = FlagChanges.lost(member.flags(), next.release()).stream()
-                .map(why ->
-                        Problem.on(context.host(), "flag-lost", why, "remove it from the member's configuration first"))
-                .toList();
-        if (!lost.isEmpty()) {
-            return new StepPlan.Refused(lost);
+    private static Optional<RaftReadiness> readiness(Parameters parameters, HostFacts host) {
+        return RaftReadiness.of(host, parameters.next().version()).filter(_ -> parameters.purpose() == Purpose.UPGRADE);
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        var member = context.facts().member();
+        var version = parameters.next().version();
+        boolean outdated = parameters.purpose() == Purpose.UPGRADE
+                && OutdatedMember.on(context.cluster(), context.host())
+                        .filter(found -> found.canRun(version))
+                        .isPresent();
+        if (member.isPresent() && (parameters.purpose() == Purpose.RESTORE || outdated)) {
+            return stage(parameters, context, member.get());
         }
-        if (member.liveVersion().filter(parameters.version()::equals).isPresent()) {
+        Function<ServingMember, StepPlan> plan = serving -> new UpgradePath(serving, version)
+                .problem(parameters.purpose() == Purpose.DOWNGRADE)
+                .or(() -> readiness(parameters, context.facts()).flatMap(readiness -> readiness.problem(context)))
+                .<StepPlan>map(StepPlan.Refused::because)
+                .orElseGet(() -> stage(parameters, context, serving.member()));
+        return parameters.purpose() == Purpose.UPGRADE
+                ? ServingMember.planUpgrade(context, version, plan)
+                : ServingMember.plan(context, plan);
+    }
+
+    private StepPlan stage(Parameters parameters, StepContext context, MemberFacts member) {
+        var next = parameters.next();
+        if (next.isActiveOn(context.facts())) {
             return StepPlan.Planned.nothing("the member runs " + next.version() + " already");
         }
+        var settings = new LostSettings(
+                        context.facts(),
+                        member,
+                        next.release(),
+                        parameters.allow().contains(LostSettings.CODE))
+                .problems();
+        if (settings.stream().anyMatch(Problem::isError)) {
+            return new StepPlan.Refused(settings);
+        }
+        var actions = new Actions(context.state());
+        var staged = transfer(parameters, context, member, actions);
+        if (!(staged instanceof StepPlan.Planned planned)) {
+            return staged;
+        }
+        var notes = new ArrayList<>(planned.notes());
+        readiness(parameters, context.facts()).ifPresent(readiness -> {
+            readiness.prepare(context, actions);
+            readiness
+                    .reasonForSnapshot(context)
+                    .ifPresent(why ->
+                            notes.add("etcd " + next.version().ofCluster() + " needs a new raft snapshot: " + why));
+        });
+        return new StepPlan.Planned(actions.list(), Map.of(), notes, List.of(), settings, false);
+    }
+
+    private StepPlan transfer(Parameters parameters, StepContext context, MemberFacts member, Actions actions) {
+        var next = parameters.next();
         return switch (member.source()) {
             case MemberSource.StaticPod _ -> {
                 var image = next.imageFor(member.image().orElse(""));

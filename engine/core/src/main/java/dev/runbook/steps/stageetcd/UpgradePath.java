@@ -1,14 +1,8 @@
 package dev.runbook.steps.stageetcd;
 
-import dev.runbook.facts.DataFacts;
-import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
-import dev.runbook.model.action.Action;
-import dev.runbook.model.action.Await;
-import dev.runbook.model.action.Direction;
 import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.rolling.ServingMember;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -26,18 +20,6 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
                     Problem.ofCall("alarm", "alarm NOSPACE is raised", "first run `runbook apply make-room`"));
         }
         return downgrade ? ofDowngrade(serving.version()) : ofUpgrade(serving.version());
-    }
-
-    /** 3.7 needs a raft snapshot that is younger than all that 3.5 wrote into the log. */
-    Optional<Action> readiness() {
-        var folder = serving.member().data().path() + "/member";
-        var log = serving.member().walDir().map(DataFacts::path).orElse(folder + "/wal");
-        return wanted.minor() == 7 && serving.version().isMinorBefore(wanted)
-                ? Optional.of(new Await(
-                        new Probe.RaftSnapshotSaved(folder + "/snap", log),
-                        serving.context().timeoutOr(Duration.ofSeconds(20)),
-                        Direction.FORWARD))
-                : Optional.empty();
     }
 
     private Optional<Problem> ofUpgrade(EtcdVersion running) {

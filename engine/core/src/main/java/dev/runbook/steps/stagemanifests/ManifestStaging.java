@@ -141,18 +141,10 @@ record ManifestStaging(StepContext context, ManifestFolder folder) {
                                             + " time")
                             .asWarning()));
         });
-        if (manifests.containsKey(ControlPlaneComponent.API_SERVER)) {
-            warnings.add(kubelets());
-        }
+        Optional.ofNullable(manifests.get(ControlPlaneComponent.API_SERVER))
+                .flatMap(manifest ->
+                        KubeletSkew.check(manifest, context.cluster().forSteps().versions()))
+                .ifPresent(warnings::add);
         return warnings;
-    }
-
-    private static Problem kubelets() {
-        return Problem.ofCall(
-                        "kubelets-stay",
-                        "API servers get earlier manifests, and kubelets stay as they are",
-                        "a kubelet must not be of a later MINOR than its API server: afterwards downgrade those that"
-                                + " were upgraded")
-                .asWarning();
     }
 }

@@ -73,6 +73,11 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
     }
 
     @Override
+    public boolean needsKubeletVersions(Parameters parameters) {
+        return !parameters.from().equals(PRESENT);
+    }
+
+    @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var folder =
                 context.facts().manifests().filter(found -> !found.manifests().isEmpty());

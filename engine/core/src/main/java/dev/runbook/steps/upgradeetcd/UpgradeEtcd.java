@@ -1,6 +1,5 @@
 package dev.runbook.steps.upgradeetcd;
 
-import dev.runbook.facts.MemberFacts;
 import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
@@ -13,6 +12,7 @@ import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.rolling.MemberChange;
 import dev.runbook.steps.shared.rolling.MemberRestart;
 import dev.runbook.steps.shared.rolling.NextRelease;
+import dev.runbook.steps.shared.rolling.OutdatedMember;
 import dev.runbook.steps.shared.rolling.ServingMember;
 import java.util.Optional;
 
@@ -60,14 +60,24 @@ public final class UpgradeEtcd extends NamedStepType<UpgradeEtcd.Parameters> {
     public StepPlan plan(Parameters parameters, StepContext context) {
         var next = NextRelease.of(parameters.version(), parameters.image(), Optional.empty());
         var member = context.facts().member();
-        if (member.flatMap(MemberFacts::liveVersion).equals(Optional.of(parameters.version()))) {
-            return StepPlan.Planned.nothing("the member runs " + next.version() + " already");
-        }
-        if (parameters.stopped() && member.isPresent()) {
+        boolean active = next.isActiveOn(context.facts());
+        // An earlier step may have replaced the manifest of a stopped pod, so its image is always set.
+        if (parameters.stopped()
+                && member.isPresent()
+                && (!active || member.get().image().isPresent())) {
             return MemberChange.to(next, context, member.get()).plan((_, change) -> change.add());
         }
-        return ServingMember.plan(
+        if (active) {
+            return StepPlan.Planned.nothing("the member runs " + next.version() + " already");
+        }
+        var outdated =
+                OutdatedMember.on(context.cluster(), context.host()).filter(found -> found.canRun(next.version()));
+        if (outdated.isPresent()) {
+            return outdated.get().planRestart(context, next);
+        }
+        return ServingMember.planUpgrade(
                 context,
+                next.version(),
                 serving -> new MemberRestart(serving).around(MemberChange.to(next, context, serving.member())));
     }
 }

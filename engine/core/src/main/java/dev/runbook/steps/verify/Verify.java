@@ -72,6 +72,7 @@ public final class Verify extends NamedStepType<Verify.Parameters> {
                     + " proposals_failed, proposals_pending and alarms (whole numbers).")
             List<Limit> metrics) {
         public Parameters {
+            version = version.filter(text -> !text.isBlank());
             if (hashKv && (members == Members.QUORUM || !etcd)) {
                 throw new IllegalArgumentException(
                         "hash_kv compares all members: it needs etcd: true and members: all");

@@ -51,7 +51,13 @@ final class VerifyPlanning {
         parameters
                 .version()
                 .ifPresent(version -> member.ifPresent(found -> await(new Probe.MemberRuns(
-                        found.access(), version, EtcdVersion.find(version).map(EtcdVersion::ofCluster)))));
+                        found.access(),
+                        version,
+                        EtcdVersion.find(version)
+                                .map(EtcdVersion::ofCluster)
+                                // etcd sets the cluster version only when every member reports its own version.
+                                .filter(_ ->
+                                        context.cluster().unreachableIn("etcd").isEmpty())))));
         var reader = member.or(() -> context.cluster().members().stream().findFirst());
         boolean checksKeys =
                 !parameters.present().isEmpty() || !parameters.absent().isEmpty();

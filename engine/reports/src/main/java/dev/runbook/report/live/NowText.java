@@ -3,6 +3,7 @@ package dev.runbook.report.live;
 import dev.runbook.model.Probe;
 import dev.runbook.model.UrlHost;
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
@@ -62,6 +63,7 @@ final class NowText {
             case ScratchAction.AwaitScratchMembers await -> "waiting for " + String.join(", ", await.names());
             case ScratchAction.RemoveScratch remove -> "deleting " + remove.folder();
             case ReplaceKubeadmConfig _ -> "updating the ConfigMap kube-system/kubeadm-config";
+            case AdvanceRaftLog _ -> "making the member save a raft snapshot";
             case RunProgram run -> "running `" + String.join(" ", run.argv()) + "`";
             case FileAction.MovePath move -> "moving " + move.from();
             // Milliseconds each, so these are read only where a disk or a node hangs.
@@ -88,6 +90,7 @@ final class NowText {
             case Probe.MemberIs member ->
                 "waiting for the member at " + member.access().url() + " to be as predicted";
             case Probe.RaftSnapshotSaved _ -> "looking at the member's raft snapshot";
+            case Probe.NoV2Keys _, Probe.NoV2Requests _ -> "checking for data of the v2 API";
             case Probe.ProgramVersion program -> "starting " + program.path() + " to see its release";
             case Probe.MemberRuns member ->
                 "waiting for the member at " + member.access().url() + " to run etcd " + member.version();

@@ -2,6 +2,7 @@ package dev.runbook.report.outage;
 
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
@@ -129,6 +130,7 @@ final class StepEstimate {
             case ServiceAction.StartUnit _, ServiceAction.RestartUnit _, ServiceAction.ReloadUnits _ ->
                 FILE_ACTION.multipliedBy(8);
             case FileAction _,
+                    AdvanceRaftLog _,
                     ReplaceKubeadmConfig _,
                     RunProgram _,
                     TransferAction _,
@@ -168,6 +170,8 @@ final class StepEstimate {
                     Probe.ProgramSucceeds _,
                     Probe.ProgramVersion _,
                     Probe.RaftSnapshotSaved _,
+                    Probe.NoV2Keys _,
+                    Probe.NoV2Requests _,
                     Probe.CanRollBack _ -> FILE_ACTION;
         };
     }

@@ -2,6 +2,7 @@ package dev.runbook.node.sim;
 
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
@@ -50,6 +51,8 @@ final class SimActions {
             case ServiceAction service -> node.services.apply(service, node::passes);
             case ContainerAction.StopContainers stop -> node.services.kubelet().stop(stop, half, node::passes);
             case ContainerAction.EndContainers end -> node.services.kubelet().end(end, half, node::passes);
+            // A simulated member has no raft log.
+            case AdvanceRaftLog _ -> SimTree.done();
             case RunProgram program -> node.programs().run(program, node.run() + "/" + number);
             case ReplaceKubeadmConfig replace -> node.cluster().kubeadmConfig().replace(node, replace);
             case Await _ -> throw new IllegalArgumentException("a node waits itself");

@@ -78,6 +78,7 @@ final class SimMemberReader implements MemberReader {
                     store.version(),
                     store.revision(),
                     2,
+                    store.revision(),
                     SimQueries.DATABASE,
                     SimQueries.DATABASE,
                     learner);

@@ -53,7 +53,7 @@ final class SimProbes {
                 unless(
                         shows(unit, property).contains(" " + text + " "),
                         property + " of " + unit + " is another one: a later drop-in overrides it");
-            case Probe.RaftSnapshotSaved _ -> {
+            case Probe.RaftSnapshotSaved _, Probe.NoV2Keys _, Probe.NoV2Requests _ -> {
                 node.programs().assume("a simulated member has no log: it is assumed that " + probe.describe());
                 yield Optional.empty();
             }
@@ -174,6 +174,8 @@ final class SimProbes {
                     Probe.UnitShows _,
                     Probe.ProgramSucceeds _,
                     Probe.RaftSnapshotSaved _,
+                    Probe.NoV2Keys _,
+                    Probe.NoV2Requests _,
                     Probe.ProgramVersion _ -> Duration.ZERO;
         };
     }

@@ -2,6 +2,7 @@ package dev.runbook.node.shell.script;
 
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
@@ -41,6 +42,8 @@ public final class ActionScript {
             case ScratchAction scratch -> ScratchScript.render(scratch);
             case ServiceAction service -> service(service);
             case ContainerAction container -> container(container);
+            case AdvanceRaftLog _ ->
+                throw new IllegalArgumentException("the controller advances the raft log, so there is no script");
             case RunProgram program -> program(program);
             case ReplaceKubeadmConfig replace -> kubeadmConfig(replace);
             case Await await -> await(await);

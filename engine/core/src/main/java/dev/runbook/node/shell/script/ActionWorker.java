@@ -2,6 +2,7 @@ package dev.runbook.node.shell.script;
 
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
@@ -27,6 +28,8 @@ public sealed interface ActionWorker {
 
     record Backup(BackupAction action) implements ActionWorker {}
 
+    record Advance(AdvanceRaftLog action) implements ActionWorker {}
+
     record Wait(Await action, Probe.Tunnelled probe) implements ActionWorker {}
 
     static ActionWorker of(Action action) {
@@ -35,6 +38,7 @@ public sealed interface ActionWorker {
             case TransferAction.FetchFile fetch -> new Fetch(fetch);
             case TransferAction.StreamSnapshot stream -> new Stream(stream);
             case BackupAction backup -> new Backup(backup);
+            case AdvanceRaftLog advance -> new Advance(advance);
             case Await await ->
                 switch (await.probe()) {
                     case Probe.Tunnelled probe -> new Wait(await, probe);

@@ -79,7 +79,10 @@ public final class BatchScript {
                         // Recorded when its bytes are there: until then it is only a .part file.
                         case ActionWorker.Send _, ActionWorker.Fetch _ ->
                             act(batch, index, words(batch, index).render(action), false);
-                        case ActionWorker.Stream _, ActionWorker.Backup _, ActionWorker.Wait _ -> "";
+                        case ActionWorker.Stream _,
+                                ActionWorker.Backup _,
+                                ActionWorker.Advance _,
+                                ActionWorker.Wait _ -> "";
                     });
         }
         return lines;

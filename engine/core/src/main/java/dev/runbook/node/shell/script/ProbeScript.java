@@ -25,6 +25,8 @@ public final class ProbeScript {
             }
             case Probe.RaftSnapshotSaved(var snapshots, var log) ->
                 List.of("rb_is_raft_snapshot_saved", ScriptArguments.path(snapshots), ScriptArguments.path(log));
+            case Probe.NoV2Keys(var snapshots) -> List.of("rb_has_no_v2_keys", ScriptArguments.path(snapshots));
+            case Probe.NoV2Requests(var log) -> List.of("rb_has_no_v2_requests", ScriptArguments.path(log));
             case Probe.ProgramVersion(var path, var version) ->
                 List.of("rb_is_version", ScriptArguments.path(path), version);
             case Probe.ProgramSucceeds(var argv) -> {

@@ -1,6 +1,7 @@
 package dev.runbook.steps.shared.rolling;
 
 import dev.runbook.facts.ApiServerFacts;
+import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.model.Probe;
@@ -12,8 +13,10 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.OriginalMember;
 import dev.runbook.steps.shared.PodRestart;
+import dev.runbook.steps.shared.ServerProgram;
 import dev.runbook.steps.shared.StartAgain;
 import dev.runbook.steps.shared.UnitControl;
 import java.time.Duration;
@@ -61,11 +64,8 @@ public final class MemberRestart {
                 case MemberSource.StaticPod _ -> pod.around(actions, edit);
                 case MemberSource.Unit unit -> new UnitControl(context, unit.unit(), deadline).restart(actions, edit);
             }
-            actions.add(runs(
-                    change.release()
-                            .map(next -> next.version().toString())
-                            .orElse(serving.answer().version()),
-                    Direction.FORWARD));
+            actions.add(
+                    runs(change.release().map(NextRelease::version).orElse(configuredVersion()), Direction.FORWARD));
             serving.awaitAll(actions, deadline);
             serving.tryWrite(ServingMember.SLOWEST_WRITE).ifPresent(actions::add);
             api.ifPresent(server -> actions.add(
@@ -80,12 +80,17 @@ public final class MemberRestart {
     private Optional<ApiServerAddress> dependentApiServer() {
         boolean depends = member.source() instanceof MemberSource.StaticPod
                 && context.facts().runsContainer(ControlPlaneComponent.API_SERVER)
-                && ApiServerFacts.of(context.facts())
-                        .flatMap(api -> api.flag("etcd-servers"))
-                        .filter(urls -> !urls.contains(","))
-                        .isPresent();
+                && usesSingleMember(context.facts());
         return ApiServerAddress.of(context.facts())
                 .filter(_ -> depends && !serving.isFull() && ReadyBefore.keptItsLease(context));
+    }
+
+    /** Returns whether the host's API server is configured with a single etcd endpoint. */
+    static boolean usesSingleMember(HostFacts host) {
+        return ApiServerFacts.of(host)
+                .flatMap(api -> api.flag("etcd-servers"))
+                .filter(urls -> !urls.contains(","))
+                .isPresent();
     }
 
     /** Nothing stops before all members serve; and what a rollback waits for, and asks. */
@@ -101,19 +106,26 @@ public final class MemberRestart {
         if (withApiServer) {
             ReadyBefore.await(context).forEach(actions::add);
         }
-        actions.add(runs(serving.answer().version(), Direction.BACKWARD));
+        actions.add(runs(configuredVersion(), Direction.BACKWARD));
         OriginalMember.await(context, member).ifPresent(actions::add);
         var others = context.cluster().members().stream()
                 .filter(other -> !other.equals(member))
                 .map(MemberFacts::fromOthers)
                 .toList();
         actions.add(new Await(
-                new Probe.CanRollBack(member.access(), others, serving.version().ofCluster()),
+                new Probe.CanRollBack(
+                        member.access(), others, configuredVersion().ofCluster()),
                 deadline,
                 Direction.BACKWARD));
     }
 
-    private Await runs(String version, Direction direction) {
-        return new Await(new Probe.MemberRuns(member.access(), version, Optional.empty()), deadline, direction);
+    /** Returns the version that starts without the change. It differs from the running version if the binary was replaced. */
+    private EtcdVersion configuredVersion() {
+        return ServerProgram.versionAfterRestart(context.facts()).orElseThrow();
+    }
+
+    private Await runs(EtcdVersion version, Direction direction) {
+        return new Await(
+                new Probe.MemberRuns(member.access(), version.toString(), Optional.empty()), deadline, direction);
     }
 }

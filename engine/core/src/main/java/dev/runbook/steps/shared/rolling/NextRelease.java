@@ -44,9 +44,21 @@ public record NextRelease(EtcdVersion version, Optional<String> image, Optional<
     /** The image that a static pod gets. kubeadm's tags are a version and the number of the image's build, as 3.5.30-0. */
     public String imageFor(String present) {
         return image.orElseGet(() -> {
+            if (EtcdVersion.ofImage(present).equals(Optional.of(version))) {
+                return present;
+            }
             var name = present.replaceFirst("@.*$", "").replaceFirst(":[^:/]*$", "");
             return name + ":" + version + "-0";
         });
+    }
+
+    /** Returns whether the host's member runs this version, and is configured with this version and image. */
+    public boolean isActiveOn(HostFacts host) {
+        return ServerProgram.isOnVersion(host, version)
+                && host.member()
+                        .flatMap(MemberFacts::image)
+                        .filter(present -> image.isPresent() && !image.get().equals(present))
+                        .isEmpty();
     }
 
     /** The folder of the programs that a unit starts; empty for a pod, and where it is not known. */

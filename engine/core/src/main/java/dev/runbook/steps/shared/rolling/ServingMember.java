@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A host's member in a cluster that can do without it for a while, because all members serve. */
@@ -36,9 +37,32 @@ public record ServingMember(
 
     /** Plans with the host's member, or refuses. */
     public static StepPlan plan(StepContext context, Function<ServingMember, StepPlan> plan) {
+        return plan(context, _ -> false, plan);
+    }
+
+    /** Plans like {@link #plan}, but accepts outdated members that the upgrade to this version starts before it stops any other. */
+    public static StepPlan planUpgrade(
+            StepContext context, EtcdVersion version, Function<ServingMember, StepPlan> plan) {
+        return plan(
+                context,
+                outdated -> outdated.canRun(version)
+                        && context.stepHosts().contains(outdated.host().host()),
+                plan);
+    }
+
+    private static StepPlan plan(
+            StepContext context, Predicate<OutdatedMember> repaired, Function<ServingMember, StepPlan> plan) {
         var member = context.facts().member();
         if (member.isEmpty()) {
             return StepPlan.Planned.nothing("no etcd member is configured here");
+        }
+        var outdated = context.cluster().hosts().keySet().stream()
+                .flatMap(host -> OutdatedMember.on(context.cluster(), host).stream())
+                .toList();
+        var blocking = outdated.stream().filter(repaired.negate()).toList();
+        if (!blocking.isEmpty()) {
+            return new StepPlan.Refused(
+                    blocking.stream().map(OutdatedMember::problem).toList());
         }
         var answer = context.facts().answer();
         if (answer.isEmpty()) {
@@ -55,7 +79,9 @@ public record ServingMember(
             case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
             case ServingCluster.Found.Serves(ServingCluster cluster) -> {
                 var serving = new ServingMember(context, member.get(), answer.get(), cluster);
-                var problems = serving.problems();
+                var problems = serving.problems(outdated.stream()
+                        .flatMap(each -> cluster.entryOf(each.member()).stream())
+                        .toList());
                 yield problems.isEmpty() ? plan.apply(serving) : new StepPlan.Refused(problems);
             }
         };
@@ -70,7 +96,7 @@ public record ServingMember(
         return first.equals(context.host()) ? plan(context, plan) : StepPlan.Planned.nothing("left to " + first);
     }
 
-    private List<Problem> problems() {
+    private List<Problem> problems(List<LiveMember.Peer> repaired) {
         var problems = new ArrayList<Problem>();
         for (var peer : cluster.members()) {
             var name = "member " + ServingCluster.name(peer);
@@ -79,7 +105,7 @@ public record ServingMember(
                         "learner",
                         name + " is a learner",
                         "promote it first: `etcdctl member promote " + peer.id() + "`"));
-            } else if (!cluster.serves(peer)) {
+            } else if (!cluster.serves(peer) && !repaired.contains(peer)) {
                 problems.add(Problem.ofCall(
                         "member-away",
                         name + " does not serve, or its host is not in this run",

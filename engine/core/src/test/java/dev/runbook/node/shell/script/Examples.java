@@ -11,6 +11,7 @@ import dev.runbook.model.Probe;
 import dev.runbook.model.Query;
 import dev.runbook.model.ScratchFolder;
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
@@ -105,6 +106,7 @@ final class Examples {
                 new MaintenanceAction.Compact(through(HOST), 1234, MINUTE),
                 new MaintenanceAction.Defragment(through(IMAGE), MINUTE),
                 new MaintenanceAction.DisarmNoSpace(through(HOST)),
+                new AdvanceRaftLog(through(HOST).members().getFirst(), 10_001, MINUTE),
                 new MaintenanceAction.TryWrite(through(HOST), Duration.ofSeconds(1)),
                 new ScratchAction.MakeScratch(
                         SCRATCH, 1L << 30, 1L << 30, List.of(20_000, 20_001), Optional.of(Instant.EPOCH)),
@@ -192,6 +194,8 @@ final class Examples {
                 new Probe.UnitInactive("etcd.service"),
                 new Probe.UnitShows("etcd.service", "ExecStart", "argv[]=/usr/bin/etcd --name=it's ;"),
                 new Probe.RaftSnapshotSaved("/var/lib/etcd/member/snap", "/var/lib/etcd/member/wal"),
+                new Probe.NoV2Keys("/var/lib/etcd/member/snap"),
+                new Probe.NoV2Requests("/var/lib/etcd/member/wal"),
                 new Probe.ProgramVersion("/usr/bin/.runbook-1/etcd", "3.5.30"),
                 new Probe.ProgramSucceeds(List.of("test", "-f", "/a b")));
     }

@@ -77,13 +77,13 @@ public record FlagChanges(Map<String, String> set, List<String> removed) {
         return Optional.of(flags);
     }
 
-    /** Flags of which a release has neither the name nor a successor, each with the reason why it does not start with them. */
+    /** Returns the names of the flags that a version supports neither directly nor under another name. */
     public static List<String> lost(Map<String, String> flags, EtcdRelease release) {
         var translated = translating(flags, release).removed();
         return new TreeMap<>(flags)
                 .keySet().stream()
                         .filter(flag -> !translated.contains(flag))
-                        .flatMap(flag -> EtcdFlags.missing(flag, release).stream())
+                        .filter(flag -> EtcdFlags.missing(flag, release).isPresent())
                         .toList();
     }
 }

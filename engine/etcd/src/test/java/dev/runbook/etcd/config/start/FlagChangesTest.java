@@ -57,8 +57,6 @@ class FlagChangesTest {
     @Test
     void aFlagWithoutSuccessorIsLost() {
         assertThat(FlagChanges.lost(Map.of("enable-v2", "true", "name", "etcd1"), new EtcdRelease(6, 13)))
-                .singleElement()
-                .asString()
-                .contains("--enable-v2");
+                .containsExactly("enable-v2");
     }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.node.sim.member;
 
 import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.ContainerAction;
@@ -96,7 +97,7 @@ public record SimDelays(
             case TransferAction.SendFile send -> fileAct.plusMillis(send.size() * 1000 / bytesPerSecond);
             case TransferAction.FetchFile _ -> fileAct;
             case TransferAction.StreamSnapshot _, EtcdDataAction.SaveSnapshot _, EtcdDataAction.ChangeKeys _ -> save;
-            case BackupAction _ -> save;
+            case BackupAction _, AdvanceRaftLog _ -> save;
             case MembershipAction _, MaintenanceAction _, ReplaceKubeadmConfig _ -> fileAct;
             case EtcdDataAction.RestoreData _ -> restore;
             case EtcdDataAction.RemoveRestored _ -> fileAct;
