@@ -15,16 +15,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Restores that fail, on one control plane, and leave its state unchanged. */
-public record FaultProof(ControlPlane controlPlane, Path snapshot, String after) {
+public record FaultProof(ControlPlane controlPlane, Path snapshot, String before, String after) {
     private static final AtomicInteger COUNT = new AtomicInteger(20_000);
 
     /** Takes a snapshot, and then writes an object that marks the data before a restore. */
     public static FaultProof on(ControlPlane controlPlane, Path folder) {
         controlPlane.awaitSettled();
-        controlPlane.write("before");
+        var before = controlPlane.writeNew("before");
         var snapshot =
                 controlPlane.backUp(new Program(folder.resolve("backup")), folder.resolve("backup.db"), Login.ROOT);
-        return new FaultProof(controlPlane, snapshot, controlPlane.writeNew("after"));
+        return new FaultProof(controlPlane, snapshot, before, controlPlane.writeNew("after"));
     }
 
     /** The shipped runbook, with a flag that no earlier run had, so that every host has a change. */
@@ -40,7 +40,7 @@ public record FaultProof(ControlPlane controlPlane, Path snapshot, String after)
         var node = controlPlane.fleet().node(fault.host());
         controlPlane.awaitSettled();
         var runbook = fault.runbook().apply(runbook()).writeTo(folder);
-        var before = ControlPlaneState.of(controlPlane);
+        var state = ControlPlaneState.of(controlPlane);
         fault.prepare().accept(node);
         ProgramResult ended;
         try {
@@ -54,18 +54,18 @@ public record FaultProof(ControlPlane controlPlane, Path snapshot, String after)
         assertThat(ended.stdout().substring(ended.stdout().indexOf("Rolled back.")))
                 .contains(fault.step(), "on " + fault.host())
                 .contains(fault.reported());
-        before.assertUnchanged(controlPlane);
+        state.assertUnchanged(controlPlane);
         assertThat(controlPlane.have(after)).isEqualTo(controlPlane.all(true));
     }
 
     /** The same for interference from outside, at a moment that the events show. */
     public void rollsBack(RunbookText runbook, Path folder, Consumer<RunningProgram> interference) {
         controlPlane.awaitSettled();
-        var before = ControlPlaneState.of(controlPlane);
+        var state = ControlPlaneState.of(controlPlane);
 
         disrupted(runbook, interference, ExitCode.ROLLED_BACK, folder);
 
-        before.assertUnchanged(controlPlane);
+        state.assertUnchanged(controlPlane);
     }
 
     /** The run still succeeds; the restored data lacks the object from after the snapshot, which is then written again. */
@@ -74,8 +74,13 @@ public record FaultProof(ControlPlane controlPlane, Path snapshot, String after)
 
         disrupted(runbook, interference, ExitCode.DONE, folder);
 
+        assertRestored();
+    }
+
+    /** Asserts that the members have the snapshot's data and are unlocked. Writes the later object again for the next test. */
+    public void assertRestored() {
         controlPlane.awaitHealthy();
-        assertThat(controlPlane.have("before")).isEqualTo(controlPlane.all(true));
+        assertThat(controlPlane.have(before)).isEqualTo(controlPlane.all(true));
         assertThat(controlPlane.have(after)).isEqualTo(controlPlane.all(false));
         assertThat(ControlPlaneState.locks(controlPlane)).isEqualTo(controlPlane.all(""));
         controlPlane.write(after);

@@ -35,6 +35,7 @@ class AbsentHostTest {
 
     @Test
     @Tag("thorough")
+    @Tag("kubernetes")
     @ResourceLock(ControlPlanes.STACKED_FLEET)
     void aStackedControlPlane() {
         restoresWithoutADeadHost(ControlPlanes.stacked());

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The whole circle: an encrypted backup in S3, hosts that lose everything, and the same cluster again. */
 @Tag("fleet")
+@Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class OffsiteStackedTest {
@@ -103,7 +104,7 @@ class OffsiteStackedTest {
     }
 
     private static void loseEverything(FleetNode node) {
-        node.exec("systemctl stop kubelet && crictl stop $(crictl ps -q); rm -rf /etc/kubernetes /var/lib/etcd/* "
+        node.exec("systemctl stop kubelet && pkill -KILL '^(etcd|kube-)'; rm -rf /etc/kubernetes /var/lib/etcd/* "
                         + "/var/lib/kubelet/pki /var/lib/kubelet/config.yaml && systemctl start kubelet || true")
                 .require("lose the files of " + node.name());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
@@ -18,10 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A control plane that was left alone for a year: its certificates have expired, and its database fills up. */
 @Tag("fleet")
+@Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.STACKED_FLEET)
 class NeglectStackedTest {
     /** All but the authorities; then the processes restart, as after a reboot. */
     private static final String EXPIRE = """
@@ -33,7 +37,7 @@ class NeglectStackedTest {
             text=$(expired $ca <"$file")
             echo "$text" >"$file"
         done
-        for file in ../*.conf; do
+        for file in $(grep -l client-certificate-data ../*.conf); do
             text=$(sed -n 's/.*client-certificate-data: //p' "$file" | base64 -d | expired ca | base64 -w0)
             sed -i "s#client-certificate-data: .*#client-certificate-data: $text#" "$file"
         done
@@ -43,14 +47,14 @@ class NeglectStackedTest {
 
     private static final String FILL = """
         cd /etc/kubernetes/pki/etcd
-        printf '{"key":"%s","value":"%s"}' "$(printf /registry/events/shop/noisy | base64)" "$(head -c 900000 /dev/zero | base64 -w0)" >/run/event
+        printf '{"key":"%s","value":"%s"}' "$(printf /registry/widgets/shop/noisy | base64)" "$(head -c 900000 /dev/zero | base64 -w0)" >/run/event
         for _ in $(seq 60); do
             curl -sS --cacert ca.crt --cert peer.crt --key peer.key -d @/run/event https://127.0.0.1:2379/v3/kv/put | grep 'space exceeded' && exit
         done
         """;
 
     @Test
-    void oneCommandMendsEach(@TempDir Path folder) throws IOException {
+    void renewsExpiredCertificatesAndMakesRoom(@TempDir Path folder) throws IOException {
         var members = new ControlPlane(Fleet.stacked(3), "restore.yml");
         try (var fleet = members.fleet()) {
             var program = new Program(folder.resolve("state"));
@@ -60,14 +64,11 @@ class NeglectStackedTest {
 
             var first = fleet.nodes().getFirst();
             first.exec(FILL).require("fill the database");
-            assertThat(fleet.api(first, "PUT", "/api/v1/namespaces/default/configmaps/refused", "{}")
-                            .succeeded())
-                    .isFalse();
+            assertThat(fleet.kubectl("create", "configmap", "refused").stderr()).contains("database space exceeded");
             var room = program.run(members.apply(Program.shipped("make-room.yml"), Login.OPS, "quota_mib=0"))
                     .expect(ExitCode.DONE);
-            System.out.println("room after " + room.took());
 
-            assertThat(room.stdout()).containsPattern("MiB events in shop: \\d+ revisions, of which 1 ");
+            assertThat(room.stdout()).containsPattern("MiB widgets in shop: \\d+ revisions, of which 1 ");
             assertThat(members.have(members.writeNew("accepted"))).containsValue(true);
             assertThat(members.have(kept)).isEqualTo(members.all(true));
         }
@@ -98,7 +99,6 @@ class NeglectStackedTest {
         var renewed = program.run(
                         members.apply(Program.shipped("renew-certificates.yml"), Login.OPS, "days=20", "--details"))
                 .expect(ExitCode.DONE);
-        System.out.println("certificates after " + renewed.took());
         try (var scan = new SecretScan(keys)) {
             scan.look("output", renewed.toString());
             scan.look(program.state());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A rehearsal on a kubeadm node, which has etcd and its tools in an image only. */
 @Tag("fleet")
-@Tag("thorough")
+@Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class DrillStackedTest {
@@ -33,7 +33,6 @@ class DrillStackedTest {
                         Program.shipped("drill.yml"), Login.ROOT, "snapshot=" + snapshot, "--details"))
                 .expect(ExitCode.DONE);
 
-        System.out.println(drill.stdout().substring(drill.stdout().indexOf("Proven:")));
         assertThat(drill.stdout()).contains("ctr run registry.k8s.io/etcd", "start drill1 at https://", "recovered in");
         assertThat(Leftovers.on(controlPlane)).isEqualTo(controlPlane.all(Leftovers.NONE));
         before.assertUnchanged(controlPlane);

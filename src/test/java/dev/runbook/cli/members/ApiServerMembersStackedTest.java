@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** API servers that list every member, as behind external etcd, under real kubelets. */
 @Tag("fleet")
+@Tag("kubernetes")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)

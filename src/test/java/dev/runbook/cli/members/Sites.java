@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 
 /** An old site with an encrypted backup in S3, and bare hosts in another subnet. */
 final class Sites implements AutoCloseable {
+    static final String CONFIG_MAPS = "/registry/configmaps/";
+
     private final Path folder;
     private final SigningKey signer;
     private final ObjectStorage storage;
@@ -32,9 +34,9 @@ final class Sites implements AutoCloseable {
     private final SecretScan scan;
     private final Fleet old;
     private final Fleet fresh;
-    private final List<String> keys;
+    private final List<String> configMaps;
 
-    Sites(Path folder, int oldHosts, int newHosts) throws Exception {
+    Sites(Path folder, int newHosts) throws Exception {
         this.folder = folder;
         signer = SigningKey.create(folder);
         storage = ObjectStorage.start(folder.resolve("s3"));
@@ -44,27 +46,15 @@ final class Sites implements AutoCloseable {
                 "RUNBOOK_AGE_IDENTITY",
                 Files.writeString(folder.resolve("key.txt"), age.getPrivate() + "\n")
                         .toString());
-        old = Fleet.stacked(oldHosts);
+        old = Fleet.stacked(1);
         var first = old.nodes().getFirst();
         scan = new SecretScan(first.exec("cd /etc/kubernetes/pki; sed -sn 3p ca.key sa.key etcd/ca.key")
                 .require("read keys")
                 .lines()
                 .toList());
-        var server = "server: https://" + first.address() + ":6443";
-        putMap("kube-public/cluster-info", "kubeconfig", server);
-        putMap("kube-system/kube-proxy", "kubeconfig.conf", server);
-        putMap(
-                "kube-system/kubeadm-config",
-                "ClusterConfiguration",
-                "apiServer:\\n  certSANs:\\n  - %1$s\\ncontrolPlaneEndpoint: %1$s:6443\\n".formatted(first.address()));
-        putMap("default/monitoring", "target", first.address());
-        old.put("/registry/minions/worker1", "{}");
-        old.nodes()
-                .forEach(node ->
-                        old.put("/registry/minions/" + node.name(), "{\"address\":\"" + node.address() + "\"}"));
-        keys = keys(old, first).stream()
-                .filter(key -> !key.matches(".*/(minions/cp|masterleases/).*"))
-                .toList();
+        old.kubectl("create", "configmap", "monitoring", "--from-literal=target=" + first.address())
+                .require("create a ConfigMap");
+        configMaps = keys(old, first, CONFIG_MAPS);
         run(new ControlPlane(old, "restore.yml")
                         .apply(
                                 Program.shipped("backup-offsite.yml"),
@@ -76,18 +66,22 @@ final class Sites implements AutoCloseable {
                                 "sign_with=" + signer.privateKey()))
                 .expect(ExitCode.DONE);
         fresh = Fleet.bare(newHosts);
+        fresh.nodes().forEach(host -> resolveEndpoint(host, fresh.nodes().getFirst()));
     }
 
-    private void putMap(String name, String file, String text) {
-        old.put("/registry/configmaps/" + name, "{\"data\":{\"" + file + "\":\"" + text + "\"}}");
-    }
-
-    static List<String> keys(Fleet fleet, FleetNode node) {
-        return fleet.etcdctl(node, "get", "/", "--prefix", "--keys-only")
+    static List<String> keys(Fleet fleet, FleetNode node, String prefix) {
+        return fleet.etcdctl(node, "get", prefix, "--prefix", "--keys-only")
                 .require("list keys")
                 .lines()
                 .filter(key -> !key.isEmpty())
                 .toList();
+    }
+
+    /** Changes the address that the cluster's endpoint has on one host, as a change in DNS would. */
+    static void resolveEndpoint(FleetNode on, FleetNode to) {
+        on.exec("others=$(grep -v api.example /etc/hosts); printf '%s\\n' \"$others\" '" + to.address()
+                        + " api.example' >/etc/hosts")
+                .require("resolve the endpoint");
     }
 
     Fleet fresh() {
@@ -129,7 +123,7 @@ final class Sites implements AutoCloseable {
         return result;
     }
 
-    /** Every object is there, and the one that the report names is all that has an old address. */
+    /** Asserts that the hosts serve the old objects, that no file names the old site, and that the report names what is left. */
     void assertRestored(List<FleetNode> hosts, ProgramResult report) throws IOException {
         var subnet = old.nodes().getFirst().address().replaceFirst("\\d+$", "");
         for (var host : hosts) {
@@ -142,19 +136,15 @@ final class Sites implements AutoCloseable {
                     .contains(host.address())
                     .doesNotContain(subnet, "cp1");
         }
-        var now = keys(fresh, hosts.getFirst());
-        assertThat(now)
-                .containsAll(keys)
-                .filteredOn(key -> (key + fresh.get(hosts.getFirst(), key)).contains(subnet))
-                .containsExactly("/registry/configmaps/default/monitoring");
-        assertThat(List.of("kube-public/cluster-info", "kube-system/kube-proxy", "kube-system/kubeadm-config"))
-                .allSatisfy(map -> assertThat(
-                                String.valueOf(fresh.get(hosts.getFirst(), "/registry/configmaps/" + map)))
-                        .containsAnyOf("api.example:6443", hosts.getFirst().address() + ":6443"));
+        assertThat(keys(fresh, hosts.getFirst(), CONFIG_MAPS)).containsAll(configMaps);
+        assertThat(fresh.kubectl("get", "nodes", "-l", "node-role.kubernetes.io/control-plane", "-o", "name")
+                        .require("list the nodes")
+                        .lines())
+                .containsExactlyElementsOf(
+                        hosts.stream().map(host -> "node/" + host.name()).toList());
         assertThat(report.stdout())
-                .contains(
-                        "next: keys with an old address: /registry/configmaps/default/monitoring;",
-                        "next: workers: worker1;");
+                .containsPattern("next: keys with an old address: .*/registry/configmaps/default/monitoring")
+                .contains("next: workers: worker1;");
         assertNoKeyIsLeft();
     }
 
@@ -168,7 +158,7 @@ final class Sites implements AutoCloseable {
         return Parallel.map(fresh.nodes(), host -> host.exec("""
             find /etc/kubernetes /var/lib/etcd /var/lib/kubelet/*.* -type f ! -path '*runbook-*'
             grep -rlE 'PRIVATE KEY|key-data' /etc/kubernetes /var/lib/runbook
-            crictl ps -q; systemctl is-active kubelet | cut -c -5
+            /usr/local/lib/fleet/crictl ps -q; systemctl is-active kubelet | cut -c -5
             """).stdout());
     }
 

@@ -9,18 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** A real API server with its controllers and an etcd, on this machine and without nodes. */
+/** A real API server with its controllers and an etcd, on this machine and without nodes. {@code ./test} puts the binaries on the PATH. */
 final class LocalKubernetes implements AutoCloseable {
     private final Path folder;
     private final String etcd = "http://127.0.0.1:" + freePort();
     private final List<Process> processes = new ArrayList<>();
-
-    static boolean isInstalled() {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, "kube-apiserver")));
-    }
 
     LocalKubernetes(Path folder) throws IOException {
         this.folder = Files.createDirectories(folder);

@@ -1,7 +1,6 @@
 package dev.runbook.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.FleetGuard;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A namespace comes back into a real API server, by the command and by the page. Screenshots remain in {@code target/pages}. */
 @Tag("fleet")
+@Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 class UndeleteTest {
     private static final String SECRET =
@@ -53,9 +53,6 @@ class UndeleteTest {
 
     @Test
     void aNamespaceComesBackAsItWas() throws Exception {
-        assumeTrue(
-                LocalKubernetes.isInstalled() && Chromium.program().isPresent(),
-                "it needs kube-apiserver and chromium");
         try (var cluster = new LocalKubernetes(folder.resolve("cluster"))) {
             cluster.start();
             var store = SampleStore.make(folder);

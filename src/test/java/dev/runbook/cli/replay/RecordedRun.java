@@ -74,7 +74,7 @@ public record RecordedRun(
                         "stacked-switch-target-taken",
                         true,
                         "restore.yml",
-                        fault(FaultsStackedTest.everyFault(), "the place for the old data is taken"),
+                        fault(FaultsStackedTest.faults(), "the path for the old data is taken"),
                         new Injection.OnNode((node, run) ->
                                 node.tree().setUp("/var/lib/etcd.runbook-" + run + "/old", "folder", FOLDER)),
                         Ending.ROLLED_BACK),
@@ -82,7 +82,12 @@ public record RecordedRun(
                         "stacked-program-fails",
                         true,
                         "restore.yml",
-                        fault(FaultsStackedTest.everyFault(), "a program fails while everything is stopped"),
+                        Optional.of(InjectedFault.inStep(
+                                "a command fails while everything is stopped",
+                                "cp3",
+                                "Switch every member to the restored data",
+                                "echo out of luck >&2; exit 3",
+                                InjectedFault.INJECTION)),
                         new Injection.InAction(dev.runbook.node.sim.Fault.FAILED_BEFORE),
                         Ending.ROLLED_BACK),
                 whole("stacked-restore", true, "restore.yml"));

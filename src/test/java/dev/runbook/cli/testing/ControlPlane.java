@@ -20,8 +20,11 @@ import java.util.regex.Pattern;
  * @param restoreRunbook the shipped runbook for this kind
  */
 public record ControlPlane(Fleet fleet, String restoreRunbook) {
-    /** A kubelet starts a container that ended repeatedly after 10, 20, 40 seconds. */
-    private static final Duration HEALTHY = Duration.ofSeconds(90);
+    /** The value of the ConfigMaps that {@link #write} creates on a kubeadm cluster. */
+    public static final String VALUE = "written-by-a-test";
+
+    /** A kubelet restarts a container that exits repeatedly after 10, 20, 40 and 80 seconds. */
+    private static final Duration HEALTHY = Duration.ofMinutes(3);
 
     public boolean isStacked() {
         return restoreRunbook.equals("restore.yml");
@@ -85,7 +88,7 @@ public record ControlPlane(Fleet fleet, String restoreRunbook) {
                             fleet.nodes().getFirst(),
                             "POST",
                             "/api/v1/namespaces/default/configmaps",
-                            "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"it\":\"right\"}}")
+                            "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"it\":\"" + VALUE + "\"}}")
                     .require("write " + name);
         } else {
             fleet.put(key(name), "{\"it\":\"right\"}");

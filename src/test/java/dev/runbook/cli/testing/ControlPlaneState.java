@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param files by node: configuration with type, mode, owner, bytes, and for plain files the time of the last change
  * @param data by node: attributes of the data folder and its direct children
- * @param services by node: units and containers that run
+ * @param services by node: units that run or have failed; {@link ControlPlane#awaitHealthy} checks the containers
  * @param hashes by node, at {@code revision}
  */
 public record ControlPlaneState(
@@ -41,8 +41,6 @@ public record ControlPlaneState(
 
     private static final String SERVICES = """
         systemctl list-units --type=service --state=running,failed --no-legend --plain | awk '{ print $1, $3, $4 }'
-        command -v crictl >/dev/null || exit 0
-        crictl ps | awk '$2 == "RUNNING" { print $3 }' | sort
         """;
 
     /** Between the answers; each query of a node from outside costs more than the query itself. */

@@ -25,9 +25,9 @@ public record MemberExits(ControlPlane controlPlane, Map<String, String> contain
         for (var node : controlPlane.fleet().nodes()) {
             containers.put(
                     node.name(),
-                    node.exec("systemd-run -q --unit runbook-events sh -c"
-                                    + " 'exec ctr -n k8s.io events >/run/runbook-events'"
-                                    + " && crictl ps -q --label io.kubernetes.container.name=etcd")
+                    node.exec("systemd-run -q --unit runbook-events sh -c 'exec ctr -n k8s.io events"
+                                    + " >/run/runbook-events' && /usr/local/lib/fleet/crictl --timeout 20s ps -q"
+                                    + " --label io.kubernetes.container.name=etcd")
                             .require("record the events of " + node.name())
                             .strip());
         }

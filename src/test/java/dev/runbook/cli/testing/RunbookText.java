@@ -28,6 +28,12 @@ public record RunbookText(String text) {
         return replace(heading(step), added.indent(2) + "\n" + heading(step));
     }
 
+    /** Drops the step with this name and all later steps. */
+    public RunbookText upTo(String step) {
+        assertThat(text).contains(heading(step));
+        return new RunbookText(text.substring(0, text.indexOf(heading(step))));
+    }
+
     /** Sets the timeout of a step. */
     public RunbookText timeout(String step, String limit) {
         int begin = text.indexOf(heading(step));

@@ -6,11 +6,14 @@ import dev.runbook.cli.RestoreProof;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlaneState;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.FleetNode;
+import dev.runbook.fleet.KubernetesVersion;
 import dev.runbook.fleet.Login;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +21,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,8 +33,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * etcd. {@code -Dversions=stacked-forky} runs one of them.
  */
 @Tag("fleet")
+@Tag("kubernetes")
 @Tag("thorough")
+@ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.STACKED_FLEET)
 class EveryVersionTest {
+    /** The last version whose probes of etcd work with etcd 3.4. */
+    private static final KubernetesVersion FOR_ETCD_3_4 = new KubernetesVersion(30, 3);
+
     enum Kind {
         EXTERNAL,
         STACKED;
@@ -37,7 +48,14 @@ class EveryVersionTest {
         private ControlPlane start(DebianSuite etcd) {
             return switch (this) {
                 case EXTERNAL -> new ControlPlane(Fleet.external(etcd, 3), "restore-external.yml");
-                case STACKED -> new ControlPlane(Fleet.stacked(etcd, 3), "restore.yml");
+                case STACKED ->
+                    new ControlPlane(
+                            Fleet.stacked(
+                                    etcd == DebianSuite.BOOKWORM ? FOR_ETCD_3_4 : KubernetesVersion.DEFAULT,
+                                    etcd,
+                                    3,
+                                    _ -> {}),
+                            "restore.yml");
             };
         }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.Fleet;
@@ -17,14 +19,19 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Two hosts have API servers and no etcd; the one member is a static pod on a third host, with a user of its own: restored, and
  * rolled back before and after the commit.
  */
 @Tag("fleet")
+@Tag("kubernetes")
 @Tag("thorough")
+@ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.STACKED_FLEET)
 class TopologyStackedTest {
     private static final String FAILS = """
         - name: Fail on one host
@@ -98,7 +105,7 @@ class TopologyStackedTest {
         // As kubeadm does it for members that are not to run as root.
         on(member, STOP + """
             chown -R 1001:1001 /var/lib/etcd /etc/kubernetes/pki/etcd
-            sed -i 's/^spec:/spec:\\n  securityContext: {runAsUser: 1001, runAsGroup: 1001}/' /root/etcd.yaml
+            sed -i 's/^  securityContext:/&\\n    runAsUser: 1001\\n    runAsGroup: 1001/' /root/etcd.yaml
             sed -i 's#server: .*#server: https://%s:6443#' /etc/kubernetes/kubelet.conf
             mv /root/etcd.yaml /etc/kubernetes/manifests/
             systemctl start kubelet
@@ -109,7 +116,6 @@ class TopologyStackedTest {
                 sleep 0.5
             done
             tail -qn 6 /var/log/pods/*etcd*/etcd/*.log >&2
-            crictl ps -a >&2
             journalctl -u kubelet -n 300 --no-pager | grep -v 'not found' | grep -i 'etcd' | tail -n 6 >&2
             exit 1
             """);
@@ -130,12 +136,12 @@ class TopologyStackedTest {
     }
 
     private static void on(FleetNode node, String sh) {
-        node.exec("set -eu\n" + sh).require("change " + node.name());
+        node.exec(Duration.ofMinutes(3), "set -eu\n" + sh).require("change " + node.name());
     }
 
     private static void awaitReady(FleetNode host) {
         on(host, """
-            for _ in $(seq 90); do
+            for _ in $(seq 180); do
                 [ "$(curl -sS --max-time 5 --cacert /etc/kubernetes/pki/ca.crt https://%s:6443/readyz)" != ok ] || exit 0
                 sleep 0.5
             done
@@ -144,7 +150,8 @@ class TopologyStackedTest {
     }
 
     private static void write(Fleet fleet, FleetNode host, String name) {
-        fleet.api(host, "PUT", path(name), "{\"data\":{\"it\":\"right\"}}").require("write " + name);
+        fleet.api(host, "POST", path(""), "{\"metadata\":{\"name\":\"" + name + "\"}}")
+                .require("write " + name);
     }
 
     private static String path(String name) {
@@ -165,7 +172,7 @@ class TopologyStackedTest {
     /** Containers of API servers. */
     private static List<String> servers(List<FleetNode> apiHosts) {
         return apiHosts.stream()
-                .map(host -> host.exec("crictl ps | awk '$3 == \"kube-apiserver\" { print $1 }'")
+                .map(host -> host.exec("/usr/local/lib/fleet/crictl ps -q --name kube-apiserver")
                         .require("list the containers of " + host.name())
                         .strip())
                 .toList();

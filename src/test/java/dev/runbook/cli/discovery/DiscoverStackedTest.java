@@ -20,9 +20,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** An inventory that was found from one host, or from a snapshot, is as good as one written by hand. */
 @Tag("fleet")
+@Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
-class DiscoverTest {
+class DiscoverStackedTest {
     @TempDir
     private Path folder;
 

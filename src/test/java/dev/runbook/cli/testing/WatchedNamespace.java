@@ -1,0 +1,46 @@
+package dev.runbook.cli.testing;
+
+import dev.runbook.fleet.Fleet;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Map;
+
+/** A new namespace whose ConfigMaps a client watches. One of them is kept, one changed, one deleted and one added after a backup. */
+public record WatchedNamespace(Fleet fleet, String name, ConfigMapWatcher watcher) implements AutoCloseable {
+    public static final Map<String, String> AT_BACKUP = Map.of("kept", "old", "changed", "old", "deleted", "old");
+    public static final Map<String, String> AFTER_BACKUP = Map.of("kept", "old", "changed", "new", "added", "new");
+    public static final Duration WATCH_LIMIT = Duration.ofMinutes(1);
+
+    /** Creates the namespace with the content {@link #AT_BACKUP}. */
+    public static WatchedNamespace create(Fleet fleet) throws IOException, GeneralSecurityException {
+        var name = "watched-" + Long.toHexString(System.nanoTime());
+        fleet.kubectl("create", "namespace", name).require("create the namespace");
+        var namespace = new WatchedNamespace(fleet, name, ConfigMapWatcher.start(fleet, name));
+        AT_BACKUP.forEach((configMap, value) -> namespace.request("POST", "", body(configMap, value)));
+        namespace.watcher.awaitContent(AT_BACKUP, WATCH_LIMIT);
+        return namespace;
+    }
+
+    /** Changes the content to {@link #AFTER_BACKUP}, and waits until the client has seen the changes. */
+    public void change() {
+        request("PUT", "/changed", body("changed", "new"));
+        request("DELETE", "/deleted", "");
+        request("POST", "", body("added", "new"));
+        watcher.awaitContent(AFTER_BACKUP, WATCH_LIMIT);
+    }
+
+    private void request(String method, String path, String body) {
+        fleet.api(fleet.nodes().getFirst(), method, "/api/v1/namespaces/" + name + "/configmaps" + path, body)
+                .require(method + " a ConfigMap");
+    }
+
+    private static String body(String configMap, String value) {
+        return "{\"metadata\":{\"name\":\"%s\"},\"data\":{\"value\":\"%s\"}}".formatted(configMap, value);
+    }
+
+    @Override
+    public void close() {
+        watcher.close();
+    }
+}

@@ -1,0 +1,69 @@
+package dev.runbook.cli.versions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.FaultProof;
+import dev.runbook.cli.InjectedFault;
+import dev.runbook.cli.RestoreProof;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.Program;
+import dev.runbook.cli.testing.WatchedNamespace;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.Fleet;
+import dev.runbook.fleet.KubernetesVersion;
+import dev.runbook.fleet.Login;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Backup, rollback and restore on each supported Kubernetes version. {@code -Dkubernetes=1.31.4,1.33.4} selects versions. */
+@Tag("thorough")
+@Tag("fleet")
+@Tag("kubernetes")
+@ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.STACKED_FLEET)
+class KubernetesVersionsTest {
+    static Stream<KubernetesVersion> versions() {
+        return Stream.of(System.getProperty("kubernetes", "1.29.4,1.31.4,1.33.4,1.34.3")
+                        .split(",", -1))
+                .map(KubernetesVersion::parse);
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void backsUpRollsBackAndRestores(KubernetesVersion version, @TempDir Path folder)
+            throws IOException, GeneralSecurityException {
+        try (var fleet = Fleet.stacked(version, DebianSuite.TRIXIE, 3, _ -> {});
+                var namespace = WatchedNamespace.create(fleet)) {
+            var cluster = new ControlPlane(fleet, "restore.yml");
+            assertThat(fleet.api(fleet.nodes().getFirst(), "GET", "/version", "")
+                            .stdout())
+                    .contains("\"v" + version + "\"");
+            var proof = FaultProof.on(cluster, folder);
+            namespace.change();
+
+            proof.failsAndRollsBack(
+                    InjectedFault.inStep(
+                            "a command fails", "cp3", "Commit", "exit 3", InjectedFault.INJECTION, "status:  3"),
+                    folder);
+            namespace.watcher().awaitContent(WatchedNamespace.AFTER_BACKUP, WatchedNamespace.WATCH_LIMIT);
+
+            var restored = new Program(folder.resolve("state"))
+                    .run(cluster.apply(Program.shipped("restore.yml"), Login.OPS, "snapshot=" + proof.snapshot()))
+                    .expect(ExitCode.DONE);
+            RestoreProof.predictedIn(restored.stdout()).holdsOn(cluster);
+            proof.assertRestored();
+            namespace.watcher().awaitContent(WatchedNamespace.AT_BACKUP, WatchedNamespace.WATCH_LIMIT);
+        }
+    }
+}
