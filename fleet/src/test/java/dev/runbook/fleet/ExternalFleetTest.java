@@ -42,6 +42,21 @@ class ExternalFleetTest {
     }
 
     @Test
+    void usesAnInternalNetwork() {
+        var container = Docker.client()
+                .inspectContainerCmd(fleet.node("etcd1").containerId())
+                .exec();
+
+        assertThat(container.getNetworkSettings().getNetworks().keySet())
+                .singleElement()
+                .matches(name -> Boolean.TRUE.equals(Docker.client()
+                        .inspectNetworkCmd()
+                        .withNetworkId(name)
+                        .exec()
+                        .getInternal()));
+    }
+
+    @Test
     void runsTheVersionOfTheDebianSuite() {
         ExecResult version = fleet.nodes().getFirst().exec("etcd --version");
 

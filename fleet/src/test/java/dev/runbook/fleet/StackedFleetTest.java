@@ -8,24 +8,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** That the stand-ins do as kubelets and API servers do: for a change of the fleet. The program's own tests use it each time. */
+/** Checks the fleet itself: its pod network, its stand-in for crictl, and its removal. Run it after a change of the fleet. */
 @Tag("fleet")
+@Tag("kubernetes")
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class StackedFleetTest {
-    private static final Duration SOON = Duration.ofMinutes(1);
-    private static final String MANIFESTS = "/etc/kubernetes/manifests/";
-    private static final String AWAY = "/root/away/";
-    private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
+    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final String ETCD_IMAGE = "registry.k8s.io/etcd:3.5.16-0";
 
     private Fleet fleet;
 
@@ -55,106 +51,58 @@ class StackedFleetTest {
         }
     }
 
-    /** A failed test leaves no manifest away, which would fail every later one. */
-    @AfterEach
-    void bringManifestsBack() {
-        for (FleetNode node : fleet.nodes()) {
-            node.exec("mkdir -p " + AWAY + " && find " + AWAY + " -name '*.yaml' -exec mv {} " + MANIFESTS + " ';'")
-                    .require("bring manifests back");
-        }
-        fleet.awaitHealthy(SOON);
-    }
-
     @Test
-    void servesAConfigMapOnEveryNodesAddress() {
-        FleetNode first = fleet.nodes().getFirst();
-        fleet.api(first, "PUT", CONFIG_MAPS + "/colours", "{\"data\":{\"sky\":\"blue\"}}")
-                .require("put");
-
-        for (FleetNode node : fleet.nodes()) {
-            assertThat(fleet.api(node, "GET", CONFIG_MAPS + "/colours", "").require("get"))
-                    .contains("\"sky\":\"blue\"");
-            assertThat(fleet.api(node, "GET", CONFIG_MAPS, "").require("list")).contains("ConfigMapList", "colours");
-        }
-        assertThat(fleet.get("/registry/configmaps/default/colours")).isPresent();
-        fleet.api(first, "DELETE", CONFIG_MAPS + "/colours", "").require("delete");
-        assertThat(fleet.api(first, "GET", CONFIG_MAPS + "/colours", "").succeeded())
-                .isFalse();
-    }
-
-    @Test
-    void keepsALeaseForEachApiServer() {
-        for (FleetNode node : fleet.nodes()) {
-            assertThat(fleet.get("/registry/masterleases/" + node.address())).isPresent();
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"})
-    void theKubeletRestartsAKilledContainer(String component) {
-        FleetNode node = fleet.node("cp2");
-        String before = container(node, component);
-
-        node.exec("crictl stop " + before).require("stop");
-
-        Polling.until(component + " restarted", SOON, () -> {
-            String now = container(node, component);
-            return now.isEmpty() || now.equals(before) ? "container '" + now + "'" : "";
-        });
-        fleet.awaitHealthy(SOON);
-    }
-
-    @Test
-    void stopsAPodWhoseManifestIsMovedAway() {
-        FleetNode node = fleet.node("cp3");
-
-        moveAway(node, "etcd");
-
-        Polling.until("etcd stopped", SOON, () -> container(node, "etcd"));
-    }
-
-    /** On one node only: the other API servers answer, but none of them is the one that this kubelet asks. */
-    @Test
-    void aKubeletThatWasRestartedWithoutAnApiServerRemovesNoPod() {
-        FleetNode node = fleet.node("cp2");
-        moveAway(node, "kube-apiserver");
-        Polling.until("API server stopped", SOON, () -> container(node, "kube-apiserver"));
-
-        node.exec("systemctl restart kubelet && sleep 3").require("restart the kubelet");
-        moveAway(node, "kube-scheduler");
-        node.exec("sleep 20").require("give the kubelet time to remove the pod");
-        assertThat(container(node, "kube-scheduler")).isNotEmpty();
-
-        node.exec("mv " + AWAY + "kube-apiserver.yaml " + MANIFESTS).require("move back");
-        Polling.until("scheduler stopped", SOON, () -> container(node, "kube-scheduler"));
-    }
-
-    /** Its port closes at once, and its watches keep it alive until it is killed. */
-    @Test
-    void anApiServerIsKilledWhenItsGraceIsOver() {
-        FleetNode node = fleet.node("cp1");
-        String before = container(node, "kube-apiserver");
-        moveAway(node, "kube-apiserver");
+    void reachesAPodOnTheWorkerFromAnotherNode() {
+        fleet.kubectl(
+                        "run",
+                        "server",
+                        "--image",
+                        ETCD_IMAGE,
+                        "--command",
+                        "--",
+                        "/usr/local/bin/etcd",
+                        "--listen-metrics-urls=http://0.0.0.0:2381")
+                .require("create the pod");
+        fleet.kubectl("wait", "--for=condition=Ready", "pod/server", "--timeout=2m")
+                .require("wait for the pod");
+        String address = fleet.kubectl("get", "pod/server", "-o", "jsonpath={.status.podIP}")
+                .require("read the address");
 
         Polling.until(
-                "API server's port closed",
+                "an answer from the pod",
                 SOON,
-                () -> fleet.api(node, "GET", "/livez", "").succeeded() ? "it answers" : "");
-        assertThat(container(node, "kube-apiserver")).isEqualTo(before);
-        Polling.until("API server stopped", SOON, () -> container(node, "kube-apiserver"));
+                () -> fleet.node("cp2")
+                        .exec("curl -sS -m 3 http://" + address + ":2381/metrics")
+                        .stderr());
     }
 
     @Test
-    void hasPartialMemberListsInTheManifestsAsWithKubeadm() {
-        assertThat(initialCluster("cp1")).contains("cp1=").doesNotContain("cp2=", "cp3=");
-        assertThat(initialCluster("cp2")).contains("cp1=", "cp2=").doesNotContain("cp3=");
-        assertThat(initialCluster("cp3")).contains("cp1=", "cp2=", "cp3=");
+    void crictlStopsAContainerThatTheKubeletRestarts() {
+        FleetNode node = fleet.node("cp2");
+        String list = "crictl ps -q --label io.kubernetes.container.name=kube-scheduler";
+        String before = node.exec(list).require("list").strip();
+
+        node.exec("crictl stop --timeout 10 " + before).require("stop");
+
+        fleet.awaitHealthy(SOON);
+        assertThat(node.exec(list).require("list")).hasLineCount(1).doesNotContain(before);
     }
 
     @Test
-    void hasNoEtcdToolsOutsideTheContainer() {
-        assertThat(fleet.node("cp1").exec("command -v etcd etcdctl etcdutl").stdout())
-                .isEmpty();
+    void crictlListsAllImagesWhateverTheFilterAndInspectsOne() {
+        FleetNode node = fleet.node("cp1");
+
+        assertThat(node.exec("crictl images -q absent").require("list")).hasLineCount(5);
+        assertThat(node.exec("crictl inspecti " + ETCD_IMAGE).succeeded()).isTrue();
+        assertThat(node.exec("crictl inspecti absent").stderr()).contains("no such image");
+    }
+
+    @Test
+    void thirdNodeHasOnlyCtrAndNoNodeHasEtcdTools() {
+        String tools = "for tool in crictl ctr etcd etcdctl etcdutl; do command -v $tool; done";
+
+        assertThat(fleet.node("cp1").exec(tools).stdout()).isEqualTo("/usr/bin/crictl\n/usr/bin/ctr\n");
+        assertThat(fleet.node("cp3").exec(tools).stdout()).isEqualTo("/usr/bin/ctr\n");
     }
 
     @Test
@@ -167,32 +115,6 @@ class StackedFleetTest {
         fleet.awaitHealthy(SOON);
 
         assertThat(fleet.get(node, "before")).contains("the cut");
-    }
-
-    @Test
-    void renamesAFolderAsOnARealDisk() {
-        FleetNode node = fleet.node("cp1");
-
-        assertThat(node.exec("mkdir -p /var/lib/a/b && mv -T /var/lib/a /var/lib/c && ls /var/lib/c")
-                        .stdout())
-                .isEqualTo("b\n");
-    }
-
-    private String initialCluster(String node) {
-        return fleet.node(node)
-                .exec("grep -- --initial-cluster= /etc/kubernetes/manifests/etcd.yaml")
-                .require("manifest of " + node);
-    }
-
-    private static void moveAway(FleetNode node, String component) {
-        node.exec("mkdir -p " + AWAY + " && mv " + MANIFESTS + component + ".yaml " + AWAY)
-                .require("move the manifest of " + component + " away");
-    }
-
-    private static String container(FleetNode node, String component) {
-        return node.exec("crictl ps -q --label io.kubernetes.container.name=" + component)
-                .stdout()
-                .strip();
     }
 
     private List<String> volumes() {

@@ -117,11 +117,7 @@ class RealSizeTest {
 
     /** This machine, as the nodes reach it. */
     private static String gateway(Fleet fleet) {
-        return fleet.nodes()
-                .getFirst()
-                .exec("ip route show default | cut -d ' ' -f 3")
-                .require("find the gateway")
-                .strip();
+        return fleet.nodes().getFirst().address().replaceFirst("\\d+$", "1");
     }
 
     private ProgramResult run(List<String> arguments, ExitCode expected) {
