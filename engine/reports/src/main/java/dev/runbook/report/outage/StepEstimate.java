@@ -40,10 +40,13 @@ final class StepEstimate {
 
     private static final Duration UNIT_RUNS = Duration.ofMillis(640);
 
-    /** Its container runs, and its rules are loaded 1 to 2 s later. */
-    private static final Duration API_SERVER_SERVES = Duration.ofMillis(2_200);
+    /**
+     * From the kubelet's start until the API server accepts authenticated requests. Calibrated on the fleet's Kubernetes 1.34.3,
+     * where the API downtime of a restore is 12 to 15 s.
+     */
+    private static final Duration API_SERVER_SERVES = Duration.ofMillis(6_500);
 
-    private static final Duration API_SERVER_READY = Duration.ofMillis(6_600);
+    private static final Duration API_SERVER_READY = Duration.ofMillis(7_600);
 
     /** Kubelets renew theirs every 10 s. */
     private static final Duration LEASES = Duration.ofSeconds(10);

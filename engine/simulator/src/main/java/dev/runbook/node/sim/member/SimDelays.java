@@ -38,7 +38,7 @@ import java.time.Duration;
  * @param handOverWaits of a leader that hands over to a peer which is stopping too, or that could not win
  * @param containerRuns from the kubelet's start, or from its scan, until a container runs
  * @param podHealthy the same until a member answers its clients
- * @param apiServerServes the same until an API server serves requests with rights: it runs, and its rules are loaded 1 to 2 s later
+ * @param apiServerServes the same until an API server accepts authenticated requests, calibrated on the fleet's Kubernetes 1.34.3
  * @param apiServerReady the same until an API server answers /readyz
  * @param unitStarts until a unit's member answers
  * @param kubeletRestarts of the unit itself
@@ -83,7 +83,7 @@ public record SimDelays(
             Duration.ofMillis(7_200),
             Duration.ofMillis(700),
             Duration.ofMillis(1_100),
-            Duration.ofMillis(2_200),
+            Duration.ofMillis(6_500),
             Duration.ofMillis(7_600),
             Duration.ofMillis(640),
             Duration.ofMillis(100),
