@@ -77,7 +77,12 @@ public class FaultsStackedTest {
     private static InjectedFault immovableManifest(String host, String step, String manifest) {
         var path = MANIFESTS + manifest;
         return InjectedFault.inStep(
-                        manifest + " cannot be moved", host, step, "mount --bind " + path + " " + path, step, "busy")
+                        manifest + " cannot be moved",
+                        host,
+                        step,
+                        "mount --bind " + path + " " + path,
+                        step,
+                        "are on different file systems or mounts")
                 .repairedBy("umount " + path);
     }
 

@@ -68,7 +68,9 @@ final class SnapshotLeftovers {
             problems.add(Problem.ofCall(
                             "snapshot-has-learners",
                             "the snapshot lists learners: " + String.join(", ", leftovers.learners()),
-                            "no action is needed: the restore makes every member of the inventory a voter. etcd 3.5.1 to 3.5.19 still list a promoted member as a learner, and kubeadm adds members that way (etcd issue 19557)")
+                            "no action is needed: the restore makes every member of the inventory a voter. etcd 3.5.1"
+                                + " to 3.5.19 still list a promoted member as a learner, and kubeadm adds members that"
+                                + " way (etcd issue 19557)")
                     .asWarning());
         }
         if (!leftovers.zombies().isEmpty()) {
