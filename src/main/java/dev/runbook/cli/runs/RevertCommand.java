@@ -4,7 +4,12 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.report.NextSteps;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code runbook revert}. */
 @Command(
@@ -18,6 +23,16 @@ import picocli.CommandLine.Command;
             "Shows the plan and asks for confirmation. For a run that is not committed, see rollback."
         })
 public final class RevertCommand extends EarlierRunCommand {
+    @Option(
+            names = {"-e", "--extra-vars"},
+            paramLabel = "NAME=VALUE",
+            description = "Another input of the new run, such as allow=CODE; may be given several times.")
+    List<String> values = new ArrayList<>();
+
+    @Option(names = "--unreachable", paramLabel = "PATTERN", description = "These hosts are down: do without them.")
+    @Nullable
+    String unreachable;
+
     @Override
     void requireApplicable(NextSteps run) throws UsageError {
         RevertRun.requireRevertible(run);
@@ -25,6 +40,6 @@ public final class RevertCommand extends EarlierRunCommand {
 
     @Override
     ExitCode end(Session session, EarlierRun run) throws UsageError, IOException {
-        return new RevertRun(session).revert(run);
+        return new RevertRun(session, values, Optional.ofNullable(unreachable)).revert(run);
     }
 }

@@ -19,8 +19,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reverts a committed run. Clients have seen its result, so this is a new run with its own plan and confirmation. */
-record RevertRun(EarlierRunCommand.Session session) {
+/**
+ * Reverts a committed run. Clients have seen its result, so this is a new run with its own plan and confirmation.
+ *
+ * @param values more inputs of the new run, which override the derived ones
+ * @param unreachable a pattern of hosts that are down
+ */
+record RevertRun(EarlierRunCommand.Session session, List<String> values, Optional<String> unreachable) {
     /** Rejects a run that is not committed, or that has no earlier state to return to. */
     static void requireRevertible(NextSteps run) throws UsageError {
         if (!run.isCommitted()) {
@@ -129,7 +134,9 @@ record RevertRun(EarlierRunCommand.Session session) {
         if (NewRun.isSimulated(earlier.run())) {
             session.connections().simulate(true);
         }
-        var request = TargetOptions.request(runbook, earlier.usedInventories(), inputs, Optional.empty(), List.of());
+        var all = Stream.concat(inputs.stream(), values.stream()).toList();
+        var request = TargetOptions.request(runbook, earlier.usedInventories(), all, Optional.empty(), List.of())
+                .without(unreachable);
         return new ApplyRun(ReportCollector.none(session.terminal(), session.clock()), session.clock(), session.store())
                 .apply(request, session.connections(), new ApplyRun.Settings(session.yes(), false, true));
     }

@@ -188,9 +188,11 @@ public final class HostSurvey {
         return folder.endsWith("/") ? folder.substring(0, folder.length() - 1) : folder;
     }
 
-    private Map<String, UnitFacts> units() {
+    private Map<String, UnitFacts> units() throws NodeUnreachable {
         var units = new LinkedHashMap<String, UnitFacts>();
-        unitNames().forEach(name -> unit(host, name).ifPresent(unit -> units.put(name, unit)));
+        for (var name : unitNames().toList()) {
+            unit(host, name).ifPresent(unit -> units.put(name, unit));
+        }
         return units;
     }
 
@@ -203,11 +205,12 @@ public final class HostSurvey {
     }
 
     /** A unit that {@link #unitQueries} queried, if it exists. */
-    static Optional<UnitFacts> unit(QueryingNode host, String name) {
-        return host.answer(new Query.UnitProperties(name, UNIT_PROPERTIES), Answer.Properties.class)
+    static Optional<UnitFacts> unit(QueryingNode host, String name) throws NodeUnreachable {
+        var found = host.answer(new Query.UnitProperties(name, UNIT_PROPERTIES), Answer.Properties.class)
                 .map(Answer.Properties::values)
                 .filter(values -> "loaded".equals(values.get("LoadState")))
                 .map(values -> new UnitFacts(
                         name, values, host.answer(new Query.Stat(dropIns(name))) instanceof Answer.PathInfo));
+        return found.isEmpty() ? found : Optional.of(new EnvironmentFilePatterns(host).expand(found.get()));
     }
 }

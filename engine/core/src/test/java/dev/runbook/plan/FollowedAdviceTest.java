@@ -10,6 +10,7 @@ import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.Silence;
 import dev.runbook.facts.UnitFacts;
 import dev.runbook.model.Problem;
+import dev.runbook.step.SnapshotFacts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -106,7 +107,7 @@ class FollowedAdviceTest {
                 .identity()
                 .orElseThrow();
         var facts = everywhere(
-                STACKED,
+                everywhere(STACKED, FactEdits.flag("client-cert-auth", "true")),
                 host -> FactEdits.silent("etcd denies access: etcdserver: permission denied", Silence.DENIED)
                         .apply(FactEdits.certificate(new CertificateFacts(
                                         path.certificate(), "CN=ops,O=x", Instant.parse("2030-01-01T00:00:00Z")))
@@ -114,6 +115,31 @@ class FollowedAdviceTest {
         var refused = steps(facts, "- preflight:");
         assertThat(only(refused, "auth-enabled").next()).contains("CN (ops) the role root", "user grant-role CN root");
         assertThat(only(refused, "member-cannot-be-asked").next()).contains("user grant-role CN root");
+    }
+
+    @Test
+    void advisesDisablingAuthenticationWhereCertificatesIdentifyNoUser() throws IOException {
+        var facts = everywhere(
+                everywhere(STACKED, FactEdits.flag("client-cert-auth", "false")),
+                FactEdits.silent("etcd denies access: etcdserver: user name is empty", Silence.DENIED));
+        var refused = steps(facts, "- preflight:");
+        for (var code : List.of("auth-enabled", "member-cannot-be-asked")) {
+            assertThat(only(refused, code).next()).contains("auth disable").doesNotContain("grant-role");
+        }
+    }
+
+    @Test
+    void acceptsSnapshotWithAuthenticationOnlyWhereCertificatesIdentifyUser() throws IOException {
+        SamplePlans.planned(restoreAcceptingAuthentication(everywhere(STACKED, FactEdits.flag("client-cert-auth", "true"))));
+        var refused = restoreAcceptingAuthentication(everywhere(STACKED, FactEdits.flag("client-cert-auth", "false")));
+        assertThat(only(refused, "snapshot-has-auth").isError()).isTrue();
+    }
+
+    private Planner.Result restoreAcceptingAuthentication(ClusterFacts facts) throws IOException {
+        var leftovers = new SnapshotFacts.Leftovers(Optional.empty(), true, List.of(), List.of());
+        var plans = new SamplePlans(folder, facts)
+                .withSnapshot(found -> FactEdits.copy(found, Map.of("leftovers", leftovers)));
+        return plans.shipped("restore.yml", plans.snapshotValue(), "allow=snapshot-has-auth");
     }
 
     /** The other members list it, and its host is in the inventory. */

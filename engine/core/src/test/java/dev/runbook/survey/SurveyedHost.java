@@ -100,7 +100,16 @@ record SurveyedHost(
                                 false,
                                 1,
                                 Optional.empty()))
-                        .orElse(new Answer.Missing());
+                        .orElseGet(() -> names(path + "/") instanceof Answer.Names
+                                ? new Answer.PathInfo(
+                                        Answer.Kind.FOLDER,
+                                        new Attributes("0755", 0, 0),
+                                        0,
+                                        NOW,
+                                        false,
+                                        1,
+                                        Optional.empty())
+                                : new Answer.Missing());
             case Query.ReadBlocks _ -> new Answer.Missing();
             case Query.ListFolder(var path) -> names(path + "/");
             case Query.ProcessorWait _, Query.ServedCertificates _, Query.KubeadmConfig _ -> new Answer.Missing();
@@ -125,7 +134,8 @@ record SurveyedHost(
     private Answer names(String folder) {
         var names = files.keySet().stream()
                 .filter(path -> path.startsWith(folder))
-                .map(path -> path.substring(folder.length()))
+                .map(path -> path.substring(folder.length()).split("/", 2)[0])
+                .distinct()
                 .sorted()
                 .toList();
         return names.isEmpty() ? new Answer.Missing() : new Answer.Names(names);

@@ -1,5 +1,6 @@
 package dev.runbook.load.ssh;
 
+import dev.runbook.model.PathGlob;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -175,9 +176,16 @@ public final class SshConfigFile {
 
     private void include(String name, int depth) {
         var base = name.startsWith("~/") ? home : name.startsWith("/") ? Path.of("/") : folder;
-        for (var file : PathGlob.expand(base, name.startsWith("~/") ? name.substring(2) : name)) {
+        var pattern = name.startsWith("~/") ? name.substring(2) : name;
+        for (var file : PathGlob.expand(base.toString(), pattern, SshConfigFile::list)) {
             blocks.add(new Block(around, new LinkedHashMap<>()));
-            read(file, depth + 1);
+            read(Path.of(file), depth + 1);
         }
+    }
+
+    /** Like ssh, skips a directory that is missing or unreadable. */
+    private static List<String> list(String directory) {
+        var names = Path.of(directory).toFile().list();
+        return names == null ? List.of() : List.of(names);
     }
 }

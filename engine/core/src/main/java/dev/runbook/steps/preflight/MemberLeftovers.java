@@ -6,6 +6,7 @@ import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Problem;
+import dev.runbook.steps.shared.EtcdAuth;
 import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.ServerProgram;
 import java.util.ArrayList;
@@ -34,14 +35,25 @@ final class MemberLeftovers {
         otherBinary(facts, member).ifPresent(problems::add);
         if (member.live() instanceof LiveMember.Silent(var why, var _)
                 && AUTH.matcher(why).find()) {
-            problems.add(Problem.on(
-                    facts.host(),
-                    "auth-enabled",
-                    "the member refuses the client certificate that the engine uses, because auth is enabled: " + why,
-                    "give the user that is the certificate's CN" + commonName(facts, member)
-                            + " the role root: `etcdctl user add CN --no-password` if there is none, `etcdctl"
-                            + " user grant-role CN root`; without it no member can be checked, and no safety"
-                            + " snapshot taken"));
+            problems.add(
+                    !EtcdAuth.canAuthenticate(member)
+                            ? Problem.on(
+                                    facts.host(),
+                                    "auth-enabled",
+                                    "authentication is enabled, and the member does not authenticate clients by"
+                                            + " certificate: "
+                                            + why,
+                                    EtcdAuth.DISABLE)
+                            : Problem.on(
+                                    facts.host(),
+                                    "auth-enabled",
+                                    "the member refuses the client certificate that the engine uses, because auth is"
+                                            + " enabled: "
+                                            + why,
+                                    "give the user that is the certificate's CN" + commonName(facts, member)
+                                            + " the role root: `etcdctl user add CN --no-password` if there is none,"
+                                            + " `etcdctl user grant-role CN root`; without it no member can be"
+                                            + " checked, and no safety snapshot taken"));
         }
         return problems;
     }

@@ -5,6 +5,7 @@ import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.Problem;
 import dev.runbook.step.SnapshotFacts;
 import dev.runbook.step.StepContext;
+import dev.runbook.steps.shared.EtcdAuth;
 import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.ServerProgram;
 import java.util.ArrayList;
@@ -55,7 +56,9 @@ final class SnapshotLeftovers {
                                 + ", and a restore keeps that: members of another version refuse to start on it",
                         "use a snapshot from before or after the downgrade; `etcdctl downgrade cancel` on its cluster"
                                 + " ends one in which no member has the lower version yet")));
-        if (leftovers.authEnabled()) {
+        var unverifiable = EtcdAuth.checkSnapshot(context, snapshot);
+        unverifiable.ifPresent(problems::add);
+        if (leftovers.authEnabled() && unverifiable.isEmpty()) {
             problems.add(Problem.ofCall(
                     "snapshot-has-auth",
                     "auth is enabled in the snapshot, so only a user with the role root may query the restored"

@@ -17,6 +17,7 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.Bump;
 import dev.runbook.steps.shared.DataLayout;
+import dev.runbook.steps.shared.EtcdAuth;
 import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.NoMember;
 import dev.runbook.steps.shared.RestoreProblems;
@@ -79,6 +80,8 @@ final class RestorePlanning {
                             + " skip_hash_check=true, or set skip_hash_check at this step of a runbook of your own; the"
                             + " last writes of a copy may be in the WAL beside it alone, and are then lost");
         }
+        // Unlike the pre-flight check, this one cannot be accepted: the run would fail after the outage began.
+        EtcdAuth.checkSnapshot(context, snapshot).ifPresent(problems::add);
         var cluster = initialCluster();
         if (!problems.isEmpty()) {
             return new StepPlan.Refused(problems);

@@ -139,6 +139,11 @@ public final class ConfigEdit {
         for (var file : unit.environmentFiles()) {
             files.put(file.path(), EnvironmentFile.parse(textNow(file)));
         }
+        var ownFile = dropIn.environmentFile().flatMap(actions.state()::text).map(PathState.TextFile::text);
+        var overrides = EnvironmentFile.parse(ownFile.orElse(""));
+        if (ownFile.isPresent()) {
+            files.put(dropIn.addEnvironmentFile(), overrides);
+        }
         var variables = dropIn.environment(files);
         boolean shellLine = dropIn.startsShellLine(variables);
         if (shellLine && files.isEmpty()) {
@@ -159,10 +164,17 @@ public final class ConfigEdit {
         }
         for (var flag : edits.entrySet()) {
             var variable = variable(flag.getKey());
+            var holder = holder(unit.environmentFiles(), files, variable);
             if (onCommandLine.containsKey(flag.getKey())) {
                 dropIn.flag(flag.getKey(), flag.getValue(), variables);
-            } else if (!files.isEmpty()) {
-                inFiles.computeIfAbsent(holder(unit.environmentFiles(), files, variable), _ -> new LinkedHashMap<>())
+            } else if (overrides.values().containsKey(variable)
+                    || holder.map(this::isVolatile).orElse(shellLine)) {
+                // Environment= cannot override an environment file. Only a later file can.
+                if (!flag.getValue().equals(variables.get(variable))) {
+                    overrides = overrides.with(variable, flag.getValue());
+                }
+            } else if (holder.isPresent()) {
+                inFiles.computeIfAbsent(holder.get(), _ -> new LinkedHashMap<>())
                         .put(variable, flag.getValue());
             } else if (variables.containsKey(variable)) {
                 // With both a flag and its variable etcd does not start: "shadowed by corresponding command-line flag".
@@ -175,6 +187,10 @@ public final class ConfigEdit {
             var edited = edited(file.getKey(), file.getValue());
             files.put(file.getKey().path(), edited);
             replace(file.getKey(), _ -> edited.text());
+        }
+        if (!overrides.text().isEmpty()) {
+            files.put(dropIn.addEnvironmentFile(), overrides);
+            writeToDropInFolder(facts, dropIn.addEnvironmentFile(), overrides.text());
         }
         EditedMember.unit(
                 unit.unit(), dropIn.effective(), files, flags, next.isPresent() ? next : release(variables, dropIn));
@@ -208,29 +224,39 @@ public final class ConfigEdit {
                 .orElse(file.text());
     }
 
-    /** The last file that sets the variable, else the last file. */
-    private static FileFacts holder(List<FileFacts> files, Map<String, EnvironmentFile> parsed, String variable) {
+    /** Returns the last file that sets the variable, or else the last file that may be edited. */
+    private Optional<FileFacts> holder(List<FileFacts> files, Map<String, EnvironmentFile> parsed, String variable) {
         return files.reversed().stream()
                 .filter(file -> Optional.ofNullable(parsed.get(file.path()))
                         .filter(values -> values.values().containsKey(variable))
                         .isPresent())
                 .findFirst()
-                .orElse(files.getLast());
+                .or(() -> files.reversed().stream()
+                        .filter(file -> !isVolatile(file))
+                        .findFirst());
+    }
+
+    /** Another program generates files below /run at every boot, so an edit there would be lost. */
+    private boolean isVolatile(FileFacts file) {
+        return context.facts().place(file.path()).startsWith("/run/");
     }
 
     private static String variable(String flag) {
         return "ETCD_" + flag.replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
-    private void dropIn(UnitFacts unit, FlagsDropIn dropIn) throws ConfigProblem {
-        var path = dropIn.path();
-        var text = dropIn.text();
+    /** Creates the directories for a file in the unit's drop-in directory, and returns the one that retains old files. */
+    private String prepareDropInFolder(UnitFacts unit) {
         var retainedFolder = context.run().folderIn("/etc");
         RunFolder.ensure(actions, retainedFolder);
         if (!unit.dropInFolderExists()) {
             RunFolder.ensure(actions, unit.dropInFolder(), RunFolder.PUBLIC);
         }
-        actions.add(new ServiceAction.ReloadUnits(Direction.BACKWARD));
+        return retainedFolder;
+    }
+
+    private void writeToDropInFolder(UnitFacts unit, String path, String text) throws ConfigProblem {
+        var retainedFolder = prepareDropInFolder(unit);
         if (actions.state().text(path).isPresent()) {
             replace(path, retainedFolder, _ -> text);
         } else {
@@ -238,6 +264,13 @@ public final class ConfigEdit {
                     path, text, new Attributes("0644", 0, 0), retainedFolder + "/" + RunFolder.name(path)));
             diffs.add(new FileDiff(path, "", text));
         }
+    }
+
+    private void dropIn(UnitFacts unit, FlagsDropIn dropIn) throws ConfigProblem {
+        var path = dropIn.path();
+        prepareDropInFolder(unit);
+        actions.add(new ServiceAction.ReloadUnits(Direction.BACKWARD));
+        writeToDropInFolder(unit, path, dropIn.text());
         actions.add(new ServiceAction.ReloadUnits(Direction.FORWARD));
         for (var shown : dropIn.expected()) {
             actions.add(new Await(shown, RELOADED, Direction.FORWARD));

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
  */
 final class FlagsDropIn {
     private static final String COMMAND = "ExecStart=";
+    private static final String ENVIRONMENT_FILE = "EnvironmentFile=";
     /** Characters that need no escape between quotes in a unit file. */
     private static final Pattern PLAIN = Pattern.compile("[\\w./:,=@\\[\\] +-]*");
 
@@ -34,6 +35,7 @@ final class FlagsDropIn {
     private SystemdUnit service;
     private String command;
     private boolean changed;
+    private boolean readsEnvironmentFile;
 
     FlagsDropIn(UnitFacts unit, RunIdentity run, NodeState state) throws ConfigProblem {
         this.unit = unit.unit();
@@ -52,6 +54,7 @@ final class FlagsDropIn {
         // An earlier step of this plan may have written it already.
         var before = path.flatMap(state::text).map(PathState.TextFile::text).orElse("");
         this.service = shown.withDropIn(before);
+        this.readsEnvironmentFile = before.contains(ENVIRONMENT_FILE);
         this.command = before.contains(COMMAND)
                 ? before.substring(before.indexOf(COMMAND))
                         .lines()
@@ -72,6 +75,21 @@ final class FlagsDropIn {
             throw overridden.get();
         }
         return path.orElseThrow();
+    }
+
+    /** Returns the path of the drop-in's own environment file, if it has one. */
+    Optional<String> environmentFile() {
+        return path.filter(_ -> readsEnvironmentFile).map(conf -> conf.replaceFirst("\\.conf$", ".env"));
+    }
+
+    /** Gives the drop-in its own environment file, which overrides the unit's other files, and returns its path. */
+    String addEnvironmentFile() throws ConfigProblem {
+        if (overridden.isPresent()) {
+            throw overridden.get();
+        }
+        changed |= !readsEnvironmentFile;
+        readsEnvironmentFile = true;
+        return environmentFile().orElseThrow();
     }
 
     boolean changed() {
@@ -95,6 +113,7 @@ final class FlagsDropIn {
                     unit, "ExecStart", "argv[]=" + effective().shownCommand().replace("\"", "") + " ;"));
         }
         variables.forEach((name, value) -> expected.add(new Probe.UnitShows(unit, "Environment", name + "=" + value)));
+        environmentFile().ifPresent(file -> expected.add(new Probe.UnitShows(unit, "EnvironmentFiles", file)));
         return expected;
     }
 
@@ -143,6 +162,8 @@ final class FlagsDropIn {
                 .append('=')
                 .append(value)
                 .append("\"\n"));
+        environmentFile()
+                .ifPresent(file -> whole.append(ENVIRONMENT_FILE).append(file).append('\n'));
         return whole.toString();
     }
 }

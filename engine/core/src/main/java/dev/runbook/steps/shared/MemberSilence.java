@@ -137,8 +137,10 @@ public final class MemberSilence {
                 "allow it for this login (`AllowTcpForwarding local` in sshd_config), or install bash, python3, socat"
                         + " or nc there, one of which then connects in sshd's place";
             case DENIED ->
-                "give the user that is the CN of its client certificate the role root: `etcdctl user add CN"
-                        + " --no-password` if there is none, `etcdctl user grant-role CN root`";
+                host.member().filter(EtcdAuth::canAuthenticate).isEmpty()
+                        ? EtcdAuth.DISABLE
+                        : "give the user that is the CN of its client certificate the role root: `etcdctl user add CN"
+                                + " --no-password` if there is none, `etcdctl user grant-role CN root`";
             case TIMED_OUT ->
                 "its log and its disk tell more; a process that hangs, and a member without quorum, accept connections"
                         + " and answer nothing";

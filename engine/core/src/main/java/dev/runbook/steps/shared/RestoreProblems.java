@@ -32,7 +32,7 @@ public final class RestoreProblems {
                 "the host has no tool to restore a snapshot: no etcdutl or etcdctl of the member's version, and no ctr,"
                         + " podman or docker to run the one in its image",
                 "send that of a release of the member's MAJOR.MINOR from this machine: `runbook apply"
-                        + " `runbook apply etcd-tools` -i INVENTORY -e program=FILE`");
+                        + " etcd-tools -i INVENTORY -e program=FILE`");
     }
 
     /**

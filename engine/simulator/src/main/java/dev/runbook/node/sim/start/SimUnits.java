@@ -114,6 +114,13 @@ public final class SimUnits {
                                         : variable.getKey() + "=" + variable.getValue())
                                 .collect(joining(" ")));
             }
+            if (!after.environmentFiles().equals(before.environmentFiles())) {
+                properties.put(
+                        "EnvironmentFiles",
+                        after.environmentFiles().stream()
+                                .map(file -> file.path() + " (ignore_errors=" + (file.optional() ? "yes)" : "no)"))
+                                .collect(joining("\n")));
+            }
         } catch (ConfigProblem notOfAProgram) {
             // A unit of which only the name is known, such as a kubelet's: no drop-in changes what it starts.
         }

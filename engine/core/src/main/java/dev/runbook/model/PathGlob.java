@@ -1,18 +1,15 @@
-package dev.runbook.load.ssh;
+package dev.runbook.model;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Expands a path as glob(3) does for ssh: {@code *}, {@code ?} and {@code [...]} apply in every component, braces are
+ * Expands a path as glob(3) does for ssh and systemd: {@code *}, {@code ?} and {@code [...]} apply in every component, braces are
  * ordinary characters, and a wildcard does not match a leading dot.
  */
-final class PathGlob {
+public final class PathGlob {
     /** A bracket expression with its negation and its members, an escaped character, or any other character. */
     private static final Pattern TOKEN = Pattern.compile("\\[(!?+)(.[^\\]]*)\\]|\\\\(.)|.", Pattern.DOTALL);
 
@@ -21,31 +18,39 @@ final class PathGlob {
 
     private PathGlob() {}
 
-    /** Returns the existing paths that match, sorted. The base is taken literally, and unreadable directories are skipped. */
-    static List<Path> expand(Path base, String pattern) {
-        var paths = List.of(base);
-        for (var component : pattern.split("/", -1)) {
-            paths = paths.stream()
-                    .flatMap(directory -> matches(directory, component))
-                    .toList();
-        }
-        return paths.stream()
-                .filter(Files::exists)
-                .sorted(Comparator.comparing(Path::toString))
-                .toList();
+    /** Lists a directory, on this machine or on a host. */
+    public interface Lister<E extends Exception> {
+        /** Returns the names in the directory, or none if the path is not a directory. */
+        List<String> list(String directory) throws E;
     }
 
-    private static Stream<Path> matches(Path directory, String component) {
-        if (component.chars().noneMatch(character -> "*?[\\".indexOf(character) >= 0)) {
-            return Stream.of(directory.resolve(component));
+    public static boolean isPattern(String path) {
+        return path.chars().anyMatch(character -> "*?[\\".indexOf(character) >= 0);
+    }
+
+    /**
+     * Returns the paths that match, sorted. Components without wildcards are not looked up, so a path may not exist.
+     *
+     * @param base the directory that the pattern is relative to, taken literally
+     */
+    public static <E extends Exception> List<String> expand(String base, String pattern, Lister<E> lister) throws E {
+        var paths = List.of(base);
+        for (var component : pattern.split("/", -1)) {
+            var next = new ArrayList<String>();
+            for (var directory : paths) {
+                var names = isPattern(component) ? matching(lister.list(directory), component) : List.of(component);
+                names.forEach(name -> next.add(directory.endsWith("/") ? directory + name : directory + "/" + name));
+            }
+            paths = next;
         }
-        var names = directory.toFile().list();
-        return names == null
-                ? Stream.empty()
-                : Stream.of(names)
-                        .filter(name -> !name.startsWith(".") || component.startsWith("."))
-                        .filter(toRegex(component).asMatchPredicate())
-                        .map(directory::resolve);
+        return paths.stream().sorted().toList();
+    }
+
+    private static List<String> matching(List<String> names, String component) {
+        return names.stream()
+                .filter(name -> !name.startsWith(".") || component.startsWith("."))
+                .filter(toRegex(component).asMatchPredicate())
+                .toList();
     }
 
     private static Pattern toRegex(String component) {

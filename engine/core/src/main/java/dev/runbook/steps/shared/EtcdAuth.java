@@ -1,0 +1,44 @@
+package dev.runbook.steps.shared;
+
+import dev.runbook.etcd.config.start.EtcdFlags;
+import dev.runbook.facts.MemberFacts;
+import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.Problem;
+import dev.runbook.step.SnapshotFacts;
+import dev.runbook.step.StepContext;
+import java.util.Optional;
+
+/** Advice for etcd with authentication enabled. The engine authenticates with a client certificate, never a password. */
+public final class EtcdAuth {
+    /** The remedy where only a password would be accepted. */
+    public static final String DISABLE = "runbook cannot log in with a password. Run `etcdctl --user root auth disable`"
+            + " before the run and `etcdctl auth enable` after it. In between, every client that reaches etcd can read"
+            + " and write all keys";
+
+    private EtcdAuth() {}
+
+    /**
+     * Returns whether the member takes the user name from the engine's client certificate. etcd does so only with
+     * {@code --client-cert-auth} (etcd: AuthInfoFromCtx in server/etcdserver/v3_server.go).
+     */
+    public static boolean canAuthenticate(MemberFacts member) {
+        return member.access().tls().flatMap(EtcdAccess.TlsFiles::identity).isPresent()
+                && EtcdFlags.bool(member.flags().getOrDefault("client-cert-auth", "false"))
+                        .equals(Optional.of("true"));
+    }
+
+    /** Returns the problem of a snapshot with authentication enabled, if the restored members could not be verified. */
+    public static Optional<Problem> checkSnapshot(StepContext context, SnapshotFacts snapshot) {
+        if (!snapshot.leftovers().authEnabled()
+                || context.cluster().members().stream().allMatch(EtcdAuth::canAuthenticate)) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.ofCall(
+                "snapshot-has-auth",
+                "authentication is enabled in the snapshot, and the members do not authenticate clients by certificate,"
+                        + " so the restored cluster could not be verified",
+                "allow does not override this. Use a snapshot that was saved after `etcdctl --user root auth disable`."
+                        + " To convert this one, restore it with etcdutl into a temporary etcd on localhost, disable"
+                        + " authentication there, and save a new snapshot"));
+    }
+}
