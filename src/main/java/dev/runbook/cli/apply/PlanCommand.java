@@ -156,7 +156,7 @@ public final class PlanCommand implements Callable<Integer> {
         var name = source.input().name();
         if (file != null) {
             throw new UsageError("no plan to be saved without a " + name + "; try `runbook apply "
-                    + source.request().runbook() + " -e to=FILE`, then this with -e " + name + "=FILE");
+                    + source.request().runbook() + " -i INVENTORY -e to=FILE`, then this with -e " + name + "=FILE");
         }
         var code = plan(reporting, clock, store, NewRun.fresh(store, clock), source.writing(target));
         if (code == ExitCode.DONE || code == ExitCode.CHANGES) {

@@ -148,6 +148,13 @@ record EarlierRun(
         }
     }
 
+    /** Releases the locks that a takeover acquired, because the command is refused. */
+    void releaseTakenLocks(EarlierRunCommand.Session session) throws UsageError {
+        if (claim.isPresent()) {
+            releaseLocks(session.hosts(this), session.clock());
+        }
+    }
+
     /** Releases the locks of a run that has ended, in case its controller was lost before it released them. */
     ExitCode releaseLocks(RunHosts hosts, Clock clock) throws UsageError {
         if (NewRun.isSimulated(run)) {

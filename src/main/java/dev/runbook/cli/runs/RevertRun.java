@@ -50,12 +50,31 @@ record RevertRun(EarlierRunCommand.Session session, List<String> values, Optiona
 
     ExitCode revert(EarlierRun earlier) throws UsageError, IOException {
         requireRevertible(earlier.nextSteps());
-        if (earlier.state().phase() != RunState.Phase.ENDED) {
+        var state = earlier.state();
+        // The new run starts only those components that it has stopped itself.
+        var pendingStarts = steps(earlier).stream()
+                .filter(step -> step.type().equals("start-apiserver")
+                        && !state.finished().contains(step.index())
+                        && step.actions().values().stream().anyMatch(actions -> !actions.isEmpty()))
+                .toList();
+        if (pendingStarts.stream().anyMatch(step -> !state.steps().containsKey(step.index()))) {
+            earlier.releaseTakenLocks(session);
+            throw new UsageError("run " + earlier.run() + " still holds the API servers stopped. Complete it with"
+                    + " `runbook resume " + earlier.run() + "`, then revert it.");
+        }
+        if (state.phase() != RunState.Phase.ENDED) {
             // The locks of a killed controller would block the new run. That run reports hosts that stay locked.
             earlier.releaseLocks(session.hosts(earlier), session.clock());
         }
         var release = EarlierRelease.of(steps(earlier));
-        return release.isPresent() ? returnTo(release.get(), earlier) : restoreSafetySnapshot(earlier);
+        var code = release.isPresent() ? returnTo(release.get(), earlier) : restoreSafetySnapshot(earlier);
+        if (code == ExitCode.DONE && !pendingStarts.isEmpty()) {
+            session.terminal()
+                    .note("The data is reverted, but run " + earlier.run() + " has not started all control"
+                            + " plane components. To start them, try: runbook resume " + earlier.run());
+            return ExitCode.STUCK;
+        }
+        return code;
     }
 
     private static List<RunPlan.Step> steps(EarlierRun earlier) {

@@ -35,9 +35,9 @@ record RollbackRun(EarlierRunCommand.Session session) {
     }
 
     ExitCode rollBack(EarlierRun earlier, List<InDoubtAction.Decision> decisions) throws UsageError, IOException {
-        if (earlier.committed() && earlier.claim().isPresent()) {
-            // The run committed during the takeover, which has locked its hosts.
-            earlier.releaseLocks(session.hosts(earlier), session.clock());
+        if (earlier.committed()) {
+            // The run committed during the takeover.
+            earlier.releaseTakenLocks(session);
         }
         requireUncommitted(earlier.nextSteps());
         var terminal = session.terminal();

@@ -130,7 +130,8 @@ class FollowedAdviceTest {
 
     @Test
     void acceptsSnapshotWithAuthenticationOnlyWhereCertificatesIdentifyUser() throws IOException {
-        SamplePlans.planned(restoreAcceptingAuthentication(everywhere(STACKED, FactEdits.flag("client-cert-auth", "true"))));
+        SamplePlans.planned(
+                restoreAcceptingAuthentication(everywhere(STACKED, FactEdits.flag("client-cert-auth", "true"))));
         var refused = restoreAcceptingAuthentication(everywhere(STACKED, FactEdits.flag("client-cert-auth", "false")));
         assertThat(only(refused, "snapshot-has-auth").isError()).isTrue();
     }

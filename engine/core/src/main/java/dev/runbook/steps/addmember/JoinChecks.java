@@ -9,6 +9,7 @@ import dev.runbook.model.Problem;
 import dev.runbook.step.StepContext;
 import dev.runbook.steps.shared.ServerProgram;
 import dev.runbook.steps.shared.ServingCluster;
+import dev.runbook.steps.shared.SuggestedCommands;
 import dev.runbook.steps.shared.rolling.OutdatedMember;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ final class JoinChecks {
         context.facts()
                 .answer()
                 .filter(answer -> answer.leaderId().isPresent())
-                .flatMap(answer -> serving(host, answer, parameters, cluster))
+                .flatMap(answer -> serving(context, answer, parameters, cluster))
                 .ifPresent(problems::add);
         version(context, member).ifPresent(problems::add);
         if (problems.isEmpty() && former.isPresent() && hasData(member) && isStopped(context, member)) {
@@ -41,20 +42,26 @@ final class JoinChecks {
                     "member-can-start",
                     "its etcd is stopped and did not fail, and the cluster still lists it as "
                             + former.get().id(),
-                    "start it, and it continues on its data (`systemctl start etcd`); " + removeFirst(host)));
+                    "start it, and it continues on its data (`systemctl start etcd`); "
+                            + removeFirst(context, cluster)));
         }
-        if (parameters.oldData() == AddMember.OldData.REFUSE && hasData(member)) {
+        // rejoin refuses a member that is intact, too.
+        boolean intact = problems.stream()
+                .anyMatch(
+                        problem -> List.of("member-serves", "member-can-start").contains(problem.code()));
+        if (parameters.oldData() == AddMember.OldData.REFUSE && hasData(member) && !intact) {
             problems.add(Problem.on(
                     host,
                     "data-not-empty",
                     member.data().path() + " has the data of a member already",
-                    "use `runbook apply rejoin`, which moves it to the run's folder"));
+                    "use " + SuggestedCommands.apply(context.cluster(), "rejoin", "member=" + host)
+                            + ", which moves the data to the run's directory"));
         }
         parameters.replaces().ifPresent(gone -> replaced(gone, cluster).ifPresent(problems::add));
         var leaving = AddPlanning.leaving(parameters, member, cluster);
         cluster.members().stream()
                 .filter(peer -> !leaving.contains(peer))
-                .forEach(peer -> other(peer, cluster).ifPresent(problems::add));
+                .forEach(peer -> other(context, peer, cluster).ifPresent(problems::add));
         return problems;
     }
 
@@ -87,13 +94,14 @@ final class JoinChecks {
 
     /** One that was restored alone serves a cluster of its own: to come home it gives that up. */
     private static Optional<Problem> serving(
-            String host, Answers answer, AddMember.Parameters parameters, ServingCluster cluster) {
+            StepContext context, Answers answer, AddMember.Parameters parameters, ServingCluster cluster) {
+        var host = context.host();
         if (answer.clusterId().equals(cluster.id())) {
             return Optional.of(Problem.on(
                     host,
                     "member-serves",
                     "its member " + answer.memberId() + " serves in the cluster, so nothing has to join",
-                    removeFirst(host)));
+                    removeFirst(context, cluster)));
         }
         boolean alone = answer.members().size() == 1;
         return alone && parameters.oldData() == AddMember.OldData.MOVE
@@ -132,15 +140,17 @@ final class JoinChecks {
     }
 
     /** etcd adds no member while a voter is away, and no second learner. */
-    private static Optional<Problem> other(Peer peer, ServingCluster cluster) {
+    private static Optional<Problem> other(StepContext context, Peer peer, ServingCluster cluster) {
         var name = ServingCluster.name(peer);
         if (peer.learner()) {
             return Optional.of(Problem.ofCall(
                     "other-learner",
                     "member " + peer.id() + " (" + name + ") is a learner, and etcd allows one at a time",
-                    "wait if it is only about to join, by another run or by kubeadm; where it is left over, promote it"
-                            + " (`etcdctl member promote " + peer.id() + "`), or remove it with"
-                            + " `runbook apply remove-member -i INVENTORY -e member=" + peer.id() + "`"));
+                    "wait if another run or kubeadm is adding it now. Otherwise "
+                            + (cluster.serves(peer)
+                                    ? "promote it (`etcdctl member promote " + peer.id() + "`), or "
+                                    : "")
+                            + "remove it with " + SuggestedCommands.removeMember(context.cluster(), peer)));
         }
         return cluster.serves(peer)
                 ? Optional.empty()
@@ -148,9 +158,8 @@ final class JoinChecks {
                         "other-member-down",
                         "member " + peer.id() + " (" + name + ") does not serve either, and etcd adds no member while a"
                                 + " voter is away",
-                        "start it; if its host is gone for good, remove it first: `runbook apply remove-member -i"
-                                + " INVENTORY -e member="
-                                + peer.id() + "`"));
+                        "start it; if its host is gone for good, remove it first: "
+                                + SuggestedCommands.removeMember(context.cluster(), peer)));
     }
 
     private static boolean isStopped(StepContext context, MemberFacts member) {
@@ -163,8 +172,11 @@ final class JoinChecks {
         };
     }
 
-    private static String removeFirst(String host) {
-        return "if its data is spoiled, remove it first: `runbook apply remove-member -i INVENTORY -e member=" + host
-                + "`";
+    /** The removal stops the member first, so the other members must have a quorum without it. */
+    private static String removeFirst(StepContext context, ServingCluster others) {
+        return others.quorum().holds()
+                ? "if its data is damaged, remove it first: "
+                        + SuggestedCommands.apply(context.cluster(), "remove-member", "member=" + context.host())
+                : "keep it running, because the other members have no quorum without it";
     }
 }

@@ -59,7 +59,7 @@ final class RestorePlanning {
             problems.addAll(NoMember.on(
                     context,
                     "no etcd member is configured here",
-                    "restore on the hosts of group etcd alone, as `runbook apply restore-external` does, which stops"
+                    "restore on the hosts of group etcd alone, as the runbook restore-external does, which stops"
                             + " every API server all the same"));
             return new StepPlan.Refused(problems);
         }

@@ -14,7 +14,7 @@ public final class MembershipWarnings {
 
     public static List<Problem> of(ClusterFacts cluster) {
         var problems = new ArrayList<Problem>();
-        cluster.neverStarted().forEach(peer -> problems.add(neverStarted(peer)));
+        cluster.neverStarted().forEach(peer -> problems.add(neverStarted(cluster, peer)));
         var clusters = cluster.clusters();
         if (clusters.size() > 1) {
             problems.add(Problem.ofCall(
@@ -31,15 +31,14 @@ public final class MembershipWarnings {
         return problems;
     }
 
-    private static Problem neverStarted(LiveMember.Peer peer) {
+    private static Problem neverStarted(ClusterFacts cluster, LiveMember.Peer peer) {
         return Problem.ofCall(
                         "member-never-started",
                         "the member list has " + peer.id() + " at " + String.join(", ", peer.peerUrls())
                                 + (peer.learner() ? ", a learner," : "")
                                 + " which was added and never started; a restored cluster does not have it",
-                        "unless it is being added now: `runbook apply remove-member -i INVENTORY -e"
-                                + " member="
-                                + peer.id() + "`, or `etcdctl member remove " + peer.id() + "`")
+                        "unless it is being added now: " + SuggestedCommands.removeMember(cluster, peer)
+                                + ", or `etcdctl member remove " + peer.id() + "`")
                 .asWarning();
     }
 }

@@ -54,8 +54,8 @@ public record ServingCluster(String id, Optional<String> leader, List<Peer> memb
             return new Found.Refused(Problem.ofCall(
                     "no-quorum",
                     "no other member that answers knows a leader: a cluster without quorum changes no member list",
-                    MemberSilence.START + "; where a majority is lost for good, restore with"
-                            + " `runbook apply restore-lost-quorum`"));
+                    MemberSilence.START + "; where a majority is lost for good, restore with "
+                            + SuggestedCommands.apply(context.cluster(), "restore-lost-quorum")));
         }
         var clusters = answers.stream().map(Answers::clusterId).distinct().toList();
         if (clusters.size() > 1) {

@@ -19,6 +19,7 @@ import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.Etcdctl;
 import dev.runbook.steps.shared.MemberSilence;
 import dev.runbook.steps.shared.ServingCluster;
+import dev.runbook.steps.shared.SuggestedCommands;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,13 @@ public record ServingMember(
                             + MemberSilence.reason(context.facts())
                                     .map(why -> ": " + why)
                                     .orElse(""),
-                    "every member must serve: start it, or rejoin it with `runbook apply rejoin`"));
+                    "every member must serve: start it"
+                            + (member.get().data().memberPresent()
+                                    ? ". If it fails to start because its data is damaged, use the rejoin runbook"
+                                    : " with "
+                                            + SuggestedCommands.apply(
+                                                    context.cluster(), "rejoin", "member=" + context.host())
+                                            + ", because its data is lost")));
         }
         return switch (ServingCluster.without(context, "")) {
             case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
@@ -104,13 +111,16 @@ public record ServingMember(
                 problems.add(Problem.ofCall(
                         "learner",
                         name + " is a learner",
-                        "promote it first: `etcdctl member promote " + peer.id() + "`"));
+                        (cluster.serves(peer)
+                                        ? "promote it (`etcdctl member promote " + peer.id() + "`), or "
+                                        : "start it, or ")
+                                + "remove it with " + SuggestedCommands.removeMember(context.cluster(), peer)));
             } else if (!cluster.serves(peer) && !repaired.contains(peer)) {
                 problems.add(Problem.ofCall(
                         "member-away",
                         name + " does not serve, or its host is not in this run",
-                        "every member must serve: start it; one that is gone for good is removed by"
-                                + " `runbook apply remove-member`"));
+                        "every member must serve: start it; if it is gone for good, remove it with "
+                                + SuggestedCommands.removeMember(context.cluster(), peer)));
             }
         }
         answer.alarms().stream()

@@ -1,0 +1,168 @@
+package dev.runbook.plan;
+
+import static dev.runbook.plan.FactEdits.everywhere;
+import static dev.runbook.plan.FactEdits.live;
+import static dev.runbook.plan.FactEdits.on;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.facts.ClusterFacts;
+import dev.runbook.facts.HostFacts;
+import dev.runbook.facts.LiveMember.Peer;
+import dev.runbook.model.Problem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Plans shipped runbooks in faulty states. Every runbook that a problem suggests must be planned in the same state. */
+class SuggestedRunbooksTest {
+    private static final Pattern SUGGESTION =
+            Pattern.compile("`runbook apply ([a-z-]+)(?: -i INVENTORY)?(?: -e member=([^ `]+))?[^`]*");
+
+    /** The fault of the cluster. Most faults concern the last member. */
+    enum State {
+        HEALTHY,
+        STOPPED,
+        LOST_DATA,
+        RESTORED_ALONE,
+        LEARNER,
+        NEVER_STARTED,
+        NEVER_STARTED_LEARNER,
+        HOST_DOWN,
+        HOST_REMOVED_FROM_INVENTORY,
+        NO_SPACE
+    }
+
+    @TempDir
+    private Path folder;
+
+    private static ClusterFacts apply(State state, ClusterFacts facts, String host) {
+        var id = facts.of(host).answer().orElseThrow().memberId();
+        return switch (state) {
+            case HEALTHY -> facts;
+            case STOPPED -> on(facts, host, FactEdits.silent());
+            case LOST_DATA -> on(on(facts, host, FactEdits.silent()), host, FactEdits.data(FactEdits::missing));
+            case RESTORED_ALONE ->
+                on(
+                        facts,
+                        host,
+                        live(answers -> FactEdits.copy(
+                                answers,
+                                Map.of(
+                                        "clusterId",
+                                        "c0ffee",
+                                        "memberId",
+                                        "8e9e05c52164694d",
+                                        "leaderId",
+                                        Optional.of("8e9e05c52164694d"),
+                                        "members",
+                                        List.of(new Peer(
+                                                "8e9e05c52164694d",
+                                                "default",
+                                                List.of("http://localhost:2380"),
+                                                false))))));
+            case LEARNER ->
+                everywhere(
+                        facts,
+                        members(peers -> peers.map(peer -> new Peer(
+                                peer.id(),
+                                peer.name(),
+                                peer.peerUrls(),
+                                peer.id().equals(id)))));
+            case NEVER_STARTED, NEVER_STARTED_LEARNER -> {
+                var added = new Peer("abc123", "", List.of("https://10.0.0.99:2380"), state != State.NEVER_STARTED);
+                yield everywhere(facts, members(peers -> Stream.concat(peers, Stream.of(added))));
+            }
+            case HOST_DOWN -> facts.without(Set.of(host));
+            case HOST_REMOVED_FROM_INVENTORY -> {
+                var hosts = new LinkedHashMap<>(facts.hosts());
+                hosts.remove(host);
+                var groups = new HashMap<>(facts.groups());
+                groups.replaceAll(
+                        (_, names) -> names.stream().filter(hosts::containsKey).toList());
+                // The lease of the host's API server has expired.
+                yield everywhere(
+                        new ClusterFacts(hosts, groups),
+                        live(answers -> FactEdits.copy(answers, Map.of("apiServers", List.of()))));
+            }
+            case NO_SPACE ->
+                everywhere(facts, live(answers -> FactEdits.copy(answers, Map.of("alarms", List.of("NOSPACE " + id)))));
+        };
+    }
+
+    private static UnaryOperator<HostFacts> members(UnaryOperator<Stream<Peer>> edit) {
+        return live(answers -> FactEdits.copy(
+                answers,
+                Map.of("members", edit.apply(answers.members().stream()).toList())));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void plansEverySuggestedRunbook(State state) throws IOException {
+        var refused = new TreeSet<String>();
+        int suggestions = 0;
+        for (var healthy : List.of(
+                everywhere(SampleFacts.external(), FactEdits.tool("etcdctl", "etcdctl version: 3.5.16")),
+                SampleFacts.stacked())) {
+            var hosts = healthy.groups().getOrDefault("etcd", List.of());
+            var facts = apply(state, healthy, hosts.getLast());
+            var plans = new SamplePlans(folder, state == State.HOST_DOWN ? healthy : facts);
+            var subject = facts.hosts().containsKey(hosts.getLast()) ? hosts.getLast() : hosts.getFirst();
+            for (var runbook : List.of("backup", "maintain", "upgrade-etcd", "rejoin", "add-member", "remove-member")) {
+                for (var problem : problems(plan(plans, facts, runbook, subject))) {
+                    for (var suggestion :
+                            SUGGESTION.matcher(problem.next()).results().toList()) {
+                        suggestions++;
+                        assertThat(suggestion.group().contains("--unreachable")).isEqualTo(state == State.HOST_DOWN);
+                        var member = Optional.ofNullable(suggestion.group(2))
+                                .filter(name -> !name.equals("HOST"))
+                                .orElse(hosts.getLast());
+                        if (plan(plans, facts, suggestion.group(1), member)
+                                instanceof Planner.Result.Refused(var why)) {
+                            refused.add(subject + ": " + runbook + " reports " + problem.code() + " and suggests "
+                                    + suggestion.group()
+                                    + "`, which reports "
+                                    + why.stream()
+                                            .filter(Problem::isError)
+                                            .map(Problem::code)
+                                            .distinct()
+                                            .toList());
+                        }
+                    }
+                }
+            }
+        }
+        assertThat(refused).isEmpty();
+        assertThat(suggestions).isPositive();
+    }
+
+    private static Planner.Result plan(SamplePlans plans, ClusterFacts facts, String runbook, String member)
+            throws IOException {
+        var values = switch (runbook) {
+            case "backup" -> List.of("to=/backups/etcd.db");
+            case "upgrade-etcd" -> List.of("version=3.5.30");
+            case "make-room" -> List.of(plans.snapshotValue());
+            case "maintain" -> List.<String>of();
+            default -> List.of("member=" + member);
+        };
+        return plans.without(facts, runbook + ".yml", values.toArray(String[]::new));
+    }
+
+    private static List<Problem> problems(Planner.Result result) {
+        return switch (result) {
+            case Planner.Result.Refused(var problems) -> problems;
+            case Planner.Result.Planned(var plan) -> plan.warnings();
+        };
+    }
+}
