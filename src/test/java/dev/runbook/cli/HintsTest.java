@@ -220,6 +220,9 @@ class HintsTest {
                 "etcd_data_dir",
                 "etcd_member",
                 "etcd_version",
+                // The group of workers, and a variable of kube-vip.
+                "kube_node",
+                "vip_interface",
                 // An option in the URL of an S3 store.
                 "kms_key");
         var wrong = new ArrayList<String>();

@@ -91,7 +91,8 @@ record Compensations(List<Undo> undos, Optional<Impossible> impossible) {
                         }
                     }
                 }));
-        return remains;
+        // Hosts that share a difference report it once.
+        return remains.stream().distinct().toList();
     }
 
     /** All that these actions could ever need, in the order in which it is done. */

@@ -233,8 +233,9 @@ class CertificateRenewalTest {
                 .isInstanceOfSatisfying(
                         RunOutcome.RolledBack.class,
                         outcome -> assertThat(outcome.remains())
-                                .isNotEmpty()
-                                .allMatch(line -> line.startsWith(API_SERVER + " keeps its renewed certificate")));
+                                .singleElement()
+                                .asString()
+                                .startsWith(API_SERVER + " keeps its renewed certificate"));
         assertThat(CONTROL_PLANE).map(host -> expiry(host, API_SERVER)).containsExactly(RENEWED, RENEWED, VALID);
         assertThat(expiry("cp1", KubeadmFiles.ADMIN)).isEqualTo(VALID);
     }
