@@ -38,6 +38,11 @@ public enum Consequence {
             "services of type LoadBalancer that were removed since",
             "they return, with new addresses",
             "check DNS records and firewalls that name the old ones"),
+    KUBEADM_CONFIG(
+            "kubeadm configuration that changed since",
+            "`kubeadm upgrade` will generate manifests from the earlier configuration",
+            "repeat the changes that the hosts keep, such as a raised quota, an etcd image or SANs (kubectl -n"
+                    + " kube-system edit configmap kubeadm-config)"),
     MACHINES(
             "machines that were created or removed since",
             "their controller may delete machines that run, or create new ones",

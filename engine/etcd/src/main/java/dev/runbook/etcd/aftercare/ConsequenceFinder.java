@@ -43,6 +43,10 @@ public final class ConsequenceFinder implements Consumer<KeyChange> {
         if (MACHINES.contains(object.resource()) && change.effect() != KeyChange.Effect.REVERTED) {
             add(Consequence.MACHINES, object);
         }
+        if (change.effect() == KeyChange.Effect.REVERTED
+                && change.key().endsWith("/configmaps/kube-system/kubeadm-config")) {
+            add(Consequence.KUBEADM_CONFIG, object);
+        }
         switch (change.effect()) {
             case DELETED -> deleted(change.key(), object);
             case RESTORED -> restored(change.key(), object);

@@ -21,6 +21,7 @@ class ConsequenceFinderTest {
     private static final String THEN = """
         minions/gone {}
         minions/stays {}
+        configmaps/kube-system/kubeadm-config {"data":{}}
         pods/webhooks/policy {"metadata":{"labels":{"app":"policy"}}}
         pods/webhooks/other {"metadata":{"labels":{"app":"other"}}}
         services/specs/webhooks/policy {"spec":{"selector":{"app":"policy"}}}
@@ -51,6 +52,7 @@ class ConsequenceFinderTest {
         """;
     private static final String PUT_SINCE = """
         minions/new {}
+        configmaps/kube-system/kubeadm-config {"data":{"ClusterConfiguration":"changed"}}
         pods/shop/web-1 {}
         pods/kube-system/etcd-new {"metadata":{"annotations":{"kubernetes.io/config.mirror":"6f1a"}}}
         jobs/shop/charge {"status":{"conditions":[{"type":"Complete","status":"True"}]}}
@@ -106,6 +108,7 @@ class ConsequenceFinderTest {
                             Consequence.VOLUMES_THAT_RETURN, List.of("deleted"),
                             Consequence.VOLUMES_WITHOUT_OBJECT, List.of("new"),
                             Consequence.LOAD_BALANCERS_THAT_RETURN, List.of("shop/door"),
+                            Consequence.KUBEADM_CONFIG, List.of("kube-system/kubeadm-config"),
                             Consequence.MACHINES, List.of("default/m1")));
         }
     }
