@@ -124,3 +124,4 @@ steps:
     when: host.name != inputs.leaves
     verify:
       etcd: true
+      writes: true

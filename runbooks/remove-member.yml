@@ -80,3 +80,4 @@ steps:
     when: host.name != inputs.member
     verify:
       etcd: true
+      writes: true

@@ -92,3 +92,11 @@ steps:
   - name: Verify that the kubelets reach the API
     hosts: etcd
     verify-kubelets:
+
+  # Under the alarm NOSPACE, /readyz passes although every write is rejected.
+  - name: Verify that etcd accepts writes
+    hosts: etcd
+    when: steps.certificates.renewed
+    verify:
+      etcd: false
+      writes: true

@@ -77,3 +77,9 @@ steps:
     verify:
       etcd: false
       api_server: true
+
+  # A restored database grows once clients write. If it reaches its quota, /readyz passes although every write is rejected.
+  - name: Verify that etcd accepts writes
+    verify:
+      etcd: false
+      writes: true

@@ -97,3 +97,9 @@ steps:
   # The API answers already. Nodes that the snapshot has and that no longer exist are named here, and nothing is changed.
   - name: Report what does not work with the restored cluster
     aftercare:
+
+  # A restored database grows once clients write. If it reaches its quota, /readyz passes although every write is rejected.
+  - name: Verify that etcd accepts writes
+    verify:
+      etcd: false
+      writes: true

@@ -76,3 +76,9 @@ steps:
     verify:
       etcd: false
       api_server: true
+
+  # Under the alarm NOSPACE, /readyz passes although every write is rejected.
+  - name: Verify that etcd accepts writes
+    verify:
+      etcd: false
+      writes: true

@@ -11,3 +11,4 @@ steps:
   - start-etcd:
   - verify:
   - commit:
+  - verify: {etcd: false, writes: true}

@@ -17,3 +17,4 @@ steps:
     hosts: kube_control_plane
   - verify: {etcd: false, api_server: true}
     hosts: kube_control_plane
+  - verify: {etcd: false, writes: true}

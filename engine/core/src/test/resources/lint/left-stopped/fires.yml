@@ -13,3 +13,4 @@ steps:
   - start-etcd:
   - verify:
   - commit:
+  - verify: {etcd: false, writes: true}

@@ -17,3 +17,4 @@ steps:
     hosts: kube_control_plane
   - wait-for: {url: "https://127.0.0.1:6443/readyz"}
     hosts: kube_control_plane
+  - verify: {etcd: false, writes: true}

@@ -217,6 +217,7 @@ public final class RunView implements RunObserver {
                                 .forEach(this::say));
                 outage.until().ifPresent(this::say);
                 say(style.green("Done.") + " Run " + run + " succeeded.");
+                proof.remainingAlarm().ifPresent(advice -> say("  next: " + advice));
                 yield ExitCode.DONE;
             }
             case RunOutcome.RolledBack _ -> {

@@ -8,6 +8,7 @@ import dev.runbook.journal.RunState.ActionStatus;
 import dev.runbook.journal.StepState;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Failure;
+import dev.runbook.model.Probe;
 import dev.runbook.model.Question;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
@@ -15,6 +16,7 @@ import dev.runbook.node.Claim;
 import dev.runbook.node.LockLost;
 import dev.runbook.node.NodeSet;
 import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.ProbeResult;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +36,8 @@ import java.util.concurrent.TimeoutException;
 final class Rollforward {
     /** How soon an interrupt is noticed while a question waits for its answer. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private static final Duration ALARM_TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeSet fleet;
     private final RunLog log;
@@ -340,8 +344,35 @@ final class Rollforward {
                     step.index(), step.name(), host, why.failure().summary())));
             return why;
         }
-        return new RunOutcome.Leftover(
-                host, step.name(), "do this step", Failure.of("not begun, because an earlier step failed here"));
+        return findAlarm(host, step)
+                .orElseGet(() -> new RunOutcome.Leftover(
+                        host,
+                        step.name(),
+                        "do this step",
+                        Failure.of("not begun, because an earlier step failed here")));
+    }
+
+    /**
+     * Performs the write check of a skipped step once, because an alarm is a likely cause of the earlier failure: an API server does
+     * not become ready while etcd rejects writes. The result is not journaled, so a resumed run repeats the check.
+     */
+    private Optional<RunOutcome.Leftover> findAlarm(String host, RunPlan.Step step) {
+        for (var action : step.actionsOn(host)) {
+            if (action instanceof Await await && await.probe() instanceof Probe.AcceptsWrites probe) {
+                try {
+                    if (fleet.node(host).check(probe, ALARM_TIMEOUT)
+                                    instanceof ProbeResult.DoesNotHold(var found, var forGood)
+                            && forGood) {
+                        return Optional.of(
+                                new RunOutcome.Leftover(host, step.name(), action.describe(), Failure.of(found)));
+                    }
+                } catch (NodeUnreachable e) {
+                    return Optional.of(new RunOutcome.Leftover(
+                            host, step.name(), "reach the host", Failure.of(String.valueOf(e.getMessage()))));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static RunOutcome.Leftover leftover(String host, RunPlan.Step step, Cause cause) {

@@ -59,6 +59,7 @@ final class IdleRules {
         var group = loaded.inventory().groups().get(LintScope.CONTROL_PLANE);
         var concerned = Stream.concat(
                         step.effects().needs().stream().map(Need::effect), step.effects().touched().stream())
+                .filter(effect -> effect != Effect.WRITES_VERIFIED)
                 .map(Effect::whose)
                 .collect(Collectors.toSet());
         return concerned.equals(Set.of(Whose.API_SERVERS))

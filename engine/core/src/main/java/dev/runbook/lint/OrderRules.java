@@ -130,9 +130,9 @@ final class OrderRules {
                         Rule.NOT_SWITCHED,
                         step.type() + " starts members on their old data, although new data is prepared" + hosts,
                         next);
-            case VERIFIED ->
+            case VERIFIED, WRITES_VERIFIED ->
                 at(step, Rule.NO_PROOF, step.type() + " runs before the restored members are verified" + hosts, next);
-            case CHECKED ->
+            case CHECKED, ALARMS_ACCEPTED ->
                 at(step, Rule.NOT_CHECKED, step.type() + " begins before every member is checked" + hosts, next);
             case SNAPSHOT_KEPT ->
                 at(
@@ -188,7 +188,14 @@ final class OrderRules {
                         at(step, Rule.COMMIT_MISSING, "members are switched here, and no step commits", next);
                     case SWITCHED ->
                         at(step, Rule.LEFT_UNUSED, "new data is prepared here, and no step switches to it", next);
-                    case MEMBER_STOPPED, API_STOPPED, CHECKED, SNAPSHOT_KEPT, NEW_DATA, VERIFIED ->
+                    case MEMBER_STOPPED,
+                            API_STOPPED,
+                            CHECKED,
+                            SNAPSHOT_KEPT,
+                            NEW_DATA,
+                            VERIFIED,
+                            ALARMS_ACCEPTED,
+                            WRITES_VERIFIED ->
                         at(step, Rule.LEFT_STOPPED, step.type() + " stops a service that no later step starts", next);
                 });
     }

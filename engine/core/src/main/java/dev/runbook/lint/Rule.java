@@ -146,6 +146,15 @@ public enum Rule {
             "After the commit, only a restore of an earlier snapshot returns the cluster to its former state."
                     + " Save a snapshot before the outage begins; with `if_possible: true` the run continues where no"
                     + " member answers."),
+    WRITES_NOT_VERIFIED(
+            "RB120",
+            Severity.WARNING,
+            Knows.RUNBOOK,
+            "no step verifies that etcd accepts writes at the end of the run",
+            "Under the alarm NOSPACE, etcd serves reads and the API server's `/readyz` passes, but every write is"
+                    + " rejected. A database can reach its quota during the run, for example just after a restore. End"
+                    + " every runbook that changes the control plane with `verify: {etcd: false, writes: true}` on the"
+                    + " hosts of the members."),
     MEMBER_LEFT_OUT(
             "RB201",
             Severity.ERROR,

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * @param minimumRevision the store's revision is this or higher
  * @param hash HashKV at exactly this revision
  * @param settled a leader is known, no alarm is raised but those in {@code tolerated}, no member is a learner
- * @param tolerated alarms that may be raised, as {@code NOSPACE 8e9e05c52164694d}; empty for none
+ * @param tolerated alarms that may be raised, as {@link Alarms#unexpected} takes them; empty for none
  */
 public record ExpectedMember(
         Optional<String> memberId,

@@ -161,6 +161,24 @@ public sealed interface Probe {
     }
 
     /**
+     * No alarm is raised, and the member accepts a write. The write changes no key, no revision and no HashKV.
+     *
+     * @param accepted alarms that existed before the run, as {@link Alarms#unexpected} takes them. While one of them is raised, the
+     *     probe holds with a reservation that says how to clear the alarm.
+     */
+    record AcceptsWrites(EtcdAccess access, List<String> accepted) implements Tunnelled {
+        public AcceptsWrites {
+            accepted = List.copyOf(accepted);
+        }
+
+        @Override
+        public String describe() {
+            return "the member at " + access.url() + " has no alarm and accepts a write"
+                    + (accepted.isEmpty() ? "" : ", unless " + String.join(" or ", accepted) + " is still raised");
+        }
+    }
+
+    /**
      * A member runs a release of etcd.
      *
      * @param cluster the cluster's version as MAJOR.MINOR, if it matters: it follows once every member runs the release

@@ -1,5 +1,6 @@
 package dev.runbook.node;
 
+import dev.runbook.model.Alarms;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,12 @@ final class LeaseCheck {
 
     /** Names who has not, and what to do about each, in one line; holds with a reservation where there are no leases at all. */
     static ProbeResult look(MemberReader member, long since) throws MemberUnreachable {
+        var alarms = member.alarms();
+        if (!alarms.isEmpty()) {
+            // Renewing a lease is a write, so waiting cannot help, and no kubelet or controller is at fault.
+            return new ProbeResult.Holds(Optional.of(
+                    "no lease can be renewed because " + Alarms.describe(alarms) + "; " + Alarms.remedy(alarms)));
+        }
         var found = new ArrayList<String>();
         var nodeLeases = revisions(member, NODE_LEASES);
         var known = revisions(member, NODES).keySet();

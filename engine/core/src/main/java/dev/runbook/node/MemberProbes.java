@@ -2,6 +2,7 @@ package dev.runbook.node;
 
 import dev.runbook.etcd.config.start.EtcdRelease;
 import dev.runbook.etcd.metrics.MetricsPage;
+import dev.runbook.model.Alarms;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.ExpectedMember;
 import dev.runbook.model.Probe;
@@ -65,13 +66,27 @@ public final class MemberProbes {
         if (status.learner() || member.members().stream().anyMatch(MemberReader.Member::learner)) {
             found.add("a member is a learner");
         }
-        var alarms = member.alarms().stream()
-                .filter(alarm -> !tolerated.contains(alarm))
-                .toList();
+        var alarms = Alarms.unexpected(member.alarms(), tolerated);
         if (!alarms.isEmpty()) {
             found.add("alarms are raised: " + String.join(", ", alarms));
         }
         return found;
+    }
+
+    /** Checks the alarms, then writes. An alarm never clears by itself, so an unexpected alarm ends the wait at once. */
+    public ProbeResult acceptsWrites(Probe.AcceptsWrites probe) throws NodeUnreachable, MemberUnreachable {
+        try (var member = members.open(probe.access())) {
+            var alarms = member.alarms();
+            if (alarms.isEmpty()) {
+                // A database at its quota rejects this write and raises NOSPACE, which the next attempt reports.
+                member.probeWrite();
+                return new ProbeResult.Holds();
+            }
+            var cause = " because " + Alarms.describe(alarms) + "; " + Alarms.remedy(alarms);
+            return Alarms.unexpected(alarms, probe.accepted()).isEmpty()
+                    ? new ProbeResult.Holds(Optional.of("etcd still rejects writes" + cause))
+                    : new ProbeResult.DoesNotHold("etcd rejects writes" + cause, true);
+        }
     }
 
     /** Cluster ID, leader and HashKV are the same on all of them, HashKV as far as it can be compared. */

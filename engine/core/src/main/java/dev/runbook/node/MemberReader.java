@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** Reads one etcd member; changes nothing. Every call has a deadline of its own. */
+/** Queries one etcd member and never changes a key. Every call has a deadline of its own. */
 public interface MemberReader extends AutoCloseable {
     Status status() throws MemberUnreachable;
 
@@ -18,6 +18,9 @@ public interface MemberReader extends AutoCloseable {
 
     /** Alarms raised, as {@code NOSPACE 8e9e05c52164694d}. Needs quorum. */
     List<String> alarms() throws MemberUnreachable;
+
+    /** Performs a write that leaves no key and no revision behind. Throws if the member rejects the write. */
+    void probeWrite() throws MemberUnreachable;
 
     /** Keys under a prefix, without their values, as this member sees them, at most {@code limit}. */
     List<String> keys(String prefix, int limit) throws MemberUnreachable;

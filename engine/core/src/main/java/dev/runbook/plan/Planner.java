@@ -13,6 +13,7 @@ import dev.runbook.model.Problem;
 import dev.runbook.model.Question;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
+import dev.runbook.step.Effect;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.NeededFacts;
 import dev.runbook.step.RunIdentity;
@@ -21,6 +22,7 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -58,6 +60,9 @@ public final class Planner {
     private final Map<String, NodeState> states = new HashMap<>();
     /** Outputs by step id, then host, then name. */
     private final Map<String, Map<String, Map<String, Object>>> outputs = new LinkedHashMap<>();
+
+    /** Effects of the steps that are planned so far. */
+    private final Set<Effect> earlier = EnumSet.noneOf(Effect.class);
 
     private final List<Problem> problems = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
@@ -208,6 +213,11 @@ public final class Planner {
         for (var each : scopes.entrySet()) {
             commits |= onHost(step, names, each.getKey(), each.getValue(), plans);
         }
+        if (!scopes.isEmpty()) {
+            var effects = step.call().effects(loaded.inputs());
+            earlier.addAll(effects.sets());
+            earlier.removeAll(effects.clears());
+        }
         return new PlannedStep(
                 index,
                 step.name(),
@@ -230,7 +240,17 @@ public final class Planner {
 
     private boolean onHost(Step step, List<String> names, String host, Scope scope, Map<String, HostPlan> plans) {
         var context = new PlanningContext(
-                host, names, predicted, site, states, run, snapshots, files, later.on(host, position), step.timeout());
+                host,
+                names,
+                predicted,
+                site,
+                states,
+                run,
+                snapshots,
+                files,
+                Set.copyOf(earlier),
+                later.on(host, position),
+                step.timeout());
         return switch (StepPlanning.plan(step.call(), scope, context)) {
             case StepPlan.Refused(var why) -> {
                 refuse(why);

@@ -24,12 +24,18 @@ record PlanningContext(
         RunIdentity run,
         Snapshots snapshots,
         LocalFiles files,
+        Set<Effect> earlierEffects,
         Set<Effect> laterEffects,
         Optional<Duration> timeout)
         implements StepContext {
     @Override
     public NodeState stateOf(String host) {
         return states.getOrDefault(host, NodeState.unknown());
+    }
+
+    @Override
+    public boolean earlier(Effect effect) {
+        return earlierEffects.contains(effect);
     }
 
     @Override

@@ -19,6 +19,10 @@ public enum Effect {
     SWITCHED(Whose.MEMBERS),
     /** The running member is verified to be the predicted one. */
     VERIFIED(Whose.MEMBERS),
+    /** The operator has been warned of the alarms that are raised before the run, so they do not fail a verification. */
+    ALARMS_ACCEPTED(Whose.CLUSTER),
+    /** The cluster is verified to have no alarm and to accept a write. */
+    WRITES_VERIFIED(Whose.CLUSTER),
     /** From here on the run cannot roll back. */
     COMMITTED(Whose.CLUSTER);
 

@@ -44,6 +44,9 @@ public interface StepContext {
     /** Whether a later step of the runbook has this effect on this host, whatever the facts. */
     boolean later(Effect effect);
 
+    /** Returns whether an earlier step of the plan has set this effect on any host, and no step has cleared it since. */
+    boolean earlier(Effect effect);
+
     /** The step's own {@code timeout}, or the type's default. */
     Duration timeoutOr(Duration usual);
 

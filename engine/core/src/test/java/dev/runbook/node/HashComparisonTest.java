@@ -44,6 +44,11 @@ class HashComparisonTest {
         }
 
         @Override
+        public void probeWrite() {
+            throw new AssertionError("a comparison must not write");
+        }
+
+        @Override
         public List<String> alarms() {
             return List.of();
         }

@@ -217,12 +217,19 @@ class RefusalsTest {
     @Test
     void theSnapshotIsComparedWithEveryMembersQuota() throws IOException {
         assertThat(quota("", 2L << 30)).containsExactly("ERROR", "ERROR", "ERROR");
-        assertThat(quota("0", (2L << 30) - 1)).containsExactly("WARNING", "WARNING", "WARNING");
-        assertThat(quota("0", 1_900_000_000L)).isEmpty();
+        assertThat(quota("0", 1_900_000_000L)).containsExactly("WARNING", "WARNING", "WARNING");
+        assertThat(quota("0", 1_700_000_000L)).isEmpty();
         assertThat(quota("-1", 1L << 40)).isEmpty();
-        assertThat(quota("8_589_934_592", 7L << 30)).isEmpty();
+        assertThat(quota("8_589_934_592", 6L << 30)).isEmpty();
         assertThat(quota("8589934592", 8L << 30)).containsExactly("ERROR", "ERROR", "ERROR");
-        assertThat(quota("0x100000", 950_000)).containsExactly("WARNING", "WARNING", "WARNING");
+        assertThat(quota("0x100000", 500_000)).isEmpty();
+    }
+
+    @Test
+    void refusesSnapshotThatLeavesNoRoomToGrow() throws IOException {
+        assertThat(quota("25165824", 18_700_000)).containsExactly("ERROR", "ERROR", "ERROR");
+        assertThat(quota("50331648", 18_700_000)).isEmpty();
+        assertThat(quota("0", 2_100_000_000L)).containsExactly("ERROR", "ERROR", "ERROR");
     }
 
     private List<String> quota(String flag, long used) throws IOException {

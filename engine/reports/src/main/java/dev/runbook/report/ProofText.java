@@ -22,6 +22,7 @@ public final class ProofText {
     private final Map<Integer, Map<String, List<Action>>> intended = new HashMap<>();
     private final Set<String> proven = new LinkedHashSet<>();
     private final List<String> kept = new ArrayList<>();
+    private Optional<String> remainingAlarm = Optional.empty();
     private final RehearsalTime rehearsal = new RehearsalTime();
 
     public void accept(RunEvent event) {
@@ -33,6 +34,9 @@ public final class ProofText {
         } else if (event instanceof RunEvent.ActionEnded ended && ended.result().succeeded()) {
             prove(ended.host(), action(ended), ended.result());
             keep(ended.host(), action(ended));
+            if (isWriteCheck(action(ended)) && ended.result() instanceof ActionResult.Done(var _, var note)) {
+                remainingAlarm = note;
+            }
             rehearsal.accept(ended, action(ended)).ifPresent(proven::add);
         }
     }
@@ -45,6 +49,15 @@ public final class ProofText {
                 ? note.map(text -> Problem.on(ended.host(), "verified-with-reservation", text, "")
                         .asWarning())
                 : Optional.empty();
+    }
+
+    /** Returns the advice for an accepted alarm that the last write check still found, if any. */
+    public Optional<String> remainingAlarm() {
+        return remainingAlarm;
+    }
+
+    private static boolean isWriteCheck(Action action) {
+        return action instanceof Await await && await.probe() instanceof Probe.AcceptsWrites;
     }
 
     private Action action(RunEvent.ActionEnded ended) {
@@ -77,7 +90,8 @@ public final class ProofText {
                     ? note.map(text -> "; but " + text).orElse("")
                     : "";
             // What only reports was not found to be so, and is told where the step ends.
-            if (but.isEmpty() || !(probe.isAdvisory() || probe instanceof Probe.MembersCompared)) {
+            if (but.isEmpty()
+                    || !(probe.isAdvisory() || probe instanceof Probe.MembersCompared || isWriteCheck(action))) {
                 proven.add(host + ": " + probe.describe() + but);
             }
         }

@@ -23,6 +23,7 @@ public final class Shapes {
     private static final Map<Class<?>, Shape> SCALARS = Map.of(
             String.class, new Shape.StringShape(),
             boolean.class, new Shape.BooleanShape(),
+            Boolean.class, new Shape.BooleanShape(),
             int.class, new Shape.IntegerShape(true),
             long.class, new Shape.IntegerShape(false),
             Duration.class, new Shape.DurationShape(),

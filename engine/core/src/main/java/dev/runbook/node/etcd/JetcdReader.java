@@ -80,6 +80,15 @@ final class JetcdReader implements MemberReader {
     }
 
     @Override
+    public void probeWrite() throws MemberUnreachable {
+        try {
+            reader.probeWrite();
+        } catch (EtcdFailure e) {
+            throw Silences.of(e);
+        }
+    }
+
+    @Override
     public List<String> keys(String prefix, int limit) throws MemberUnreachable {
         return answer(() -> reader.listKeys(ByteString.copyFromUtf8(prefix), Consistency.LOCAL)).stream()
                 .limit(limit)

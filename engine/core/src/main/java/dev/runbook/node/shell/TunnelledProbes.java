@@ -25,6 +25,7 @@ final class TunnelledProbes {
         try {
             return switch (probe) {
                 case Probe.MemberIs(var access, var expected) -> result(probes.memberIs(access, expected));
+                case Probe.AcceptsWrites writes -> probes.acceptsWrites(writes);
                 case Probe.MemberRuns runs -> result(probes.memberRuns(runs));
                 case Probe.CanRollBack still -> probes.canRollBack(still);
                 case Probe.MembersAgree(var all) -> probes.membersAgree(all);

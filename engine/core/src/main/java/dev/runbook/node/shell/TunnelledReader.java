@@ -72,6 +72,14 @@ final class TunnelledReader implements MemberReader {
     }
 
     @Override
+    public void probeWrite() throws MemberUnreachable {
+        explaining(() -> {
+            reader.probeWrite();
+            return true;
+        });
+    }
+
+    @Override
     public List<String> keys(String prefix, int limit) throws MemberUnreachable {
         return explaining(() -> reader.keys(prefix, limit));
     }

@@ -1,12 +1,18 @@
 package dev.runbook.steps.disarm;
 
+import dev.runbook.model.Probe;
+import dev.runbook.model.action.Await;
+import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.MaintenanceAction;
-import dev.runbook.model.action.MembershipAction;
+import dev.runbook.step.Effect;
+import dev.runbook.step.Effects;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
+import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.rolling.ServingMember;
+import java.time.Duration;
 import java.util.List;
 
 /** Lets a cluster take writes again that has raised the alarm NOSPACE. */
@@ -18,7 +24,14 @@ public final class Disarm extends NamedStepType<Disarm.Parameters> {
         super(
                 "disarm",
                 Parameters.class,
-                "Disarms the alarm NOSPACE and no other one, and proves that a write passes at every member.");
+                "Disarms the alarm NOSPACE and no other alarm, and verifies that every member accepts a write.");
+    }
+
+    @Override
+    public Effects effects(WrittenParameter parameters) {
+        return Effects.of(Effects.Nature.CHANGES)
+                .clearing(Effect.ALARMS_ACCEPTED)
+                .setting(Effect.WRITES_VERIFIED);
     }
 
     @Override
@@ -30,13 +43,14 @@ public final class Disarm extends NamedStepType<Disarm.Parameters> {
                     if (serving.isFull()) {
                         actions.add(new MaintenanceAction.DisarmNoSpace(own));
                     }
-                    // Each member compares a write with its own database.
+                    // Each member checks a write against the size of its own database.
                     for (var member : serving.cluster()
                             .through(serving.member(), own.etcdctl())
                             .members()) {
-                        actions.add(new MaintenanceAction.TryWrite(
-                                new MembershipAction.Through(own.etcdctl(), List.of(member)),
-                                ServingMember.SLOWEST_WRITE));
+                        actions.add(new Await(
+                                new Probe.AcceptsWrites(member, List.of()),
+                                context.timeoutOr(Duration.ofMinutes(1)),
+                                Direction.FORWARD));
                     }
                     return StepPlan.Planned.of(actions.list());
                 }));

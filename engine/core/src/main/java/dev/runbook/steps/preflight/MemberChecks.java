@@ -4,7 +4,9 @@ import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.PeerUrls;
+import dev.runbook.model.Alarms;
 import dev.runbook.model.Problem;
+import dev.runbook.step.Effect;
 import dev.runbook.step.StepContext;
 import dev.runbook.steps.shared.MembershipWarnings;
 import dev.runbook.steps.shared.NoMember;
@@ -61,7 +63,10 @@ final class MemberChecks {
                                 context.host(),
                                 "alarm",
                                 "alarm " + alarm + " is raised",
-                                "a restored cluster has no alarm unless the snapshot has it too")
+                                context.later(Effect.NEW_DATA)
+                                        ? "a restored cluster has no alarm unless the snapshot has it too"
+                                        : "etcd rejects writes until the alarm is cleared; after this run, "
+                                                + Alarms.remedy(List.of(alarm)))
                         .asWarning())
                 .toList();
     }

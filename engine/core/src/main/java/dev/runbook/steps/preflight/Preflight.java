@@ -54,7 +54,7 @@ public final class Preflight extends NamedStepType<Preflight.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Nature.OBSERVES).setting(Effect.CHECKED);
+        return Effects.of(Nature.OBSERVES).setting(Effect.CHECKED, Effect.ALARMS_ACCEPTED);
     }
 
     @Override

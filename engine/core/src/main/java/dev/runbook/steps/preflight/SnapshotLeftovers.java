@@ -1,6 +1,7 @@
 package dev.runbook.steps.preflight;
 
 import dev.runbook.etcd.config.start.Quota;
+import dev.runbook.etcd.metrics.Metric;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.Problem;
 import dev.runbook.step.SnapshotFacts;
@@ -14,29 +15,47 @@ import java.util.Optional;
 
 /** Checks of what a snapshot brings into the restored cluster beside its keys. */
 final class SnapshotLeftovers {
-    private static final int WARNING_PERCENT = 90;
+    private static final double WARNING_RATIO = 0.8;
+
+    /**
+     * Growth of a database with large values, in bytes. Each commit copies the last leaf of the key bucket, which bbolt does not split
+     * below five values of up to 1.5 MiB, and about three copies exist until their pages are reused. A snapshot of 18.7 MB with values
+     * of 0.9 MB grew by 9 MB within a minute.
+     */
+    private static final long LEAF_COPIES = 18L << 20;
+
+    /** Part of the snapshot's size that is reserved for the history that clients write before the first compaction. */
+    private static final double HISTORY_RATIO = 0.05;
 
     private SnapshotLeftovers() {}
 
-    /** etcd compares the whole database with its quota at each write, not at its start: a proof would pass. */
+    /** Checks that the restored database has room to grow. etcd checks the quota at each write, so a full database starts normally. */
     static Optional<Problem> quota(StepContext context, MemberFacts member, SnapshotFacts snapshot) {
         var quota = Quota.of(Optional.ofNullable(member.flags().get("quota-backend-bytes")));
-        if (quota.isEmpty() || snapshot.usedBytes() < quota.getAsLong() / 100 * WARNING_PERCENT) {
+        if (quota.isEmpty()) {
             return Optional.empty();
         }
-        boolean above = snapshot.usedBytes() >= quota.getAsLong();
+        long size = snapshot.usedBytes();
+        long grown = size + Math.max(Math.min(size, LEAF_COPIES), (long) (HISTORY_RATIO * size));
+        boolean tooSmall = grown >= quota.getAsLong();
+        if (!tooSmall && size < WARNING_RATIO * quota.getAsLong()) {
+            return Optional.empty();
+        }
+        long enoughMib = Math.ceilDiv(Math.max(grown, (long) (size / WARNING_RATIO)), 1 << 20) + 1;
         var found = Problem.on(
                 context.host(),
                 "quota-too-small",
-                "the snapshot has " + snapshot.usedBytes() + " bytes in use, and the member's quota is "
-                        + quota.getAsLong() + " bytes"
+                "the restored database starts at " + Metric.format((double) size) + " and can grow to "
+                        + Metric.format((double) grown) + " within minutes, and the member's quota is "
+                        + Metric.format((double) quota.getAsLong())
                         + (member.flags().containsKey("quota-backend-bytes") ? "" : " (etcd's default)")
-                        + (above
-                                ? ": the restored cluster would serve, and refuse every write with NOSPACE"
-                                : ": writes would soon be refused with NOSPACE"),
-                "raise --quota-backend-bytes on every member (etcd's largest recommended value is 8 GiB), or use a"
-                        + " snapshot that was saved after a compaction and defragmentation");
-        return Optional.of(above ? found : found.asWarning());
+                        + (tooSmall ? ", so etcd would" : ", so etcd may soon") + " reject every write with NOSPACE",
+                "raise the quota first: while every member is up, run `runbook apply make-room -i INVENTORY -e"
+                        + " quota_mib="
+                        + enoughMib + "`; otherwise set --quota-backend-bytes=" + (enoughMib << 20)
+                        + " in every member's configuration"
+                        + (enoughMib << 20 > Quota.RECOMMENDED_MAXIMUM ? " (etcd recommends at most 8 GiB)" : ""));
+        return Optional.of(tooSmall ? found : found.asWarning());
     }
 
     /** Of the file, so the same for every host. */

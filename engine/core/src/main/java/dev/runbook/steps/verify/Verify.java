@@ -62,6 +62,11 @@ public final class Verify extends NamedStepType<Verify.Parameters> {
             @Doc("Verify that the API server answers /readyz on this host's own address.") @Default("false")
             boolean apiServer,
 
+            @Doc("Verify that no alarm is raised and that the member accepts a write, which changes no key and no"
+                    + " revision. By default, every step that verifies all members or the API server does so, except"
+                    + " between a restore and its commit. An alarm that preflight has reported is only a warning.")
+            Optional<Boolean> writes,
+
             @Doc("Keys that must exist in etcd, such as /registry/namespaces/default.")
             List<String> present,
 
@@ -100,7 +105,22 @@ public final class Verify extends NamedStepType<Verify.Parameters> {
         } else if (!parameters.field("metrics").items().isEmpty()) {
             effects = effects.needing(Need.not(Effect.MEMBER_STOPPED));
         }
+        if (verifiesWrites(parameters)) {
+            effects = effects.setting(Effect.WRITES_VERIFIED);
+        }
+        if (parameters.field("writes").is(true)) {
+            effects = effects.needing(Need.not(Effect.MEMBER_STOPPED));
+        }
         return parameters.field("api_server").is(true) ? effects.needing(Need.not(Effect.API_STOPPED)) : effects;
+    }
+
+    private static boolean verifiesWrites(WrittenParameter parameters) {
+        if (!(parameters.field("writes") instanceof WrittenParameter.Absent)) {
+            return !parameters.field("writes").is(false);
+        }
+        return parameters.field("api_server").is(true)
+                || (!parameters.field("etcd").is(false)
+                        && !parameters.field("members").is(Members.QUORUM));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.runbook.steps.verify;
 
 import dev.runbook.facts.LiveMember;
 import dev.runbook.facts.MemberFacts;
+import dev.runbook.model.Alarms;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.ExpectedMember;
 import dev.runbook.model.Probe;
@@ -9,6 +10,7 @@ import dev.runbook.model.Problem;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
+import dev.runbook.step.Effect;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.ApiServerAddress;
@@ -76,12 +78,42 @@ final class VerifyPlanning {
             member.map(configured -> MemberLimits.of(configured, parameters.metrics()))
                     .ifPresent(actions::add);
         }
+        member.filter(this::verifiesWrites)
+                .ifPresent(found -> await(new Probe.AcceptsWrites(found.access(), acceptedAlarms(found))));
         if (parameters.apiServer()) {
             ApiServerAddress.of(context.facts()).ifPresent(api -> await(api.ready()));
         }
         return actions.isEmpty() && notes.isEmpty()
                 ? StepPlan.Planned.nothing("neither a member nor an API server is configured here")
                 : new StepPlan.Planned(actions, Map.of(), notes, List.of(), warnings, false);
+    }
+
+    /**
+     * Returns whether this step writes. By default it does not write before the commit of a restore: a restored database that is too
+     * full would be rolled back, although the operator has accepted its size and can free space only after the restore.
+     */
+    private boolean verifiesWrites(MemberFacts member) {
+        boolean verifiesService =
+                parameters.apiServer() || (parameters.etcd() && parameters.members() == Verify.Members.ALL);
+        boolean uncommittedRestore = RestoredMember.on(context, member).isPresent() && context.later(Effect.COMMITTED);
+        return parameters
+                .writes()
+                .orElse(verifiesService
+                        && !uncommittedRestore
+                        && MemberSilence.cannotBeAsked(context.facts()).isEmpty());
+    }
+
+    /** Returns the alarms that the plan has accepted: those of the restored snapshot, or those that preflight has reported. */
+    private List<String> acceptedAlarms(MemberFacts member) {
+        if (!context.earlier(Effect.ALARMS_ACCEPTED)) {
+            return List.of();
+        }
+        return Alarms.accepting(RestoredMember.on(context, member)
+                .map(restored -> restored.alarms().orElse(List.of()))
+                .orElseGet(() -> context.cluster()
+                        .answers()
+                        .flatMap(answer -> answer.alarms().stream())
+                        .toList()));
     }
 
     /** What is known now: that would come out in an outage, or keep a backup from being made. */
@@ -208,7 +240,7 @@ final class VerifyPlanning {
                         + "; the cluster refuses writes until `etcdctl alarm disarm`");
             }
         } else {
-            await(new Probe.MemberIs(member.access(), expected(member)));
+            await(new Probe.MemberIs(member.access(), expected(member).tolerating(acceptedAlarms(member))));
         }
         // Once for all members: each was queried alone, this compares their answers.
         var configured = context.stepHosts().stream()

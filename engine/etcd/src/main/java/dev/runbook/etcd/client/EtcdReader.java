@@ -10,6 +10,9 @@ import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.HashKVRequest;
 import io.etcd.jetcd.api.HashKVResponse;
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.RangeRequest;
@@ -34,7 +37,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A read-only client of one member.
+ * A client of one member that never changes a key.
  *
  * <p>Every call ends by its deadline, with a result or an {@link EtcdFailure}. No call waits for a member to start, and no
  * call is retried. Several threads may use it.
@@ -46,6 +49,9 @@ public final class EtcdReader implements AutoCloseable {
     private static final int SLOWEST_HASHED_BYTES_PER_SECOND = 20_000_000;
     /** {@code hash_revision} of HashKVResponse, since 3.6 (etcd: api/etcdserverpb/rpc.proto). */
     private static final int HASH_REVISION = 4;
+
+    /** A lease that could not be revoked expires after this time. */
+    private static final int PROBE_LEASE_SECONDS = 30;
 
     private final MemberChannels.Open connection;
     private final ManagedChannel channel;
@@ -169,6 +175,21 @@ public final class EtcdReader implements AutoCloseable {
                 () -> timed(MaintenanceGrpc.newBlockingStub(channel)).alarm(request).getAlarmsList().stream()
                         .map(alarm -> Alarm.of(new MemberId(alarm.getMemberID()), alarm.getAlarmValue()))
                         .toList());
+    }
+
+    /**
+     * Grants a lease and revokes it. Like a put, a grant needs a quorum, is checked against the quota and is rejected under an alarm
+     * (etcd: server/etcdserver/api/v3rpc/quota.go, applierV3Capped). Unlike a put, it changes neither the revision nor HashKV.
+     */
+    public void probeWrite() throws EtcdFailure {
+        var grant = LeaseGrantRequest.newBuilder().setTTL(PROBE_LEASE_SECONDS).build();
+        long lease = query(
+                0,
+                () -> timed(LeaseGrpc.newBlockingStub(channel))
+                        .leaseGrant(grant)
+                        .getID());
+        var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
+        query(0, () -> timed(LeaseGrpc.newBlockingStub(channel)).leaseRevoke(revoke));
     }
 
     /** One key; empty when the store does not have it. */

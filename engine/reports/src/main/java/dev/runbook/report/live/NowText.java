@@ -89,6 +89,8 @@ final class NowText {
             case Probe.ProgramSucceeds program -> "waiting until `" + String.join(" ", program.argv()) + "` succeeds";
             case Probe.MemberIs member ->
                 "waiting for the member at " + member.access().url() + " to be as predicted";
+            case Probe.AcceptsWrites member ->
+                "trying a write at " + member.access().url();
             case Probe.RaftSnapshotSaved _ -> "looking at the member's raft snapshot";
             case Probe.NoV2Keys _, Probe.NoV2Requests _ -> "checking for data of the v2 API";
             case Probe.ProgramVersion program -> "starting " + program.path() + " to see its release";

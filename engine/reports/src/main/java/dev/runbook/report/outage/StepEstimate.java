@@ -153,6 +153,7 @@ final class StepEstimate {
             case Probe.ApiServes _ -> API_SERVER_SERVES;
             case Probe.HttpsOk _ -> API_SERVER_READY;
             case Probe.MemberIs _,
+                    Probe.AcceptsWrites _,
                     Probe.MemberRuns _,
                     Probe.MembersAgree _,
                     Probe.MembersCompared _,

@@ -125,11 +125,7 @@ final class SimActions {
         if (!alarms.stream().allMatch(alarm -> alarm.startsWith("NOSPACE"))) {
             return SimTree.refused("the alarm CORRUPT is raised, and would be disarmed too");
         }
-        var cluster = node.cluster();
-        cluster.members()
-                .values()
-                .forEach(member ->
-                        cluster.keep(member.id(), cluster.store(member).disarmed()));
+        node.cluster().setAlarms(List.of());
         return alarms.isEmpty() ? SimTree.already() : SimTree.done();
     }
 

@@ -121,6 +121,13 @@ public final class SimCluster {
                 _ -> new SimStore("3.5.0", List.of(), List.of(), new SimStore.Origin.Nothing(1), List.of()));
     }
 
+    /** Replaces the alarms of the running members, each written as {@code NOSPACE 8e9e05c52164694d}. */
+    public void setAlarms(List<String> alarms) {
+        synchronized (this) {
+            members.values().forEach(member -> keep(member.id(), store(member).withAlarms(alarms)));
+        }
+    }
+
     /** Writes a key through the members that run, as a client would; false when they have no quorum. */
     public boolean put(String key, String value) {
         synchronized (this) {

@@ -112,6 +112,14 @@ final class SimMemberReader implements MemberReader {
     }
 
     @Override
+    public void probeWrite() throws MemberUnreachable {
+        var alarms = alarms();
+        if (!alarms.isEmpty()) {
+            throw new MemberUnreachable(access.url() + ": the write is rejected under alarm " + alarms.getFirst());
+        }
+    }
+
+    @Override
     public List<String> keys(String prefix, int limit) throws MemberUnreachable {
         synchronized (cluster) {
             return store().keys(prefix).keySet().stream().limit(limit).toList();

@@ -85,6 +85,7 @@ final class SimProbes {
         try {
             return switch (probe) {
                 case Probe.MemberIs(var access, var expected) -> result(members.memberIs(access, expected));
+                case Probe.AcceptsWrites writes -> members.acceptsWrites(writes);
                 case Probe.MemberRuns runs -> result(members.memberRuns(runs));
                 case Probe.CanRollBack still -> members.canRollBack(still);
                 case Probe.MembersAgree(var all) -> members.membersAgree(all);
@@ -153,8 +154,12 @@ final class SimProbes {
             case Probe.ContainerGone(var name) -> time.settled(host + name);
             case Probe.ContainerRunning(var name) -> time.settled(host + name);
             case Probe.CanRollBack _ -> Duration.ZERO;
-            case Probe.MemberIs _, Probe.MemberRuns _, Probe.KeyPresence _, Probe.KeyCount _, Probe.WithinLimits _ ->
-                time.settled(host + SimServices.MEMBER);
+            case Probe.MemberIs _,
+                    Probe.AcceptsWrites _,
+                    Probe.MemberRuns _,
+                    Probe.KeyPresence _,
+                    Probe.KeyCount _,
+                    Probe.WithinLimits _ -> time.settled(host + SimServices.MEMBER);
             case Probe.MembersAgree _, Probe.MembersCompared _ ->
                 node.cluster().members().keySet().stream()
                         .map(other -> time.settled(other + "/" + SimServices.MEMBER))

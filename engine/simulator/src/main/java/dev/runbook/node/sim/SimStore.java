@@ -53,8 +53,8 @@ record SimStore(
         return writes.isEmpty() ? origin.revision() : writes.getLast().revision();
     }
 
-    SimStore disarmed() {
-        return new SimStore(version, members, List.of(), origin, writes);
+    SimStore withAlarms(List<String> raised) {
+        return new SimStore(version, members, raised, origin, writes);
     }
 
     SimStore put(String key, String value) {

@@ -6,6 +6,9 @@ import java.util.OptionalLong;
 
 /** How large a member lets its database grow (etcd: server/storage/quota.go). */
 public final class Quota {
+    /** The largest quota that etcd recommends, in bytes. */
+    public static final long RECOMMENDED_MAXIMUM = 8L << 30;
+
     private static final long USUAL = 2L << 30;
 
     private Quota() {}

@@ -1,0 +1,95 @@
+package dev.runbook.node.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.etcd.client.LocalEtcd;
+import dev.runbook.model.ActionResult;
+import dev.runbook.model.Connection;
+import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.Probe;
+import dev.runbook.model.action.Await;
+import dev.runbook.model.action.Direction;
+import dev.runbook.node.Batch;
+import dev.runbook.node.Claim;
+import dev.runbook.node.Node;
+import dev.runbook.node.ProbeResult;
+import dev.runbook.node.open.NodeFactory;
+import dev.runbook.node.shell.script.ShellSettings;
+import dev.runbook.node.ssh.SshSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The write check against a real etcd. */
+@Timeout(120)
+class WriteProbeTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void leavesNoKeyLeaseOrRevisionBehind() throws Exception {
+        try (var etcd = start();
+                var node = node()) {
+            etcd.etcdctl("put", "/registry/a", "1");
+            var before = etcd.etcdctl("endpoint", "hashkv", "-w", "json");
+
+            assertThat(node.check(new Probe.AcceptsWrites(access(etcd), List.of()), TIMEOUT))
+                    .isEqualTo(new ProbeResult.Holds());
+
+            assertThat(etcd.etcdctl("endpoint", "hashkv", "-w", "json")).isEqualTo(before);
+            assertThat(etcd.etcdctl("lease", "list")).contains("found 0 leases");
+        }
+    }
+
+    @Test
+    void findsAFullDatabaseThatHasNoAlarmYet() throws Exception {
+        try (var etcd = start("--quota-backend-bytes=4096");
+                var node = node()) {
+            assertThat(etcd.etcdctl("alarm", "list")).isBlank();
+            node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
+            var wait = new Await(new Probe.AcceptsWrites(access(etcd), List.of()), TIMEOUT, Direction.FORWARD);
+
+            var result = node.perform(new Batch("r1", 1, 1, List.of(wait)), (_, _) -> {})
+                    .results()
+                    .getFirst();
+
+            assertThat(result)
+                    .isInstanceOfSatisfying(
+                            ActionResult.Failed.class,
+                            failed -> assertThat(failed.failure().summary())
+                                    .startsWith("etcd rejects writes because alarm NOSPACE")
+                                    .contains("runbook apply make-room"));
+            assertThat(reservation(node, new Probe.AcceptsWrites(access(etcd), List.of("NOSPACE"))))
+                    .startsWith("etcd still rejects writes");
+            assertThat(reservation(node, new Probe.LeasesRenewed(access(etcd), 1)))
+                    .startsWith("no lease can be renewed because alarm NOSPACE")
+                    .doesNotContain("kubelet");
+        }
+    }
+
+    private static String reservation(Node node, Probe probe) throws Exception {
+        return ((ProbeResult.Holds) node.check(probe, TIMEOUT)).reservation().orElseThrow();
+    }
+
+    private LocalEtcd start(String... flags) throws Exception {
+        return LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "writes", flags)
+                .ready();
+    }
+
+    private Node node() {
+        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        return new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())
+                .node("here", new Connection.Local(new Connection.Become.No()));
+    }
+
+    private static EtcdAccess access(LocalEtcd etcd) {
+        return new EtcdAccess("127.0.0.1", etcd.clientPort, Optional.empty());
+    }
+}

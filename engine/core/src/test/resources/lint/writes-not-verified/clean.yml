@@ -1,0 +1,8 @@
+name: A write is verified at the end
+hosts: etcd
+steps:
+  - preflight:
+  - restart-etcd: {flags: {quota-backend-bytes: "1048576"}}
+  - verify: {etcd: false, api_server: true}
+    hosts: kube_control_plane
+  - verify: {etcd: false, writes: true}

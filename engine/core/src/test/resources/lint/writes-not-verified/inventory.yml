@@ -1,0 +1,4 @@
+all:
+  children:
+    etcd: {hosts: {etcd1: , etcd2: , etcd3: }}
+    kube_control_plane: {hosts: {cp1: , cp2: }}

@@ -1,0 +1,150 @@
+package dev.runbook.execute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.facts.ClusterFacts;
+import dev.runbook.journal.JournalFile;
+import dev.runbook.journal.RunEvent;
+import dev.runbook.model.ActionResult;
+import dev.runbook.node.Claim;
+import dev.runbook.node.NodeSet;
+import dev.runbook.node.sim.Fault;
+import dev.runbook.node.sim.SimFleet;
+import dev.runbook.plan.FactEdits;
+import dev.runbook.plan.Plan;
+import dev.runbook.plan.SampleFacts;
+import dev.runbook.plan.SamplePlans;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A run succeeds only if etcd accepts writes at its end, or has an alarm that the plan has accepted. */
+class FinalWriteTest {
+    private static final List<String> NO_SPACE = List.of("NOSPACE a1");
+
+    private final List<RunEvent> journal = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @EnumSource(names = {"STACKED", "EXTERNAL"})
+    void restoreFailsUntilAnAlarmRaisedAfterTheCommitIsCleared(Setting setting) throws IOException {
+        var fleet = SimFleet.of(setting.facts());
+
+        var outcome = apply(setting.plan(folder), fleet, event -> {
+            if (event instanceof RunEvent.Committed) {
+                fleet.cluster().setAlarms(NO_SPACE);
+            }
+        });
+
+        assertStuckOnNoSpace(outcome);
+        fleet.cluster().setAlarms(List.of());
+        assertThat(executor(fleet, 2, _ -> {}).resume(List.of())).isEqualTo(new RunOutcome.Succeeded());
+    }
+
+    @Test
+    void namesTheAlarmWhenAnEarlierStepHasFailedOnEveryHost() throws IOException {
+        var plan = Setting.STACKED.plan(folder);
+        var fleet = SimFleet.of(Setting.STACKED.facts());
+        fleet.nodes().forEach((host, node) -> {
+            long beforeCommit = plan.steps().stream()
+                    .takeWhile(step -> !step.commits())
+                    .flatMap(step -> step.actionsOn(host).stream())
+                    .filter(action -> action.direction().forward())
+                    .count();
+            node.faults().failAt((int) beforeCommit, Fault.FAILED_BEFORE);
+        });
+
+        assertStuckOnNoSpace(apply(plan, fleet, event -> {
+            if (event instanceof RunEvent.Committed) {
+                fleet.cluster().setAlarms(NO_SPACE);
+            }
+        }));
+    }
+
+    @Test
+    void removesMemberUnderAnAlarmThatPreflightHasReported() throws IOException {
+        var facts = full();
+        var plan = SamplePlans.planned(new SamplePlans(folder, facts).shipped("remove-member.yml", "member=etcd3"));
+        var fleet = SimFleet.of(facts);
+
+        var outcome = apply(plan, fleet, event -> {
+            if (event instanceof RunEvent.Committed) {
+                fleet.cluster().setAlarms(List.of("NOSPACE a1", "NOSPACE a2"));
+            }
+        });
+
+        assertThat(outcome).isEqualTo(new RunOutcome.Succeeded());
+        assertThat(plan.warnings())
+                .filteredOn(warning -> warning.code().equals("alarm"))
+                .isNotEmpty()
+                .allSatisfy(warning -> assertThat(warning.next()).contains("runbook apply make-room"));
+        assertThat(notes()).last().asString().contains("still rejects writes", "runbook apply make-room");
+    }
+
+    @Test
+    void anAlarmFailsARunbookWithoutPreflight() throws IOException {
+        var facts = full();
+        var plan = new SamplePlans(folder, facts).planned("- verify: {etcd: false, writes: true}");
+
+        assertThat(apply(plan, SimFleet.of(facts), _ -> {})).isInstanceOf(RunOutcome.RolledBack.class);
+    }
+
+    @Test
+    void verifyOfTheApiServersWritesByDefault() throws IOException {
+        var facts = SampleFacts.stacked();
+        var plan = new SamplePlans(folder, facts).planned("- commit:\n- verify: {etcd: false, api_server: true}");
+        var fleet = SimFleet.of(facts);
+        fleet.cluster().setAlarms(NO_SPACE);
+
+        assertStuckOnNoSpace(apply(plan, fleet, _ -> {}));
+    }
+
+    private static ClusterFacts full() {
+        return FactEdits.everywhere(
+                FactEdits.everywhere(SampleFacts.external(), FactEdits.tool("etcdctl", "etcdctl version: 3.5.16")),
+                FactEdits.live(live -> FactEdits.copy(live, Map.of("alarms", NO_SPACE))));
+    }
+
+    private static void assertStuckOnNoSpace(RunOutcome outcome) {
+        assertThat(outcome).isInstanceOfSatisfying(RunOutcome.Stuck.class, stuck -> {
+            assertThat(stuck.committed()).isTrue();
+            assertThat(stuck.leftovers().getLast().failure().summary())
+                    .contains("etcd rejects writes because alarm NOSPACE a1 is raised", "runbook apply make-room");
+        });
+    }
+
+    private List<String> notes() {
+        return journal.stream()
+                .flatMap(event ->
+                        event instanceof RunEvent.ActionEnded ended && ended.result() instanceof ActionResult.Done done
+                                ? done.note().stream()
+                                : Optional.<String>empty().stream())
+                .toList();
+    }
+
+    private RunOutcome apply(Plan plan, SimFleet fleet, Consumer<RunEvent> observer) {
+        return executor(fleet, 1, observer).apply(plan, MemoryFleet.CALL, List::of);
+    }
+
+    private Executor executor(SimFleet fleet, int epoch, Consumer<RunEvent> observer) {
+        var time = fleet.cluster().time();
+        return new Executor(
+                new NodeSet(fleet.asNodes()),
+                journal::add,
+                observer::accept,
+                time,
+                new Interrupt(),
+                new Claim(SamplePlans.RUN.id(), epoch, "me@here", time.instant()),
+                JournalFile.fold(journal));
+    }
+}
