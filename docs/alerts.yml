@@ -21,6 +21,14 @@ groups:
           summary: No cluster reports its backups
           description: Check that the metrics file is written, and that node_exporter reads its folder.
 
+      # The second condition covers metrics that were written on the machine with the wrong clock.
+      - alert: RunbookBackupDatedInFuture
+        expr: runbook_backup_future_dated > 0 or runbook_backup_latest_timestamp_seconds > time() + 300
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.cluster }}: a backup is dated in the future"
+          description: Check the clock of the machine that makes the backups, then delete that backup from the store.
+
       - alert: RunbookBackupCheckFailed
         expr: runbook_backup_check_passed == 0
         labels: {severity: critical}

@@ -81,3 +81,22 @@ tests:
             exp_annotations:
               summary: No cluster reports its backups
               description: Check that the metrics file is written, and that node_exporter reads its folder.
+
+  - name: A backup that is dated in the future is reported
+    interval: 1h
+    input_series:
+      - series: runbook_backup_future_dated{cluster="prod"}
+        values: 0 1 0 0
+      - series: runbook_backup_latest_timestamp_seconds{cluster="prod"}
+        values: 0 0 0 2592000
+    alert_rule_test:
+      - {eval_time: 0h, alertname: RunbookBackupDatedInFuture}
+      - eval_time: 1h
+        alertname: RunbookBackupDatedInFuture
+        exp_alerts: &future
+          - exp_labels: {cluster: prod, severity: warning}
+            exp_annotations:
+              summary: "prod: a backup is dated in the future"
+              description: Check the clock of the machine that makes the backups, then delete that backup from the store.
+      - {eval_time: 2h, alertname: RunbookBackupDatedInFuture}
+      - {eval_time: 3h, alertname: RunbookBackupDatedInFuture, exp_alerts: *future}

@@ -1,7 +1,9 @@
 package dev.runbook.cli;
 
 import dev.runbook.cli.apply.ApplyCommand;
+import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.PlanCommand;
+import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.authoring.SchemaCommand;
 import dev.runbook.cli.authoring.StepsCommand;
 import dev.runbook.cli.authoring.ValidateCommand;
@@ -28,6 +30,9 @@ import dev.runbook.cli.terminal.Refusal;
 import dev.runbook.cli.terminal.Touched;
 import dev.runbook.report.line.InvocationLine;
 import dev.runbook.report.line.LineWriter;
+import dev.runbook.text.ControlCharacters;
+import dev.runbook.text.Style;
+import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
@@ -97,6 +102,8 @@ public final class Main implements Runnable {
             System.out.println(ProgramVersion.line());
             return;
         }
+        new DecryptedFiles(RunStore.ofEnvironment(), Clock.systemUTC())
+                .removeLeftovers(note -> System.err.println(errorText(note)));
         int code = execute(args);
         if (code != 0 || otherThreadsRun()) {
             System.exit(code);
@@ -143,8 +150,14 @@ public final class Main implements Runnable {
     /** Prints the refusal of a command line for programs that read JSON Lines. */
     private static void emitRefusal(String[] args, String why, ExitCode code) {
         if (List.of(args).contains("--json")) {
-            System.out.println(LineWriter.write(new InvocationLine.Refused(why, code.number())));
+            var line = LineWriter.write(new InvocationLine.Refused(why, code.number()));
+            System.out.println(ControlCharacters.escapeLine(line, Style.PLAIN));
         }
+    }
+
+    /** Escapes control characters and indents continuation lines, because the message can contain names from a backup. */
+    private static String errorText(String message) {
+        return "runbook: " + ControlCharacters.escapeLines(message, Style.PLAIN).replaceAll("\n(?! |hint: )", "\n  ");
     }
 
     private static int refuse(CommandLine.ParameterException exception, String[] args) {
@@ -160,13 +173,13 @@ public final class Main implements Runnable {
         var refusal = Refusal.of(exception);
         if (refusal.isPresent()) {
             emitRefusal(args, refusal.get().text(), refusal.get().code());
-            commandLine.getErr().println("runbook: " + refusal.get().text());
+            commandLine.getErr().println(errorText(refusal.get().text()));
             return refusal.get().code().number();
         }
         var code = Touched.isMarked() ? ExitCode.STUCK : ExitCode.INTERNAL;
         emitRefusal(args, String.valueOf(exception.getMessage()), code);
         var err = commandLine.getErr();
-        err.println("runbook: internal error: " + exception);
+        err.println(errorText("internal error: " + exception));
         err.println(
                 code == ExitCode.STUCK
                         ? "A run may be in progress: `runbook runs` shows its state."

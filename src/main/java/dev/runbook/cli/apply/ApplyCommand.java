@@ -12,7 +12,6 @@ import dev.runbook.cli.snapshot.FetchedBackups;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.saved.SavedPlan;
-import java.nio.file.Files;
 import java.time.Clock;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -60,26 +59,20 @@ public final class ApplyCommand implements Callable<Integer> {
         var settings = new ApplyRun.Settings(confirmation.yes(), timings, true, details.shown(), completeness.strict());
         var connections = nodes.connections();
         var identity = NewRun.fresh(store, clock);
-        try (var backups = new FetchedBackups(
-                reporting.terminal(),
-                new StoreAccess(keys, connections),
-                store.fetchedFolder(identity.id()),
-                downloads.wanted())) {
-            try {
-                return reporting
-                        .run(() -> {
-                            var saved = PlanFile.find(target.runbook());
-                            return saved.isPresent()
-                                    ? run.apply(unchanged(saved.get()), target.inventories(), connections, settings)
-                                    : run.apply(target.request().with(backups), identity, connections, settings);
-                        })
-                        .number();
-            } finally {
-                // A run that has ended has removed them; one that can be resumed may have to send them once more.
-                if (Files.exists(store.journalOf(identity.id()))) {
-                    backups.keep();
-                }
-            }
+        var decrypted = new DecryptedFiles(store, clock);
+        try (var directory = decrypted.forRun(identity.id())) {
+            var backups = new FetchedBackups(
+                    reporting.terminal(), new StoreAccess(keys, connections), directory, downloads.wanted());
+            return reporting
+                    .run(() -> {
+                        var saved = PlanFile.find(target.runbook());
+                        return saved.isPresent()
+                                ? run.apply(unchanged(saved.get()), target.inventories(), connections, settings)
+                                : run.apply(target.request().with(backups), identity, connections, settings);
+                    })
+                    .number();
+        } finally {
+            decrypted.release(identity.id(), reporting.terminal()::note);
         }
     }
 

@@ -190,7 +190,7 @@ public final class ApplyRun {
             if (code == ExitCode.DONE) {
                 view.afterwards(AbsentHosts.afterwards(plan.warnings()), superseded.supersededBy(run));
             }
-            store.removeFetched(run);
+            new DecryptedFiles(store, clock).release(run, terminal::note);
             SimulatedNodes.conclude(ready.fleet(), terminal);
             return code;
         }

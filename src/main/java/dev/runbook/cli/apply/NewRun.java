@@ -29,6 +29,10 @@ public final class NewRun {
         return new RunIdentity(id, run.token(), run.planned(), run.artifacts().resolveSibling(id));
     }
 
+    static String withoutSimulatedMark(String run) {
+        return isSimulated(run) ? run.substring(0, run.length() - SIMULATED.length()) : run;
+    }
+
     public static boolean isSimulated(String run) {
         return run.endsWith(SIMULATED);
     }

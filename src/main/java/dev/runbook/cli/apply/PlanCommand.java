@@ -86,17 +86,18 @@ public final class PlanCommand implements Callable<Integer> {
         var terminal = reporting.terminal();
         var store = RunStore.ofEnvironment();
         var run = NewRun.fresh(store, clock);
-        try (var backups = new FetchedBackups(
-                terminal,
-                new StoreAccess(keys, nodes.connections()),
-                store.fetchedFolder(run.id()),
-                downloads.wanted())) {
+        var decrypted = new DecryptedFiles(store, clock);
+        try (var directory = decrypted.forRun(run.id())) {
+            var backups = new FetchedBackups(
+                    terminal, new StoreAccess(keys, nodes.connections()), directory, downloads.wanted());
             var code = plan(
                     reporting, clock, store, run, options.target().request().with(backups));
             if (file != null && (code == ExitCode.DONE || code == ExitCode.CHANGES)) {
-                backups.keep();
+                decrypted.keepForSavedPlan(run.id());
             }
             return code;
+        } finally {
+            decrypted.release(run.id(), terminal::note);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.cli.terminal.ScratchFolder;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
@@ -51,18 +50,14 @@ public final class RunStore {
         return folder.resolve("browse.log");
     }
 
-    /** Where a run has what it is to send to hosts, from its plan to its end: backups and keys, not encrypted. */
-    Path fetchedFolder(String run) {
-        // With a prefix, so that a path that is given for a run names no other folder.
-        return folder.resolve("fetched").resolve("run-" + run);
+    /** Returns the directory in which runs keep the decrypted snapshots and keys that they send to hosts. */
+    Path fetchedFolder() {
+        return folder.resolve("fetched");
     }
 
-    /** Unless the run has yet to begin, or can be resumed. */
-    public void removeFetched(String run) throws UsageError, IOException {
-        if (Files.exists(fetchedFolder(run))
-                && JournalFile.fold(events(run).orElse(List.of())).phase() == RunState.Phase.ENDED) {
-            new ScratchFolder(fetchedFolder(run)).close();
-        }
+    /** Returns the directory with links to the scratch directories that are in use. */
+    Path scratchLinks() {
+        return folder.resolve("scratch");
     }
 
     public Path folderOf(String run) {

@@ -28,7 +28,8 @@ final class BackupText {
                     case VERIFIED -> BackupState.VERIFIED;
                 },
                 backup.problem(),
-                backup.parts().stream().map(Part::name).toList());
+                backup.parts().stream().map(Part::name).toList(),
+                backup.futureDated());
     }
 
     static BackupLine line(BackupCheck check) {
@@ -70,12 +71,14 @@ final class BackupText {
 
     /** The state in a word or two, and the reason where it is not usable. */
     static String state(Backup backup) {
-        return switch (backup.condition()) {
-            case INCOMPLETE -> "incomplete: " + backup.problem().orElse("");
-            case CHECK_FAILED -> "check failed: " + result(backup.lastCheck());
-            case COMPLETE -> "complete, never checked";
-            case VERIFIED -> kind(backup.lastCheck().map(BackupCheck::kind).orElse(BackupCheck.Kind.VERIFIED));
-        };
+        return (backup.futureDated() ? "dated in the future; " : "")
+                + switch (backup.condition()) {
+                    case INCOMPLETE -> "incomplete: " + backup.problem().orElse("");
+                    case CHECK_FAILED -> "check failed: " + result(backup.lastCheck());
+                    case COMPLETE -> "complete, never checked";
+                    case VERIFIED ->
+                        kind(backup.lastCheck().map(BackupCheck::kind).orElse(BackupCheck.Kind.VERIFIED));
+                };
     }
 
     static String kind(BackupCheck.Kind kind) {

@@ -12,6 +12,7 @@ import dev.runbook.report.line.BackupLine;
 import dev.runbook.store.Store;
 import dev.runbook.text.Sizes;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,7 +69,7 @@ final class CopyCommand implements Callable<Integer> {
         var result = ExitCode.DONE;
         try (var source = access.stores().open(from)) {
             var copying = BackupCopy.between(source, target, new FetchProgress(terminal));
-            for (var cluster : Catalogue.read(source).clusters()) {
+            for (var cluster : Catalogue.read(source, Instant.now()).clusters()) {
                 for (var backup : cluster.backups()) {
                     if (backup.problem().isPresent()) {
                         terminal.note(backup.name().stem() + " is not copied: "

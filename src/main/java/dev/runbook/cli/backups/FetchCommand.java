@@ -2,18 +2,20 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalogue.BackupFetch;
+import dev.runbook.cli.apply.DecryptedFiles;
+import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.report.line.BackupLine;
-import dev.runbook.store.folder.FolderStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -110,12 +112,30 @@ final class FetchCommand implements Callable<Integer> {
         }
     }
 
-    private static void writeArchive(BackupFetch.HostPart part, Path target) throws IOException {
-        try (var directory = new FolderStore(
-                        target.toAbsolutePath().resolveSibling(".").normalize());
-                var upload = directory.create(String.valueOf(target.getFileName()))) {
-            upload.bytes().write(part.tar().array());
-            upload.publish();
+    private static void writeArchive(BackupFetch.HostPart part, Path target) throws IOException, UsageError {
+        writeDecrypted(
+                target,
+                file -> Files.write(
+                        Files.createFile(
+                                file,
+                                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
+                        part.tar().array()));
+    }
+
+    @FunctionalInterface
+    private interface FileContent {
+        void writeTo(Path file) throws IOException;
+    }
+
+    /** Writes in a scratch directory next to the target, so that a killed process leaves no partial file for good. */
+    private static void writeDecrypted(Path target, FileContent content) throws IOException, UsageError {
+        var parent = target.toAbsolutePath().resolveSibling(".").normalize();
+        try (var scratch = new DecryptedFiles(RunStore.ofEnvironment(), Clock.systemUTC()).createScratchIn(parent)) {
+            var file = scratch.path().resolve("content");
+            content.writeTo(file);
+            Files.move(file, target);
+        } catch (java.nio.file.FileSystemException e) {
+            throw new UsageError("cannot write " + target + " (" + e + "); choose a path that this user can write to");
         }
     }
 
@@ -123,12 +143,12 @@ final class FetchCommand implements Callable<Integer> {
             throws IOException, UsageError {
         requireAbsent(target);
         var fetch = access.stores().fetch(opened.store(), new FetchProgress(terminal));
-        if (part.equals(BackupTarget.SNAPSHOT)) {
-            report(terminal, fetch.toFile(opened.backup(), part, target), target);
-            return;
-        }
         var manifest = fetch.manifest(opened.backup(), part);
-        writeArchive(Objects.requireNonNull(fetch.hostParts(opened.backup()).get(part)), target);
+        if (part.equals(BackupTarget.SNAPSHOT)) {
+            writeDecrypted(target, file -> fetch.toFile(opened.backup(), part, file));
+        } else {
+            writeArchive(Objects.requireNonNull(fetch.hostParts(opened.backup()).get(part)), target);
+        }
         report(terminal, manifest, target);
     }
 

@@ -15,6 +15,7 @@ import dev.runbook.report.line.BackupLine;
 import dev.runbook.step.StepPlan.FileDiff;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -66,7 +67,14 @@ final class HistoryCommand implements Callable<Integer> {
         try (var store = access.stores().open(url);
                 var folder = scratch.create()) {
             var fetch = access.stores().fetch(store, new FetchProgress(terminal));
-            show(terminal, fetch, BackupFinder.all(store).stream().limit(last).toList(), wanted, folder.path());
+            show(
+                    terminal,
+                    fetch,
+                    BackupFinder.all(store, Instant.now(), terminal::note).stream()
+                            .limit(last)
+                            .toList(),
+                    wanted,
+                    folder.path());
         }
         return ExitCode.DONE.number();
     }

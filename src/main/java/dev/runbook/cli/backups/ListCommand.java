@@ -8,6 +8,7 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.text.Sizes;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,8 +32,8 @@ final class ListCommand implements Callable<Integer> {
     public Integer call() throws IOException, UsageError {
         var terminal = access.terminal();
         try (var store = access.stores().open(url)) {
-            var catalogue = Catalogue.read(store);
-            catalogue.damaged().forEach(check -> terminal.note("runbook: a check cannot be read: " + check));
+            var catalogue = Catalogue.read(store, Instant.now());
+            catalogue.damaged().forEach(check -> terminal.note("runbook: ignoring the check " + check));
             if (catalogue.clusters().isEmpty()) {
                 terminal.note(store.url() + " holds no backups");
             }

@@ -8,6 +8,7 @@ import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.cli.terminal.UsageError;
 import dev.runbook.store.Store;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.SortedMap;
 
 /**
@@ -28,8 +29,8 @@ record OpenedBackup(Store store, Backup backup, String part) implements AutoClos
         var location = BackupLocation.parse(text);
         var store = access.stores().open(location.store());
         try {
-            var found = BackupFinder.find(store, location.choice());
-            found.passedOver().forEach(terminal::note);
+            var found = BackupFinder.find(store, location.choice(), Instant.now());
+            found.notes().forEach(terminal::note);
             return new OpenedBackup(store, found.backup(), location.part());
         } catch (IOException | RuntimeException e) {
             store.close();

@@ -57,7 +57,7 @@ final class PruneCommand implements Callable<Integer> {
         var terminal = access.terminal();
         try (var store = access.stores().open(url)) {
             // Read right before, so that no decision is made on an older state.
-            for (var cluster : Catalogue.read(store).clusters()) {
+            for (var cluster : Catalogue.read(store, Instant.now()).clusters()) {
                 prune(terminal, store, cluster, policy);
             }
         } catch (StoreFailure e) {

@@ -3,6 +3,7 @@ package dev.runbook.cli.backups;
 import dev.runbook.backup.BackupCheck;
 import dev.runbook.backup.BackupCheck.Kind;
 import dev.runbook.backup.catalogue.Backup;
+import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.Catalogue;
 import dev.runbook.backup.catalogue.Cluster;
 import dev.runbook.backup.metrics.BackupMetrics;
@@ -62,15 +63,17 @@ final class StatusCommand implements Callable<Integer> {
     public Integer call() throws IOException, UsageError {
         var limit = limit();
         var terminal = access.terminal();
+        var now = Instant.now();
         Catalogue catalogue;
         try (var store = access.stores().open(url)) {
-            catalogue = Catalogue.read(store);
+            catalogue = Catalogue.read(store, now);
         }
-        var now = Instant.now();
+        catalogue.damaged().forEach(check -> terminal.note("runbook: ignoring the check " + check));
         var old = new ArrayList<String>();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("CLUSTER", "LATEST", "AGE", "SIZE", "VERIFIED", "DRILLED", "BACKUPS", "TOTAL"));
         for (var cluster : catalogue.clusters()) {
+            cluster.futureDated().forEach(backup -> terminal.note("runbook: " + BackupFinder.ignored(backup)));
             var taken = cluster.newestComplete().map(backup -> backup.name().taken());
             boolean tooOld = limit.isPresent()
                     && taken.filter(time -> !time.isBefore(now.minus(limit.get())))
@@ -140,7 +143,10 @@ final class StatusCommand implements Callable<Integer> {
                 latest.map(name -> name.taken()),
                 cluster.lastPassed(Kind.VERIFIED).map(BackupCheck::at),
                 cluster.lastPassed(Kind.DRILLED).map(BackupCheck::at),
-                tooOld);
+                tooOld,
+                cluster.futureDated().stream()
+                        .map(backup -> backup.name().stem())
+                        .toList());
     }
 
     private static ClusterBackups measured(Cluster cluster) {
@@ -148,6 +154,7 @@ final class StatusCommand implements Callable<Integer> {
                 cluster.name(),
                 cluster.newestComplete()
                         .map(backup -> new ClusterBackups.Latest(backup.name(), backup.size(), Optional.empty())),
-                cluster.checks());
+                cluster.checks(),
+                cluster.futureDated().size());
     }
 }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,9 +99,7 @@ final class HistoryOptions {
                 var store = access.open(location.store());
                 stores.add(store);
                 var fetch = access.fetch(store, (_, _, _) -> {});
-                var backups = location.choice().equals(new BackupLocation.Choice.Newest(false))
-                        ? BackupFinder.all(store)
-                        : List.of(BackupFinder.find(store, location.choice()).backup());
+                var backups = backupsAt(store, location, terminal);
                 backups.stream()
                         .filter(Backup::hasWholeSnapshot)
                         .forEach(backup -> snapshots.add(DatedSnapshot.of(backup, fetch)));
@@ -120,6 +119,15 @@ final class HistoryOptions {
                 store.close();
             }
         }
+    }
+
+    private static List<Backup> backupsAt(Store store, BackupLocation location, Terminal terminal) throws IOException {
+        if (location.choice().equals(new BackupLocation.Choice.Newest(false))) {
+            return BackupFinder.all(store, Instant.now(), terminal::note);
+        }
+        var found = BackupFinder.find(store, location.choice(), Instant.now());
+        found.notes().forEach(terminal::note);
+        return List.of(found.backup());
     }
 
     private static Path cache() {

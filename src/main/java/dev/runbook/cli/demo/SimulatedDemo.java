@@ -35,7 +35,7 @@ final class SimulatedDemo {
     }
 
     ExitCode show() throws UsageError, IOException {
-        try (var folder = ScratchFolder.create("runbook-demo-")) {
+        try (var folder = ScratchFolder.create()) {
             return show(folder.path());
         }
     }

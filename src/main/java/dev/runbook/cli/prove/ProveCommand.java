@@ -52,19 +52,20 @@ public final class ProveCommand implements Callable<Integer> {
         var reporting = ReportCollector.of(options, clock, "prove");
         return reporting
                 .run(() -> {
-                    try (var folder = ScratchFolder.create("runbook-prove-")) {
-                        return prove(reporting, clock, folder.path());
+                    try (var folder = ScratchFolder.create()) {
+                        return prove(reporting, clock, folder);
                     }
                 })
                 .number();
     }
 
-    private ExitCode prove(ReportCollector reporting, Clock clock, Path folder) throws UsageError, IOException {
+    private ExitCode prove(ReportCollector reporting, Clock clock, ScratchFolder scratch)
+            throws UsageError, IOException {
+        var folder = scratch.path();
         var connections = new ConnectionOptions().simulate(true).facts(recorded.facts());
         var terminal = reporting.terminal();
         var access = new StoreAccess(new StoreOptions(), connections);
-        var request =
-                options.target().request().with(new FetchedBackups(terminal, access, folder.resolve("snapshots")));
+        var request = options.target().request().with(new FetchedBackups(terminal, access, scratch));
         if (request.inventories().isEmpty()) {
             var shipped = ShippedFiles.home().resolve("inventory");
             request = with(request, StartingCluster.of(request, shipped, folder), List.of());

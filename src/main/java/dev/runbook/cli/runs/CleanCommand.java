@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.options.MaintenanceOptions;
 import dev.runbook.cli.options.RunInventoryOptions;
@@ -57,7 +58,21 @@ final class CleanCommand implements Callable<Integer> {
         var terminal = Terminal.ofProcess(options.output());
         var store = RunStore.ofEnvironment();
         var clock = Clock.systemUTC();
-        var selected = new FinishedRuns(store, clock).select(runs, age(), keep == null ? 0 : count(keep));
+        var age = age();
+        int skipped = keep == null ? 0 : count(keep);
+        var named = new ArrayList<String>();
+        for (var run : runs) {
+            if (new DecryptedFiles(store, clock).removeOfSavedPlan(run)) {
+                terminal.line(
+                        "Removed the decrypted files of the saved plan of run " + run + ". Plan again to apply it.");
+            } else {
+                named.add(run);
+            }
+        }
+        if (named.isEmpty() && !runs.isEmpty()) {
+            return ExitCode.DONE.number();
+        }
+        var selected = new FinishedRuns(store, clock).select(named, age, skipped);
         if (selected.isEmpty()) {
             terminal.line("No selected run has artifacts left to clean.");
             return ExitCode.DONE.number();

@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.NewRun;
 import dev.runbook.cli.apply.RunLock;
 import dev.runbook.cli.apply.RunStore;
@@ -135,7 +136,7 @@ record EarlierRun(
                 outcome = held.handedOver(operation.apply(executor));
             }
             view.setLockedHosts(executor.lockedHosts());
-            store.removeFetched(run);
+            new DecryptedFiles(store, clock).release(run, terminal::note);
             return Optional.of(outcome);
         }
     }

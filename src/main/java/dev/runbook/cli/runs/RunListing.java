@@ -1,5 +1,6 @@
 package dev.runbook.cli.runs;
 
+import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.RunLock;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.inventory.RunHosts;
@@ -14,6 +15,7 @@ import dev.runbook.report.RunPosition;
 import dev.runbook.report.RunText;
 import dev.runbook.report.line.RunLineMapper;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,7 @@ abstract sealed class RunListing implements Callable<Integer> permits RunsComman
         for (var run : store.runs()) {
             show(terminal, store, run);
         }
+        new DecryptedFiles(store, Clock.systemUTC()).describeAll().forEach(terminal::note);
         return ExitCode.DONE.number();
     }
 

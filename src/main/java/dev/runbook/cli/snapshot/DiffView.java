@@ -65,7 +65,10 @@ public final class DiffView implements Consumer<KeyChange> {
         return file + ": revision " + snapshot.revision() + ", "
                 + SnapshotAge.youngest(snapshot)
                         .map(instant -> "taken after " + instant + ", when its youngest object was created ("
-                                + HumanText.age(Duration.between(instant, Instant.now())) + " ago)")
+                                + (instant.isAfter(Instant.now())
+                                        ? "in the future, so a clock is or was wrong"
+                                        : HumanText.age(Duration.between(instant, Instant.now())) + " ago")
+                                + ")")
                         .orElse("of unknown age, because its newest keys have no creation time");
     }
 

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,10 +36,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Snapshots of backups in stores, and compressed ones: each is fetched or decompressed when it is first read, and that copy removed when this is closed. */
-public final class FetchedBackups implements RemoteFiles, AutoCloseable {
+/** Snapshots of backups in stores, and compressed ones: each is fetched or decompressed into a scratch directory when it is first read. */
+public final class FetchedBackups implements RemoteFiles {
     private final Terminal terminal;
     private final StoreAccess access;
+    private final ScratchFolder scratch;
     private final Path folder;
     private final Map<Path, String> places = new LinkedHashMap<>();
     /** Of those that hosts can fetch themselves. */
@@ -53,19 +55,19 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
     private final Map<Path, SnapshotFacts> described = new HashMap<>();
 
     private final boolean downloads;
-    private boolean kept;
 
-    /** @param folder of this invocation alone; made when the first backup is fetched */
-    public FetchedBackups(Terminal terminal, StoreAccess access, Path folder) {
-        this(terminal, access, folder, true);
+    /** Fetches into a scratch directory, which the caller closes. */
+    public FetchedBackups(Terminal terminal, StoreAccess access, ScratchFolder scratch) {
+        this(terminal, access, scratch, true);
     }
 
     /** @param downloads as {@link #downloads} */
-    public FetchedBackups(Terminal terminal, StoreAccess access, Path folder, boolean downloads) {
+    public FetchedBackups(Terminal terminal, StoreAccess access, ScratchFolder scratch, boolean downloads) {
         this.downloads = downloads;
         this.terminal = terminal;
         this.access = access;
-        this.folder = folder;
+        this.scratch = scratch;
+        this.folder = scratch.path();
     }
 
     @Override
@@ -94,8 +96,8 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
         }
         var location = BackupLocation.parse(text);
         try (var store = access.open(location.store())) {
-            var found = BackupFinder.find(store, location.choice());
-            found.passedOver().forEach(terminal::note);
+            var found = BackupFinder.find(store, location.choice(), Instant.now());
+            found.notes().forEach(terminal::note);
             var fetch = access.fetch(store, new FetchProgress(terminal));
             var manifest = fetch.manifest(found.backup(), location.part());
             var object = BackupFetch.objectOf(found.backup(), manifest);
@@ -106,7 +108,7 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
             var name = found.backup().name().stem();
             if (downloads) {
                 terminal.note("Fetching the backup " + name + " from " + store.url());
-                createFolder();
+                scratch.ensureExists();
                 fetch.toFile(found.backup(), location.part(), local);
             } else if (origins.containsKey(local) && manifest.content() instanceof BackupManifest.Snapshot snapshot) {
                 terminal.note("The backup " + name + " stays in " + store.url() + ": revision " + snapshot.revision()
@@ -195,7 +197,7 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
 
     @Override
     public synchronized Path writePrivately(String name, byte[] content) throws IOException {
-        createFolder();
+        scratch.ensureExists();
         var file = Files.createTempDirectory(folder, "file").resolve(name);
         return Files.write(
                 Files.createFile(
@@ -232,8 +234,8 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
                 return Optional.empty();
             }
             terminal.note("Decompressing " + file);
-            createFolder();
-            var place = Files.createDirectories(folder.resolve(Integer.toString(unpacked.size() + 1)));
+            scratch.ensureExists();
+            var place = Files.createTempDirectory(folder, "snapshot");
             var copy = place.resolve(file.getFileName().toString().replaceFirst("(\\.(zst|gz|age))+$", ""));
             // The file does not state its size. A tenth of the free space stays free, so that journals can still be
             // written.
@@ -255,27 +257,6 @@ public final class FetchedBackups implements RemoteFiles, AutoCloseable {
                             ? String.valueOf(e.getMessage())
                             : file + " cannot be decompressed into " + folder + ": " + e.getMessage(),
                     e instanceof SealFailure ? next(e) : "free space there, or decompress it yourself"));
-        }
-    }
-
-    private void createFolder() throws IOException {
-        Files.createDirectories(
-                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    }
-
-    /** Leaves what was fetched to a run that has not ended. */
-    public void keep() {
-        kept = true;
-        if (Files.exists(folder)) {
-            terminal.note("The backup or keys that this run sends stay in " + folder
-                    + ", not encrypted, until it has ended on this machine. Remove them if it never will.");
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (!kept) {
-            new ScratchFolder(folder).close();
         }
     }
 }

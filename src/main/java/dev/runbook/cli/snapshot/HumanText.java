@@ -16,8 +16,11 @@ public final class HumanText {
         return JSON.writeValueAsString(value);
     }
 
-    /** The two largest units of a time, such as {@code 3 d 4 h}. */
+    /** Returns the two largest units of an age, such as {@code 3 d 4 h}. A negative age, which clock skew causes, counts as zero. */
     public static String age(Duration age) {
+        if (age.isNegative()) {
+            return age(Duration.ZERO);
+        }
         return age.toDays() > 0
                 ? age.toDays() + " d " + age.toHoursPart() + " h"
                 : age.toHours() > 0

@@ -23,8 +23,9 @@ public record SnapshotArgument(String text) {
 
     /** A fetched backup has no name any more once it is open, so nothing of it remains on the disk. */
     public SnapshotFile open(Terminal terminal, StoreOptions keys) throws BadSnapshot, UsageError, IOException {
-        try (var scratch = ScratchFolder.create("runbook-snapshot-")) {
-            var backups = new FetchedBackups(terminal, new StoreAccess(keys, new ConnectionOptions()), scratch.path());
+        try (var scratch =
+                new ScratchFolder(ScratchFolder.newPathIn(ScratchFolder.systemDirectory()), ScratchFolder::delete)) {
+            var backups = new FetchedBackups(terminal, new StoreAccess(keys, new ConnectionOptions()), scratch);
             var local = backups.localOf(text).orElseGet(() -> Path.of(text));
             var problem = backups.fetch(local);
             if (problem.isPresent()) {

@@ -9,6 +9,7 @@ import dev.runbook.report.line.LineWriter;
 import dev.runbook.report.line.PlanLineMapper;
 import dev.runbook.report.line.ProblemLineMapper;
 import dev.runbook.report.live.LiveRow;
+import dev.runbook.text.ControlCharacters;
 import dev.runbook.text.PlanOverview;
 import dev.runbook.text.PlanText;
 import dev.runbook.text.ProblemText;
@@ -18,6 +19,7 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,8 +118,9 @@ public final class Terminal {
         }
     }
 
+    /** Escapes control characters, including line breaks, because the text can contain names from a backup. */
     private void printLine(PrintStream stream, String text) {
-        print(stream, text + System.lineSeparator());
+        print(stream, ControlCharacters.escapeLine(text, style) + System.lineSeparator());
     }
 
     /** Prints a line for the operator. */
@@ -128,7 +131,11 @@ public final class Terminal {
     /** Prints lines for the operator. */
     public void lines(List<String> lines) {
         if (!lines.isEmpty()) {
-            line(String.join(System.lineSeparator(), lines));
+            print(
+                    json ? err : out,
+                    lines.stream()
+                            .map(line -> ControlCharacters.escapeLine(line, style) + System.lineSeparator())
+                            .collect(Collectors.joining()));
         }
     }
 
@@ -159,7 +166,7 @@ public final class Terminal {
 
     /** Prints a result that is a document, the same for the operator and for programs. */
     public void document(String text) {
-        print(out, text);
+        print(out, ControlCharacters.escapeLines(text, Style.PLAIN));
     }
 
     /** Prints progress to standard error while standard output holds a result. */
@@ -171,7 +178,7 @@ public final class Terminal {
         if (json) {
             problems.forEach(problem -> emit(ProblemLineMapper.of(problem)));
         } else if (!problems.isEmpty()) {
-            print(err, ProblemText.of(problems, style == Style.COLOUR));
+            print(err, ControlCharacters.escapeLines(ProblemText.of(problems, style == Style.COLOUR), style));
         }
         // GitHub's runner also reads commands from standard error, where they disturb no parser.
         annotations.ifPresent(all -> problems.forEach(problem -> printLine(err, all.of(problem))));
@@ -196,7 +203,7 @@ public final class Terminal {
             return false;
         }
         screen.ifPresent(Screen::hold);
-        var answer = console.get().readLine("%s [yes/no] ", question);
+        var answer = console.get().readLine("%s [yes/no] ", ControlCharacters.escapeLine(question, style));
         unasked();
         return answer != null && answer.strip().equals("yes");
     }

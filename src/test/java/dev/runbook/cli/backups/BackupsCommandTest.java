@@ -91,6 +91,26 @@ class BackupsCommandTest {
     }
 
     @Test
+    void reportsAndIgnoresBackupDatedInTheFuture() throws Exception {
+        var future = store.add(now.plus(Duration.ofDays(30)), "namespace");
+        var metrics = folder.resolve("runbook.prom");
+
+        var status = run("status", prod, "--max-age", "1s", "--metrics", metrics.toString());
+        var latest = run("show", prod + "/latest");
+        var named = run("show", prod + "/" + future);
+
+        assertThat(status.expect(ExitCode.CHANGES).stdout()).contains(newer).doesNotContainPattern(" -\\d");
+        assertThat(status.stderr()).contains(future + " is ignored: it is dated in the future");
+        assertThat(metrics)
+                .content()
+                .contains("runbook_backup_future_dated{cluster=\"prod\"} 1")
+                .contains("latest_timestamp_seconds{cluster=\"prod\"} "
+                        + now.minus(Duration.ofHours(6)).getEpochSecond());
+        assertThat(latest.stdout()).contains(newer).doesNotContain(future);
+        assertThat(named.expect(ExitCode.DONE).stdout()).contains(future, "dated in the future");
+    }
+
+    @Test
     void onlyYesDeletes() throws Exception {
         assertThat(run("prune", prod, "--keep-last", "1").expect(ExitCode.DONE).stdout())
                 .contains("delete  " + older, "keep    " + newer, "would be deleted");

@@ -53,6 +53,23 @@ class UntrustedBackupTest {
                 .contains("error[bad-signature]", "cp1.tar is not the archive");
     }
 
+    @Test
+    void escapesControlCharactersFromTheStore() throws Exception {
+        var store = SampleStore.make(directory);
+        var stem = store.add(Instant.parse("2024-01-01T00:00:00Z"), "namespace");
+        var manifest = store.folder().resolve(stem + ".db.json");
+        Files.writeString(manifest, Files.readString(manifest).replace("root@admin", "one\\u001b[2K\\ntwo"));
+
+        var shown = run("backups", "show", store.folder().toString()).expect(ExitCode.DONE);
+        Files.writeString(manifest, Files.readString(manifest).replace("\"db\"", "\"three\\u001b[2K\""));
+        var refused = run("backups", "show", store.folder().toString());
+
+        assertThat(shown.stdout()).contains("one\\u001b[2K\\ntwo").doesNotContain("\033");
+        assertThat(refused.expect(ExitCode.BAD_INPUT).stderr())
+                .contains("three\\u001b[2K")
+                .doesNotContain("\033");
+    }
+
     private ProgramResult planRestorePki(Path files, String... more) {
         var inventory = Program.home().resolve("inventory/simulated.yml").toString();
         var runbook = Program.shipped("restore-pki.yml").toString();

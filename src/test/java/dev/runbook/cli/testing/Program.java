@@ -81,6 +81,18 @@ public record Program(Path state) {
                 .end(LIMIT);
     }
 
+    /** Starts the program on a pseudo terminal, where it can ask for confirmation, and writes its process ID to a file. */
+    public RunningProgram startOnTerminal(Path pidFile, List<String> arguments) {
+        return start(
+                Main.class,
+                arguments,
+                builder -> builder.command(
+                        "script",
+                        "-qefc",
+                        "echo $$ >'" + pidFile + "'; exec '" + String.join("' '", builder.command()) + "'",
+                        "/dev/null"));
+    }
+
     private RunningProgram start(Class<?> main, List<String> arguments) {
         return start(main, arguments, _ -> {});
     }

@@ -39,6 +39,7 @@ final class RehearsalTime {
                         "recovered in %.1f s, from the begin of the transfer to the proof",
                         Duration.between(done.begun(), done.proven()).toMillis() / 1e3)
                 + done.youngest()
+                        .filter(youngest -> !youngest.isAfter(done.begun()))
                         .map(youngest -> "; the data is " + age(Duration.between(youngest, done.begun()))
                                 + " old, by its youngest object (" + youngest + ")")
                         .orElse("");
@@ -47,6 +48,6 @@ final class RehearsalTime {
     private static String age(Duration age) {
         return age.toHours() >= 48
                 ? age.toDays() + " days"
-                : age.toMinutes() >= 120 ? age.toHours() + " h" : Math.max(0, age.toMinutes()) + " min";
+                : age.toMinutes() >= 120 ? age.toHours() + " h" : age.toMinutes() + " min";
     }
 }

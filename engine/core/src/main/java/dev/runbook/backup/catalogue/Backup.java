@@ -15,9 +15,18 @@ import java.util.Optional;
  * @param parts the snapshot first; none where only checks are left of a removed backup
  * @param checks oldest first
  * @param objects all of them, in the order of their names
+ * @param futureDated whether its date comes from a clock that was ahead; such a backup is only used when it is named
  */
 public record Backup(
-        String folder, BackupName name, List<Part> parts, List<BackupCheck> checks, List<StoredObject> objects) {
+        String folder,
+        BackupName name,
+        List<Part> parts,
+        List<BackupCheck> checks,
+        List<StoredObject> objects,
+        boolean futureDated) {
+    /** Explains why a future-dated backup is not used. */
+    public static final String FUTURE_DATED = "it is dated in the future, so a clock is or was wrong";
+
     public static final Comparator<BackupName> OLDEST_FIRST =
             Comparator.comparing(BackupName::taken).thenComparingLong(BackupName::revision);
 

@@ -10,12 +10,14 @@ import dev.runbook.backup.BackupName;
 import dev.runbook.backup.catalogue.BackupObject.Role;
 import dev.runbook.store.Store;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -23,7 +25,7 @@ import java.util.TreeMap;
  *
  * @param url of the store
  * @param clusters by name
- * @param damaged checks that cannot be read, with the reason
+ * @param damaged checks that are ignored because they are unreadable or dated in the future, with the reason
  */
 public record Catalogue(String url, List<Cluster> clusters, List<String> damaged) {
     public Catalogue {
@@ -42,11 +44,11 @@ public record Catalogue(String url, List<Cluster> clusters, List<String> damaged
         }
     }
 
-    public static Catalogue read(Store store) throws IOException {
+    public static Catalogue read(Store store, Instant now) throws IOException {
         var listed = list(store, "");
         var damaged = new ArrayList<String>();
         var byCluster = new TreeMap<String, List<Backup>>();
-        for (var backup : read(store, listed, damaged)) {
+        for (var backup : read(store, listed, FutureDates.in(listed, now), now, damaged)) {
             byCluster
                     .computeIfAbsent(new Listed(backup.folder(), backup.name()).cluster(), _ -> new ArrayList<>())
                     .add(backup);
@@ -70,8 +72,13 @@ public record Catalogue(String url, List<Cluster> clusters, List<String> damaged
                         toList()));
     }
 
-    /** @param damaged takes checks that cannot be read */
-    static List<Backup> read(Store store, Map<Listed, List<BackupObject>> listed, Collection<String> damaged)
+    /** Reads the manifests and checks of the listed backups, and adds the checks that are ignored to {@code damaged}. */
+    static List<Backup> read(
+            Store store,
+            Map<Listed, List<BackupObject>> listed,
+            Set<Listed> futureDated,
+            Instant now,
+            Collection<String> damaged)
             throws IOException {
         var texts = ObjectReads.all(
                 store,
@@ -85,8 +92,9 @@ public record Catalogue(String url, List<Cluster> clusters, List<String> damaged
                 backup.folder(),
                 backup.name(),
                 parts(objects, texts),
-                checks(objects, texts, damaged),
-                objects.stream().map(BackupObject::stored).toList())));
+                checks(objects, texts, now, damaged),
+                objects.stream().map(BackupObject::stored).toList(),
+                futureDated.contains(backup))));
         return backups;
     }
 
@@ -117,13 +125,18 @@ public record Catalogue(String url, List<Cluster> clusters, List<String> damaged
     }
 
     private static List<BackupCheck> checks(
-            List<BackupObject> objects, Map<String, byte[]> texts, Collection<String> damaged) {
+            List<BackupObject> objects, Map<String, byte[]> texts, Instant now, Collection<String> damaged) {
         var checks = new ArrayList<BackupCheck>();
         for (var object : objects) {
             var name = object.stored().name();
             if (object.role() == Role.CHECK && texts.containsKey(name)) {
                 try {
-                    checks.add(BackupJson.check(texts.get(name)));
+                    var check = BackupJson.check(texts.get(name));
+                    if (FutureDates.isAfter(check.at(), now)) {
+                        damaged.add(name + ": " + Backup.FUTURE_DATED);
+                    } else {
+                        checks.add(check);
+                    }
                 } catch (BackupJson.Unreadable e) {
                     damaged.add(name + ": " + e.getMessage());
                 }

@@ -19,8 +19,14 @@ public record Cluster(String name, List<Backup> backups, List<Backup> removed) {
         removed = List.copyOf(removed);
     }
 
+    public List<Backup> futureDated() {
+        return backups.stream().filter(Backup::futureDated).toList();
+    }
+
+    /** Returns the newest complete backup that is not dated in the future. */
     public Optional<Backup> newestComplete() {
         return backups.stream()
+                .filter(backup -> !backup.futureDated())
                 .filter(backup -> backup.condition() != Condition.INCOMPLETE)
                 .findFirst();
     }

@@ -39,7 +39,7 @@ public final class Pruning {
     public List<Decision> decide(RetentionPolicy policy, Instant now) {
         // One that this version cannot read is none that it can judge.
         var judged = cluster.backups().stream()
-                .filter(backup -> !backup.isUnreadable())
+                .filter(backup -> !backup.isUnreadable() && !backup.futureDated())
                 .map(backup -> new StoredBackup(backup.name(), backup.size(), backup.condition()))
                 .toList();
         Map<BackupName, Retention.Decision> decisions = new HashMap<>();
@@ -50,7 +50,10 @@ public final class Pruning {
             var decision = decisions.get(backup.name());
             all.add(
                     decision == null
-                            ? new Decision(backup, true, "a manifest cannot be read")
+                            ? new Decision(
+                                    backup,
+                                    true,
+                                    backup.futureDated() ? "dated in the future" : "a manifest cannot be read")
                             : new Decision(backup, decision.kept(), decision.reason()));
         }
         return all;

@@ -40,6 +40,10 @@ public final class BackupMetrics {
                     "How long it took to take and store the newest complete backup.",
                     cluster -> plain(cluster.latest().flatMap(Latest::duration).map(BackupMetrics::seconds))),
             new Metric(
+                    "future_dated",
+                    "Number of backups that are dated in the future. The other metrics ignore them.",
+                    cluster -> plain(Optional.of(cluster.futureDated()))),
+            new Metric(
                     "check_passed",
                     "Whether the last check of this kind passed.",
                     cluster -> byKind(kind -> cluster.lastCheck(kind).map(check -> check.passed() ? 1 : 0))),

@@ -12,8 +12,9 @@ import java.util.Optional;
  *
  * @param latest the newest complete backup; empty where there is none
  * @param checks all known, in any order
+ * @param futureDated number of backups that are ignored because they are dated in the future
  */
-public record ClusterBackups(String cluster, Optional<Latest> latest, List<BackupCheck> checks) {
+public record ClusterBackups(String cluster, Optional<Latest> latest, List<BackupCheck> checks, int futureDated) {
     public ClusterBackups {
         checks = List.copyOf(checks);
     }

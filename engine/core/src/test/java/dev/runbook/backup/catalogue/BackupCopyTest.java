@@ -54,7 +54,8 @@ class BackupCopyTest {
     }
 
     private Backup backup() throws IOException {
-        return BackupFinder.find(from, new Choice.Named(NAME, "db")).backup();
+        return BackupFinder.find(from, new Choice.Named(NAME, "db"), SampleBackups.NOW)
+                .backup();
     }
 
     private static Copied copy(Store from, Backup backup, Store to) throws IOException {
@@ -104,7 +105,8 @@ class BackupCopyTest {
             var lost = new Lost(to, after);
             assertThatThrownBy(() -> copy(from, backup(), lost)).hasMessage("lost");
             assertThat(to.list("")).hasSize(after);
-            assertThat(Catalogue.read(to).clusters().stream().flatMap(cluster -> cluster.backups().stream()))
+            assertThat(Catalogue.read(to, SampleBackups.NOW).clusters().stream()
+                            .flatMap(cluster -> cluster.backups().stream()))
                     .allMatch(backup -> backup.problem().isPresent() && !backup.hasWholeSnapshot());
 
             assertThat(copy(from, backup(), to).objects()).isEqualTo(OBJECTS - after);

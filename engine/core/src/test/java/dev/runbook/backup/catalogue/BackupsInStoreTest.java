@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,9 +93,9 @@ class BackupsInStoreTest {
         assertThat(check.passed()).isTrue();
 
         assertThat(find(new Choice.Newest(false)).name()).isEqualTo(NEW);
-        var found = BackupFinder.find(store, new Choice.Newest(true));
+        var found = BackupFinder.find(store, new Choice.Newest(true), SampleBackups.NOW);
         assertThat(found.backup().name()).isEqualTo(OLD);
-        assertThat(found.passedOver()).containsExactly(NEW.stem() + " is newer, and not used: it was never verified");
+        assertThat(found.notes()).containsExactly(NEW.stem() + " is newer, and not used: it was never verified");
     }
 
     @Test
@@ -108,7 +109,10 @@ class BackupsInStoreTest {
 
         assertThat(verify(find(new Choice.Newest(false))).passed()).isFalse();
         assertThat(find(new Choice.Newest(false)).name()).isEqualTo(OLD);
-        assertThat(Catalogue.read(store).clusters().getFirst().backups())
+        assertThat(Catalogue.read(store, SampleBackups.NOW)
+                        .clusters()
+                        .getFirst()
+                        .backups())
                 .extracting(Backup::condition)
                 .containsExactly(Condition.CHECK_FAILED, Condition.COMPLETE);
     }
@@ -135,7 +139,10 @@ class BackupsInStoreTest {
         samples.addFiles(filesOnly);
         samples.publish("README", new byte[0]);
 
-        assertThat(Catalogue.read(store).clusters().getFirst().backups())
+        assertThat(Catalogue.read(store, SampleBackups.NOW)
+                        .clusters()
+                        .getFirst()
+                        .backups())
                 .extracting(backup -> backup.problem().orElse("complete"))
                 .containsExactly(
                         "it has no snapshot",
@@ -147,7 +154,7 @@ class BackupsInStoreTest {
     }
 
     private Backup find(Choice choice) throws IOException {
-        return BackupFinder.find(store, choice).backup();
+        return BackupFinder.find(store, choice, SampleBackups.NOW).backup();
     }
 
     private BackupFetch fetch(Identities identities) {
@@ -156,7 +163,8 @@ class BackupsInStoreTest {
 
     private BackupCheck verify(Backup backup) throws IOException {
         var scratch = Files.createDirectories(folder.resolve("scratch"));
-        var check = new BackupVerification(fetch(samples.identities()), Clock.systemUTC()).verify(backup, scratch);
+        var check = new BackupVerification(fetch(samples.identities()), Clock.fixed(SampleBackups.NOW, ZoneOffset.UTC))
+                .verify(backup, scratch);
         BackupVerification.record(store, backup, check);
         assertThat(scratch).isEmptyDirectory();
         return check;

@@ -92,11 +92,11 @@ class PruningTest {
     }
 
     private Cluster cluster() throws IOException {
-        return Catalogue.read(store).clusters().getFirst();
+        return Catalogue.read(store, SampleBackups.NOW).clusters().getFirst();
     }
 
     private void check(BackupName name, BackupCheck.Kind kind, Instant at) throws IOException {
-        var backup = BackupFinder.find(store, new BackupLocation.Choice.Named(name, "db"))
+        var backup = BackupFinder.find(store, new BackupLocation.Choice.Named(name, "db"), SampleBackups.NOW)
                 .backup();
         BackupVerification.record(
                 store, backup, new BackupCheck(1, name.stem(), kind, at, true, "restored", Optional.empty()));
@@ -104,7 +104,7 @@ class PruningTest {
 
     /** Returns what the store retains. */
     private static List<String> prune(Store store) throws IOException {
-        var cluster = Catalogue.read(store).clusters().getFirst();
+        var cluster = Catalogue.read(store, SampleBackups.NOW).clusters().getFirst();
         var pruning = new Pruning(cluster);
         var retained = new java.util.ArrayList<String>();
         for (var decision : pruning.decide(LAST_ONE, NOW)) {

@@ -28,6 +28,9 @@ import java.util.TreeMap;
 
 /** Backups of a real snapshot, sealed for one key. */
 final class SampleBackups {
+    /** Later than all sample backups. */
+    static final Instant NOW = Instant.parse("2026-12-19T00:00:00Z");
+
     static final String SNAPSHOT = "etcd-3.5.16-mixed";
 
     private final Store store;

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,14 +114,15 @@ class TamperedBackupTest {
     }
 
     private void assertRejected(String reason) throws IOException {
-        var check = new BackupVerification(fetch(), Clock.systemUTC()).verify(backup(), directory);
+        var check = new BackupVerification(fetch(), Clock.fixed(SampleBackups.NOW, ZoneOffset.UTC))
+                .verify(backup(), directory);
         assertThat(check.passed()).as(check.result()).isFalse();
         assertThat(check.result()).contains(reason);
         assertThatThrownBy(() -> fetch().hostParts(backup())).hasMessageContaining(reason);
     }
 
     private Backup backup() throws IOException {
-        return BackupFinder.find(store, new BackupLocation.Choice.Named(NAME, "db"))
+        return BackupFinder.find(store, new BackupLocation.Choice.Named(NAME, "db"), SampleBackups.NOW)
                 .backup();
     }
 

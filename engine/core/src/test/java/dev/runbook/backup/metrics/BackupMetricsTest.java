@@ -29,8 +29,9 @@ class BackupMetricsTest {
                     List.of(
                             check(Kind.VERIFIED, "2026-12-17T04:00:00Z", true),
                             check(Kind.VERIFIED, "2026-12-18T04:00:00Z", false),
-                            check(Kind.DRILLED, "2026-12-01T04:00:00Z", true))),
-            new ClusterBackups("never \"yet\"", Optional.empty(), List.of()));
+                            check(Kind.DRILLED, "2026-12-01T04:00:00Z", true)),
+                    1),
+            new ClusterBackups("never \"yet\"", Optional.empty(), List.of(), 0));
 
     private static BackupCheck check(Kind kind, String at, boolean passed) {
         var recovery = Optional.of(Duration.ofSeconds(61)).filter(_ -> kind == Kind.DRILLED);

@@ -14,6 +14,10 @@ public final class KubectlYaml {
     /** Line breaks to YAML 1.1 and none to 1.2, by which snakeyaml-engine writes blocks: kubectl 1.36 refuses or shortens them. */
     private static final Pattern BREAKS_OF_YAML_1_1 = Pattern.compile("[\\x{85}\\x{2028}\\x{2029}]");
 
+    /** Controls for bidirectional text, which can make a terminal show the characters of a line in another order. */
+    private static final Pattern BIDI_CONTROLS =
+            Pattern.compile("[\\x{61c}\\x{200e}\\x{200f}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
+
     private static final YAMLMapper YAML = mapper(true);
     private static final YAMLMapper ESCAPED = mapper(false);
 
@@ -22,7 +26,10 @@ public final class KubectlYaml {
     /** YAML that ends in a line break. */
     public static String of(JsonNode tree) {
         String text = YAML.writeValueAsString(tree);
-        return BREAKS_OF_YAML_1_1.matcher(text).find() ? ESCAPED.writeValueAsString(tree) : text;
+        return BREAKS_OF_YAML_1_1.matcher(text).find()
+                        || BIDI_CONTROLS.matcher(text).find()
+                ? ESCAPED.writeValueAsString(tree)
+                : text;
     }
 
     private static YAMLMapper mapper(boolean unicode) {

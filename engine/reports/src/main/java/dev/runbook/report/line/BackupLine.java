@@ -18,7 +18,10 @@ public sealed interface BackupLine extends Line {
             @Doc("Why it is incomplete.") Optional<String> problem,
 
             @Doc("`db` is the snapshot, others are the files of a host.")
-            List<String> parts)
+            List<String> parts,
+
+            @Doc("Whether its date comes from a clock that was ahead. Such a backup is never `latest`.")
+            boolean futureDated)
             implements BackupLine {}
 
     @Doc("A complete part of a backup, as its manifest describes it.")
@@ -73,7 +76,10 @@ public sealed interface BackupLine extends Line {
             @Doc("When a backup was last drilled.") Optional<Instant> lastDrilled,
 
             @Doc("Whether the newest complete backup is older than --max-age, or there is none.")
-            boolean tooOld)
+            boolean tooOld,
+
+            @Doc("Names of the backups that are ignored because they are dated in the future.")
+            List<String> futureDated)
             implements BackupLine {}
 
     @Doc("What prune does with a backup.")

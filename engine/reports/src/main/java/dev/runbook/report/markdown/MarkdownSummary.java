@@ -11,6 +11,7 @@ import dev.runbook.report.FailureText;
 import dev.runbook.report.Findings;
 import dev.runbook.report.NextSteps;
 import dev.runbook.report.StepResult;
+import dev.runbook.text.ControlCharacters;
 import dev.runbook.text.Style;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -212,7 +213,7 @@ public final class MarkdownSummary {
     }
 
     private void line(String line) {
-        text.append(line).append('\n');
+        text.append(ControlCharacters.escapeLine(line, Style.PLAIN)).append('\n');
     }
 
     /** In a fence that no line of the text can close. */

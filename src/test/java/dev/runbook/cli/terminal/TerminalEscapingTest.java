@@ -1,0 +1,72 @@
+package dev.runbook.cli.terminal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.etcd.objects.KubectlYaml;
+import dev.runbook.report.line.InvocationLine;
+import dev.runbook.text.Style;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
+
+/** Text from a backup cannot erase or forge lines, whichever method of the terminal prints it. */
+class TerminalEscapingTest {
+    private static final String NAME = "a\033[2K\r\nb" + (char) 0x9b + (char) 0x202e;
+    private static final String ESCAPED = "a\\u001b[2K\\u000d\\nb\\u009b\\u202e";
+
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+    private Terminal terminal(Style style, boolean json) {
+        var stream = new PrintStream(output, true, StandardCharsets.UTF_8);
+        return new Terminal(stream, stream, style, json, Optional.empty());
+    }
+
+    @Test
+    void escapesEveryKindOfLineAndKeepsOurOwnColours() {
+        var terminal = terminal(Style.COLOUR, false);
+
+        terminal.line(Style.COLOUR.red(NAME));
+        terminal.note(NAME);
+        terminal.lines(List.of(NAME, NAME));
+
+        assertThat(output.toString(StandardCharsets.UTF_8).lines())
+                .containsExactly(Style.COLOUR.red(ESCAPED), ESCAPED, ESCAPED, ESCAPED);
+    }
+
+    @Test
+    void escapesColoursWhenTheOutputIsPlain() {
+        terminal(Style.PLAIN, false).line("\033[31m");
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).isEqualTo("\\u001b[31m\n");
+    }
+
+    @Test
+    void keepsTheValuesOfYamlDocuments() {
+        for (var value : List.of(NAME, "two\nlines" + (char) 0x202e, "two\r\nlines")) {
+            output.reset();
+            var tree = JsonMapper.shared().createObjectNode().put("value", value);
+
+            terminal(Style.PLAIN, false).document(KubectlYaml.of(tree));
+
+            var document = output.toString(StandardCharsets.UTF_8);
+            assertThat(document).matches("[\\p{Print}\\n]+");
+            assertThat(new YAMLMapper().readTree(document)).isEqualTo(tree);
+        }
+    }
+
+    @Test
+    void keepsTheValuesOfJsonLines() {
+        terminal(Style.PLAIN, true).emit(new InvocationLine.Refused(NAME, 2));
+
+        var line = output.toString(StandardCharsets.UTF_8).strip();
+        assertThat(line).matches("\\p{Print}+");
+        assertThat(JsonMapper.shared().readTree(line).valueStream().map(JsonNode::asString))
+                .contains(NAME);
+    }
+}
