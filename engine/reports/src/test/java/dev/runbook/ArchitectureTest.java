@@ -61,7 +61,7 @@ class ArchitectureTest {
             Map.entry("text", new String[] {"model", "step", "plan"}),
             Map.entry("saved", new String[] {"model", "facts", "step", "plan", "journal", "recorded", "json"}),
             Map.entry("execute", new String[] {"model", "node", "plan", "journal", "facts"}),
-            Map.entry("prove", new String[] {"model", "node", "plan", "journal", "execute", "facts", "step"}),
+            Map.entry("prove", new String[] {"model", "node", "plan", "journal", "execute", "facts", "step", "steps"}),
             Map.entry("report", new String[] {
                 "model", "plan", "journal", "execute", "step", "facts", "lint", "prove", "json", "text", "health"
             }));

@@ -23,10 +23,10 @@
 <testcase classname="restore.yml" name="leader changes: 2 scenarios" time="0.000"></testcase>
 <testcase classname="restore.yml" name="kubelet restarted: 2 scenarios" time="0.000"></testcase>
 <testcase classname="restore.yml" name="controller killed: 40 scenarios" time="0.000"><failure message="15 of them violate an invariant" type="invariant-violation"></failure></testcase>
-<testcase classname="restore.yml" name="two faults: 1130 scenarios" time="0.000"><failure message="507 of them violate an invariant" type="invariant-violation"></failure></testcase>
+<testcase classname="restore.yml" name="two faults: 1130 scenarios" time="0.000"><failure message="522 of them violate an invariant" type="invariant-violation"></failure></testcase>
 <testcase classname="restore.yml" name="two controllers killed: 4 scenarios" time="0.000"><failure message="4 of them violate an invariant" type="invariant-violation"></failure></testcase>
 <testcase classname="restore.yml" name="controller killed, journal lost: 14 scenarios" time="0.000"><failure message="7 of them violate an invariant" type="invariant-violation"></failure></testcase>
-<testcase classname="restore.yml" name="shortest trace of 521 failed scenarios" time="0.000"><failure message="the run reports a rollback, but etcd1:/etc/kubernetes/left is another file instead of absent" type="invariant-violation">action fails with partial effect on etcd1: run `touch /etc/kubernetes/left`
+<testcase classname="restore.yml" name="shortest trace of 536 failed scenarios" time="0.000"><failure message="the run reports a rollback, but etcd1:/etc/kubernetes/left is another file instead of absent" type="invariant-violation">action fails with partial effect on etcd1: run `touch /etc/kubernetes/left`
 etcd1 starts a1@c1
 etcd2 starts a2@c1
 etcd3 starts a3@c1

@@ -33,6 +33,7 @@ import dev.runbook.plan.Plan;
 import dev.runbook.plan.Planner;
 import dev.runbook.report.line.InvocationLine;
 import dev.runbook.step.LocalFiles;
+import dev.runbook.step.NeededFacts;
 import dev.runbook.step.Renewal;
 import dev.runbook.step.RunIdentity;
 import dev.runbook.steps.StepTypes;
@@ -181,8 +182,9 @@ public final class PlanPreparation {
     private Result plan(Request request, Loaded.Ok loaded, NodeSet opened, RunIdentity run) throws UsageError {
         var groups = HostNodes.groups(loaded.inventory());
         var fleet = SimulatedNodes.without(opened, loaded.unreachable(), groups);
-        var needed = StepTypes.ALL.facts(
-                loaded.steps().stream().map(step -> step.call().type().name()));
+        var needed = loaded.steps().stream()
+                .map(step -> step.call().facts(loaded.inputs()))
+                .reduce(NeededFacts.LOGIN, NeededFacts::and);
         return switch (WatchedSurvey.survey(reporting.terminal(), fleet, groups, clock, needed)) {
             case ClusterSurvey.Result.Unreachable(var problems, var others) ->
                 plan(request, loaded, fleet, run, others, problems);

@@ -2,13 +2,12 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.execute.Executor;
 import dev.runbook.execute.RunOutcome;
+import dev.runbook.facts.HostFacts;
 import dev.runbook.kubeadm.KubeadmConfigUpdate;
 import dev.runbook.model.Failure;
 import dev.runbook.plan.Plan;
-import dev.runbook.plan.PlannedStep;
 import dev.runbook.plan.Staleness;
 import dev.runbook.step.NeededFacts;
-import dev.runbook.steps.StepTypes;
 import dev.runbook.survey.ClusterSurvey;
 import java.time.Clock;
 import java.util.List;
@@ -47,7 +46,9 @@ record PreApplyCheck(PlanPreparation.Result.Ready ready, Clock clock, RunView vi
 
     /** What the plan was made from, and so all that can have changed. */
     static NeededFacts needed(Plan plan) {
-        return StepTypes.ALL.facts(plan.steps().stream().map(PlannedStep::type));
+        return plan.facts().hosts().values().stream().allMatch(HostFacts::isLoginOnly)
+                ? NeededFacts.LOGIN
+                : NeededFacts.CONTROL_PLANE;
     }
 
     private static RunOutcome.Leftover reason(String host, String what) {

@@ -36,7 +36,8 @@ import picocli.CommandLine.Mixin;
         mixinStandardHelpOptions = true,
         description = {
             "Fails each action on each simulated node in turn, in every way it can fail, resumes or rolls back, and"
-                    + " checks that every such scenario ends restored or as before.",
+                    + " checks that every such scenario ends restored or as before, and keeps etcd's quorum and an API"
+                    + " server outside a declared outage.",
             "Without -i, it uses three simulated stacked nodes. Ends with 1 if a scenario ends in another state."
         })
 public final class ProveCommand implements Callable<Integer> {

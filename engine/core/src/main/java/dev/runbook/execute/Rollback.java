@@ -7,6 +7,7 @@ import dev.runbook.journal.StepState;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Failure;
 import dev.runbook.model.Probe;
+import dev.runbook.model.action.Await;
 import dev.runbook.node.Batch;
 import dev.runbook.node.NodeSet;
 import dev.runbook.node.NodeUnreachable;
@@ -101,13 +102,44 @@ final class Rollback {
                 log.write(new RunEvent.StepUndoBegan(clock.instant(), entry.getKey(), hosts));
             }
             Map<String, Optional<RunOutcome.Leftover>> results =
-                    NodeSet.onEach(hosts, host -> onHost(entry.getKey(), step, host));
+                    hosts.stream().anyMatch(host -> permit(step, host).isPresent())
+                            ? oneAtATime(entry.getKey(), step, hosts)
+                            : NodeSet.onEach(hosts, host -> onHost(entry.getKey(), step, host));
             results.forEach((host, leftover) -> leftover.ifPresent(why -> left.put(host, why)));
-            if (Quorum.mayServeOn(step, left.keySet())) {
+            if (results.size() < hosts.size() || Quorum.mayServeOn(step, left.keySet())) {
                 return new Result(left, unreachable, false);
             }
         }
         return new Result(left, unreachable, true);
+    }
+
+    /**
+     * Undoes a step that restarts services. A host whose service is down goes first, because the others cannot be spared
+     * before it is back.
+     */
+    private Map<String, Optional<RunOutcome.Leftover>> oneAtATime(int number, StepState step, List<String> hosts) {
+        var results = new LinkedHashMap<String, Optional<RunOutcome.Leftover>>();
+        var remaining = new ArrayList<>(hosts);
+        while (!remaining.isEmpty() && !stoppedNow()) {
+            var next = remaining.stream()
+                    .filter(host -> remaining.size() == 1
+                            || permit(step, host)
+                                    .map(probe -> holds(host, probe))
+                                    .orElse(true))
+                    .findFirst()
+                    .orElse(remaining.getFirst());
+            remaining.remove(next);
+            results.put(next, onHost(number, step, next));
+        }
+        return results;
+    }
+
+    /** Returns the first condition that must hold before the step is undone on the host. */
+    private static Optional<Probe> permit(StepState step, String host) {
+        return Compensations.of(step, host).undos().stream()
+                .filter(Compensations.Undo::permits)
+                .map(undo -> ((Await) undo.action()).probe())
+                .findFirst();
     }
 
     private boolean stoppedNow() {

@@ -77,6 +77,11 @@ public record HostFacts(
                 Optional.empty());
     }
 
+    /** Returns whether only the login was queried, as for {@link #ofLogin}. */
+    public boolean isLoginOnly() {
+        return equals(ofLogin(host, identity, clockSkew));
+    }
+
     /** The same host with data that was found on it. */
     public HostFacts withSurviving(List<SurvivingData> found) {
         return new HostFacts(

@@ -49,6 +49,17 @@ final class ClaimRules {
                 }
             }
             case Claim.OwnerUnspecified open -> owner(step, open);
+            case Claim.UndeclaredRestart(var field) -> {
+                if (step.hosts().size() > 1) {
+                    findings.accept(Finding.of(
+                            Rule.UNDECLARED_RESTART,
+                            step,
+                            step.written().call().position(field),
+                            "this command appears to stop or restart etcd or the API server on several hosts at once",
+                            "use a service step, or add `restarts: [etcd, api-server]` with the services that the"
+                                    + " command restarts"));
+                }
+            }
         }
     }
 

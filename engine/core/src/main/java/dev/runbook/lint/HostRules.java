@@ -59,7 +59,7 @@ final class HostRules {
                         "give an inventory with -i, which shows whether these are the same hosts")));
     }
 
-    private static List<String> parts(StepEffect step) {
+    static List<String> parts(StepEffect step) {
         return Stream.of(step.written().hosts().text().split("[,:\\s]+"))
                 .filter(part -> !part.isEmpty())
                 .sorted()

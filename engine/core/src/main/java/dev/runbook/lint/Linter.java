@@ -42,6 +42,7 @@ public final class Linter {
         List<Finding> found = new ArrayList<>();
         new OrderRules(scope, new Remedies(catalog), found::add).check();
         new CheckRules(scope, found::add).check();
+        new AvailabilityRules(scope, found::add).check();
         new HostRules(scope, found::add).check();
         new IdleRules(scope, loaded, found::add).check();
         new ClaimRules(scope, loaded.inventory(), found::add).check();

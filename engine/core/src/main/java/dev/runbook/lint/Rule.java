@@ -146,6 +146,24 @@ public enum Rule {
             "After the commit, only a restore of an earlier snapshot returns the cluster to its former state."
                     + " Save a snapshot before the outage begins; with `if_possible: true` the run continues where no"
                     + " member answers."),
+    UNDECLARED_OUTAGE(
+            "RB118",
+            Severity.ERROR,
+            Knows.RUNBOOK,
+            "a step stops a quorum of members or every API server without a declared outage",
+            "Only `stop-apiserver` and `stop-etcd` may make the control plane unavailable. They declare the outage,"
+                    + " and keep the services stopped until a later step starts them. To restart a unit, use `state:"
+                    + " restarted`, which restarts one host at a time. The plan repeats this check with the members"
+                    + " and API servers that are actually serving."),
+    UNDECLARED_RESTART(
+            "RB119",
+            Severity.ERROR,
+            Knows.RUNBOOK,
+            "a command restarts etcd or the API server without declaring it",
+            "A command runs on all of its hosts at the same time, and the planner cannot see what the command does."
+                    + " List the services under `restarts`, so that the command runs on one host at a time with health"
+                    + " checks in between. This rule recognizes only common command lines, such as `systemctl restart"
+                    + " etcd`. If the command interrupts neither service, allow the rule with the reason."),
     WRITES_NOT_VERIFIED(
             "RB120",
             Severity.WARNING,

@@ -215,6 +215,55 @@ public sealed interface Probe {
     }
 
     /**
+     * Stopping the member does not cost the cluster its quorum: enough other members know a leader, or the member is
+     * not serving anyway.
+     *
+     * @param others the other voting members
+     * @param required how many of them must know a leader
+     */
+    record MemberCanStop(EtcdAccess member, List<EtcdAccess> others, int required) implements Tunnelled {
+        public MemberCanStop {
+            others = List.copyOf(others);
+        }
+
+        @Override
+        public String describe() {
+            return required == 0
+                    ? "the member can be stopped (no other member is required)"
+                    : "at least " + required + " of the other members " + (required == 1 ? "is" : "are") + " serving";
+        }
+
+        @Override
+        public boolean permitsUndo() {
+            return true;
+        }
+    }
+
+    /**
+     * Stopping the API server does not make the API unavailable: another API server is ready, or this one is not ready
+     * anyway.
+     *
+     * @param others empty if no other API server is required
+     */
+    record ApiServerCanStop(HttpsOk server, List<HttpsOk> others) implements Tunnelled {
+        public ApiServerCanStop {
+            others = List.copyOf(others);
+        }
+
+        @Override
+        public String describe() {
+            return others.isEmpty()
+                    ? "the API server can be stopped (no other API server is required)"
+                    : "another API server is ready";
+        }
+
+        @Override
+        public boolean permitsUndo() {
+            return true;
+        }
+    }
+
+    /**
      * All these members, asked through one node, show one cluster ID, one leader and one HashKV at one explicit
      * revision. For the case that no prediction is there to compare with.
      */

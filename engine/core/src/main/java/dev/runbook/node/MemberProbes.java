@@ -242,6 +242,33 @@ public final class MemberProbes {
                         "without this member the cluster has no quorum: " + String.join("; ", unavailable.values()));
     }
 
+    /** Checks that the cluster keeps its quorum if the member stops now. */
+    public ProbeResult memberCanStop(Probe.MemberCanStop probe) throws NodeUnreachable {
+        var faults = new ArrayList<String>();
+        int serving = 0;
+        for (var other : probe.others()) {
+            if (serving < probe.required()) {
+                var fault = whyNotServing(other);
+                fault.ifPresent(faults::add);
+                serving += fault.isEmpty() ? 1 : 0;
+            }
+        }
+        return serving >= probe.required() || whyNotServing(probe.member()).isPresent()
+                ? new ProbeResult.Holds()
+                : new ProbeResult.DoesNotHold(
+                        "the cluster would lose its quorum without this member: " + String.join("; ", faults));
+    }
+
+    private Optional<String> whyNotServing(EtcdAccess access) throws NodeUnreachable {
+        try (var member = members.open(access)) {
+            return member.status().leaderId().isPresent()
+                    ? Optional.empty()
+                    : Optional.of(access.url() + " has no leader");
+        } catch (MemberUnreachable e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
     private static boolean isLaterMinor(String version, String other) {
         int minor = EtcdRelease.find(other).orElseThrow().minor();
         return EtcdRelease.find(version).filter(found -> found.minor() <= minor).isEmpty();

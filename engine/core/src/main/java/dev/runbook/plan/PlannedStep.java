@@ -1,6 +1,5 @@
 package dev.runbook.plan;
 
-import dev.runbook.facts.ClusterFacts;
 import dev.runbook.model.Question;
 import dev.runbook.model.action.Action;
 import java.util.ArrayList;
@@ -52,19 +51,24 @@ public record PlannedStep(
         return planned == null ? List.of() : planned.actions();
     }
 
+    /** Returns the same step with other actions on one of its hosts. */
+    PlannedStep withActions(String host, List<Action> actions) {
+        var changed = new LinkedHashMap<>(hosts);
+        changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs()));
+        return new PlannedStep(index, name, type, changed, commits, rollsBack, question, barrier);
+    }
+
     /** The same step, which each host begins as soon as it has finished the one before. */
     PlannedStep behind(PlannedStep before) {
         var last = before.barrier().orElse(before.index());
         return new PlannedStep(index, name, type, hosts, commits, rollsBack, question, Optional.of(last));
     }
 
-    /** A step for each host that has actions, in order, but the leader's last; the first one has all that have none too. */
-    List<PlannedStep> inTurn(ClusterFacts facts) {
+    /** Returns one step for each host that has actions. The first step also lists the hosts that have none. */
+    List<PlannedStep> inTurn(Comparator<String> order) {
         var acting = hosts.keySet().stream()
                 .filter(host -> !actionsOn(host).isEmpty())
-                // A member that is down goes first, so that no healthy member stops while the cluster lacks it.
-                .sorted(Comparator.comparing((String host) -> !facts.of(host).hasUnresponsiveMember())
-                        .thenComparing(host -> facts.of(host).leads()))
+                .sorted(order)
                 .toList();
         if (acting.size() < 2) {
             return List.of(this);

@@ -13,6 +13,7 @@ import dev.runbook.model.Problem;
 import dev.runbook.model.Question;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
+import dev.runbook.step.Availability;
 import dev.runbook.step.Effect;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.NeededFacts;
@@ -22,6 +23,7 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,6 +75,9 @@ public final class Planner {
     /** The facts, with the control planes that the steps so far make. */
     private ClusterFacts predicted;
 
+    /** The members and API servers that serve after the steps so far. */
+    private Availability availability;
+
     /** The place in the runbook of the step that is planned now. */
     private int position;
 
@@ -89,6 +94,7 @@ public final class Planner {
         this.loaded = loaded;
         this.facts = facts;
         this.predicted = facts;
+        this.availability = Availability.of(facts);
         this.site = site;
         this.run = run;
         this.snapshots = snapshots;
@@ -133,14 +139,21 @@ public final class Planner {
             if (step.runOnce() && hosts.size() > 1) {
                 hosts = hosts.subList(0, 1);
             }
+            var nodes = Map.copyOf(states);
             var planned = planned(step, steps.size(), hosts);
-            boolean free = isFree(step, planned);
+            availability = availability.with(predicted);
+            var check = new AvailabilityCheck(availability, nodes, planned);
+            boolean rolling = step.call().type().inTurn() || check.needsRolling();
+            boolean free = !rolling && isFree(step, planned);
             var before = free && mayFollow ? Optional.of(steps.getLast()) : Optional.<PlannedStep>empty();
             if (before.isPresent() && before.get().rollsBack() == planned.rollsBack()) {
                 planned = planned.behind(before.get());
             }
             mayFollow = free;
-            steps.addAll(step.call().type().inTurn() ? planned.inTurn(facts) : List.of(planned));
+            for (var part : rolling ? planned.inTurn(restartOrder(check)) : List.of(planned)) {
+                checkAvailability(step, part, nodes);
+                steps.add(part);
+            }
             // The state after a refused step is unknown, so problems of later steps would only follow from it.
             if (refused && !step.call().type().isReadOnly()) {
                 break;
@@ -154,13 +167,32 @@ public final class Planner {
         }
         return problems.stream().anyMatch(Problem::isError)
                 ? new Result.Refused(withoutRepetitions())
-                : new Result.Planned(new Plan(run, loaded.runbook().name(), steps, facts, problems));
+                : new Result.Planned(
+                        new Plan(run, loaded.runbook().name(), RollbackRestarts.defer(steps), facts, problems));
+    }
+
+    /** Unhealthy hosts restart first, because the others cannot be spared before that. The etcd leader restarts last. */
+    private Comparator<String> restartOrder(AvailabilityCheck check) {
+        return Comparator.<String, Boolean>comparing(host ->
+                        !check.restartsUnhealthy(host) && !facts.of(host).hasUnresponsiveMember())
+                .thenComparing(host -> facts.of(host).leads());
+    }
+
+    private void checkAvailability(Step step, PlannedStep planned, Map<String, NodeState> nodes) {
+        var check = new AvailabilityCheck(availability, nodes, planned);
+        if (!refused && !step.call().type().declaresOutage()) {
+            var found = check.problems(step.name());
+            found.forEach(this::report);
+            refused = found.stream().anyMatch(Problem::isError);
+        }
+        availability = check.after();
     }
 
     /** Whether the step concerns each host alone, in a runbook whose hosts need not wait for each other. */
     private boolean isFree(Step step, PlannedStep planned) {
         var type = step.call().type();
-        boolean alone = loaded.runbook().strategy() == Runbook.Strategy.FREE && type.facts() == NeededFacts.LOGIN;
+        boolean alone = loaded.runbook().strategy() == Runbook.Strategy.FREE
+                && step.call().facts(loaded.inputs()) == NeededFacts.LOGIN;
         return (alone || type.preparesOnly()) && planned.question().isEmpty() && !step.runOnce();
     }
 
@@ -245,6 +277,7 @@ public final class Planner {
                 predicted,
                 site,
                 states,
+                availability,
                 run,
                 snapshots,
                 files,

@@ -3,6 +3,7 @@ package dev.runbook.plan;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.NewSite;
 import dev.runbook.model.NodeState;
+import dev.runbook.step.Availability;
 import dev.runbook.step.Effect;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.RunIdentity;
@@ -21,6 +22,7 @@ record PlanningContext(
         ClusterFacts cluster,
         NewSite site,
         Map<String, NodeState> states,
+        Availability availability,
         RunIdentity run,
         Snapshots snapshots,
         LocalFiles files,

@@ -77,6 +77,9 @@ public record Effects(Nature nature, List<Need> needs, Set<Effect> sets, Set<Eff
 
         /** A path that the step creates without an explicit owner. */
         record OwnerUnspecified(List<String> field, String path) implements Claim {}
+
+        /** A command line that appears to interrupt etcd or an API server, in a step that does not declare it. */
+        record UndeclaredRestart(List<String> field) implements Claim {}
     }
 
     public Effects {

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The step types that a runbook may use, by name. */
 public record StepCatalog(List<StepType<?>> types) {
@@ -25,12 +24,6 @@ public record StepCatalog(List<StepType<?>> types) {
             }
         }
         return Optional.empty();
-    }
-
-    /** What steps of these types need together; a type that is not known here may need everything. */
-    public NeededFacts facts(Stream<String> names) {
-        return names.map(name -> find(name).map(StepType::facts).orElse(NeededFacts.CONTROL_PLANE))
-                .reduce(NeededFacts.LOGIN, NeededFacts::and);
     }
 
     public Collection<String> names() {

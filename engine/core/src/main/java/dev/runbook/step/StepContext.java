@@ -35,6 +35,9 @@ public interface StepContext {
 
     NodeState stateOf(String host);
 
+    /** Returns the members and API servers that are predicted to serve when this step begins. */
+    Availability availability();
+
     RunIdentity run();
 
     Snapshots snapshots();

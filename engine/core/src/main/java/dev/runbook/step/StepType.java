@@ -25,8 +25,13 @@ public interface StepType<P extends Record> {
 
     Class<P> parameters();
 
-    /** What the plan of this step depends on. */
-    default NeededFacts facts() {
+    /**
+     * Returns the facts that the plan of this step depends on. A step that can interrupt an etcd member or an API
+     * server needs {@link NeededFacts#CONTROL_PLANE}, because the planner cannot protect a service that it does not know.
+     *
+     * @param parameters as far as the runbook alone determines them
+     */
+    default NeededFacts facts(WrittenParameter parameters) {
         return NeededFacts.CONTROL_PLANE;
     }
 
@@ -46,10 +51,15 @@ public interface StepType<P extends Record> {
     }
 
     /**
-     * Whether hosts perform it one after the other, each once the one before has finished: for what restarts a service that the
-     * others provide meanwhile. Each host with actions is a step of the plan, that of etcd's leader last.
+     * Returns whether the step always runs on one host at a time, the etcd leader last. The planner does the same for any
+     * step whose actions restart a serving member or API server.
      */
     default boolean inTurn() {
+        return false;
+    }
+
+    /** Returns whether the step declares an outage, so that it may stop a quorum of members or every API server. */
+    default boolean declaresOutage() {
         return false;
     }
 

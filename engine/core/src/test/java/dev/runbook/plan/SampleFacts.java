@@ -38,7 +38,7 @@ public final class SampleFacts {
     }
 
     /** The same with another number of members. */
-    static ClusterFacts stacked(int size) {
+    public static ClusterFacts stacked(int size) {
         var hosts = new LinkedHashMap<String, HostFacts>();
         for (int number = 1; number <= size; number++) {
             hosts.put("cp" + number, stackedHost(number, size));

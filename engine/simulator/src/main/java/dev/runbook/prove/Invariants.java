@@ -1,8 +1,13 @@
 package dev.runbook.prove;
 
 import dev.runbook.execute.RunOutcome;
+import dev.runbook.model.Problem;
 import dev.runbook.node.sim.Fault;
+import dev.runbook.node.sim.SimAvailability;
 import dev.runbook.node.sim.SimView;
+import dev.runbook.plan.AvailabilityCheck;
+import dev.runbook.step.StepType;
+import dev.runbook.steps.StepTypes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +34,7 @@ final class Invariants {
 
     Verdict check(ScenarioRun run) {
         var violations = new ArrayList<>(run.nodes().cluster().violations());
+        violations.addAll(undeclaredOutages(run));
         var view = run.view();
         boolean asBefore = view.equals(run.viewBefore());
         boolean done = withoutInodes(view).equals(restored);
@@ -74,6 +80,23 @@ final class Invariants {
         violations.addAll(lostMemberData(run));
         return new Verdict(
                 run.scenario(), end, violations, violations.isEmpty() ? List.of() : Trace.of(run, end, violations));
+    }
+
+    /** Returns the losses of the quorum or of every API server that the plan neither declares nor warns about. */
+    private static List<String> undeclaredOutages(ScenarioRun run) {
+        var plan = run.plan();
+        var warnings = plan.warnings().stream().map(Problem::code).toList();
+        return run.nodes().cluster().availability().losses().stream()
+                .filter(loss -> !warnings.contains(AvailabilityCheck.ETCD_DOWNTIME)
+                        && !(loss.kind() == SimAvailability.Kind.API
+                                && warnings.contains(AvailabilityCheck.API_DOWNTIME)))
+                .filter(loss -> StepTypes.ALL
+                        .find(plan.steps().get(loss.step()).type())
+                        .filter(StepType::declaresOutage)
+                        .isEmpty())
+                .map(loss -> "undeclared outage in step " + (loss.step() + 1) + " ("
+                        + plan.steps().get(loss.step()).name() + "): " + loss.description())
+                .toList();
     }
 
     private static Map<String, SimView> withoutInodes(Map<String, SimView> views) {

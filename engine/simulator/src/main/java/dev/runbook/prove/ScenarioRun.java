@@ -180,6 +180,10 @@ final class ScenarioRun {
         return before;
     }
 
+    Plan plan() {
+        return plan;
+    }
+
     Scenario scenario() {
         return scenario;
     }

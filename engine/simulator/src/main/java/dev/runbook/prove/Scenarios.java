@@ -4,6 +4,7 @@ import dev.runbook.journal.RunEvent;
 import dev.runbook.node.sim.Fault;
 import dev.runbook.node.sim.SimSnapshots;
 import dev.runbook.plan.Plan;
+import dev.runbook.plan.PlannedStep;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -152,20 +153,26 @@ final class Scenarios {
         return scenarios;
     }
 
-    /** The last action before the commit, on the first host that has one, fails. */
+    /** The last action before the commit fails, on the first host of its step, so that every step is rolled back. */
     private static Scenario lastBeforeCommit(Plan plan) {
         var before = plan.steps().stream().takeWhile(step -> !step.commits()).toList();
-        for (var host : plan.hosts()) {
-            int actions = before.stream()
-                    .mapToInt(step -> (int) step.actionsOn(host).stream()
-                            .filter(action -> action.direction().forward())
-                            .count())
-                    .sum();
-            if (actions > 0) {
-                return Scenario.of(Injection.forward(host, actions - 1, Fault.FAILED_BEFORE));
+        for (var last : before.reversed()) {
+            for (var host : plan.hosts()) {
+                if (forwardActions(last, host) > 0) {
+                    int actions = before.stream()
+                            .mapToInt(step -> forwardActions(step, host))
+                            .sum();
+                    return Scenario.of(Injection.forward(host, actions - 1, Fault.FAILED_BEFORE));
+                }
             }
         }
         return Scenario.FAULT_FREE;
+    }
+
+    private static int forwardActions(PlannedStep step, String host) {
+        return (int) step.actionsOn(host).stream()
+                .filter(action -> action.direction().forward())
+                .count();
     }
 
     /** Pairs of faults, random with a fixed seed. */

@@ -24,8 +24,8 @@ enum Setting {
         - copy: {content: "one\n", dest: /etc/default/fresh}
         - copy: {content: "two\n", dest: /etc/default/fresh}
         - copy: {src: inventory.yml, dest: /etc/kubernetes/manifests/kube-scheduler.yaml, mode: "0600"}
-        - patch-manifest: {part: kube-apiserver, flags: {v: "2"}}
-        - patch-manifest: {part: kube-apiserver, flags: {v: "3"}}
+        - patch-manifest: {part: kube-controller-manager, flags: {v: "2"}}
+        - patch-manifest: {part: kube-controller-manager, flags: {v: "3"}}
         - command: {argv: [touch, /var/lib/touched], undo: [rm, /var/lib/touched]}
         - service: {name: kubelet, state: stopped}
         - wait-for: {path: /etc/default/fresh}

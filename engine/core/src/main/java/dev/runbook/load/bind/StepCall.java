@@ -6,6 +6,7 @@ import dev.runbook.load.source.Surroundings;
 import dev.runbook.model.Position;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Effects;
+import dev.runbook.step.NeededFacts;
 import dev.runbook.step.StepType;
 import dev.runbook.step.WrittenParameter;
 import dev.runbook.yaml.YamlValue;
@@ -85,6 +86,11 @@ public final class StepCall<P extends Record> {
     /** The step's effects, as far as they are known without any host's facts. */
     public Effects effects(Map<String, Object> inputs) {
         return type.effects(written(inputs));
+    }
+
+    /** Returns the facts that the step's plan depends on. */
+    public NeededFacts facts(Map<String, Object> inputs) {
+        return type.facts(written(inputs));
     }
 
     /** Whether it works on the hosts that can be reached, when others cannot. */

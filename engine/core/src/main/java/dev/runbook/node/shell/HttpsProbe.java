@@ -21,6 +21,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -40,6 +41,7 @@ final class HttpsProbe {
                     + " --clusterrole=system:kubelet-api-admin --user=kube-apiserver-kubelet-client`";
 
     private static final Duration REQUEST = Duration.ofSeconds(2);
+    private static final Duration READINESS = Duration.ofSeconds(5);
 
     private final ShellNode node;
 
@@ -62,6 +64,22 @@ final class HttpsProbe {
         }
         return new ProbeResult.Holds(request.map(found -> "only /readyz tells, as with its own certificate " + found
                 + (found.matches(FORBIDDEN) ? BINDING_HINT : "")));
+    }
+
+    /** Checks that the API stays available if the node's API server stops now. */
+    ProbeResult canStop(Probe.ApiServerCanStop probe) throws NodeUnreachable {
+        var faults = new ArrayList<String>();
+        for (var other : probe.others()) {
+            var fault = check(other, Optional.empty(), READINESS);
+            if (fault.isEmpty()) {
+                return new ProbeResult.Holds();
+            }
+            faults.add(UrlHost.of(other.host()) + ":" + other.port() + ": " + fault.get());
+        }
+        return faults.isEmpty()
+                        || check(probe.server(), Optional.empty(), READINESS).isPresent()
+                ? new ProbeResult.Holds()
+                : new ProbeResult.DoesNotHold("no other API server is ready: " + String.join("; ", faults));
     }
 
     /**

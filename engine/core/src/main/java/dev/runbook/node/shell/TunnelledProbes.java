@@ -28,6 +28,8 @@ final class TunnelledProbes {
                 case Probe.AcceptsWrites writes -> probes.acceptsWrites(writes);
                 case Probe.MemberRuns runs -> result(probes.memberRuns(runs));
                 case Probe.CanRollBack still -> probes.canRollBack(still);
+                case Probe.MemberCanStop stop -> probes.memberCanStop(stop);
+                case Probe.ApiServerCanStop stop -> https.canStop(stop);
                 case Probe.MembersAgree(var all) -> probes.membersAgree(all);
                 case Probe.MembersCompared(var all) -> probes.membersCompared(all);
                 case Probe.HttpsOk ok -> result(https.check(ok, Optional.empty(), deadline));

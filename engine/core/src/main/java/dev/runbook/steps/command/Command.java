@@ -2,6 +2,7 @@ package dev.runbook.steps.command;
 
 import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.RunProgram.ProgramEffect;
+import dev.runbook.step.CriticalService;
 import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effects;
@@ -11,12 +12,22 @@ import dev.runbook.step.NeededFacts;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
+import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Runs a program directly, without a shell. */
 public final class Command extends NamedStepType<Command.Parameters> {
+    /** Common command lines that interrupt etcd or an API server. The list helps authors and cannot be complete. */
+    private static final Pattern RESTART =
+            Pattern.compile("\\b(systemctl[^;&|]* ([a-z-]*restart|stop|kill)|p?kill(all)?)"
+                    + " ([^;&|]* )?(etcd|kube-apiserver|containerd|crio|docker)(\\.service)?(?![\\w.-])"
+                    + "|\\bkubeadm upgrade (apply|node)\\b(?!.*--dry-run)");
+
     /** Fields of the step. */
     public record Parameters(
             @Doc("Program and arguments, one list entry each; no shell reads them.")
@@ -33,7 +44,11 @@ public final class Command extends NamedStepType<Command.Parameters> {
                     + " interrupted, and perhaps twice: it must succeed when nothing is left to undo.")
             List<String> undo,
 
-            @Doc("Folder on the host to run it in.") Optional<String> chdir) {
+            @Doc("Folder on the host to run it in.") Optional<String> chdir,
+
+            @Doc("Services that the program and its undo restart before they exit: etcd, api-server or both. The"
+                    + " command then runs on one host at a time, with health checks before and after each host.")
+            List<CriticalService> restarts) {
         public Parameters {
             if (argv.isEmpty()) {
                 throw new IllegalArgumentException("argv needs a program");
@@ -42,6 +57,9 @@ public final class Command extends NamedStepType<Command.Parameters> {
             if (declared != 1) {
                 throw new IllegalArgumentException(
                         "state how the command is undone: exactly one of undo, read_only: true or irreversible: true");
+            }
+            if (readOnly && !restarts.isEmpty()) {
+                throw new IllegalArgumentException("a command that restarts a service cannot be read_only");
             }
         }
 
@@ -58,22 +76,38 @@ public final class Command extends NamedStepType<Command.Parameters> {
     }
 
     @Override
-    public NeededFacts facts() {
-        return NeededFacts.LOGIN;
+    public NeededFacts facts(WrittenParameter parameters) {
+        return declaresRestarts(parameters) ? NeededFacts.CONTROL_PLANE : NeededFacts.LOGIN;
+    }
+
+    private static boolean declaresRestarts(WrittenParameter parameters) {
+        var restarts = parameters.field("restarts");
+        return restarts instanceof WrittenParameter.Computed
+                || !restarts.items().isEmpty();
     }
 
     @Override
     public Effects effects(WrittenParameter parameters) {
+        var commandLine = parameters.field("argv").items().stream()
+                .flatMap(argument -> argument.text().stream())
+                .collect(Collectors.joining(" "));
+        var restarts =
+                !declaresRestarts(parameters) && RESTART.matcher(commandLine).find()
+                        ? List.of(new Effects.Claim.UndeclaredRestart(List.of("argv")))
+                        : List.<Effects.Claim>of();
         if (parameters.field("read_only").is(true)) {
-            return Effects.of(Nature.CHECKS);
+            return Effects.of(Nature.CHECKS).claiming(restarts);
         }
         var nature = parameters.field("irreversible").is(true) ? Nature.IRREVERSIBLE : Nature.CHANGES;
-        return Effects.of(nature).claiming(RestoreArguments.claims(parameters.field("argv")));
+        return Effects.of(nature)
+                .claiming(RestoreArguments.claims(parameters.field("argv")))
+                .claiming(restarts);
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return StepPlan.Planned.of(List.of(new RunProgram(
-                parameters.argv(), parameters.chdir(), context.timeoutOr(Duration.ofMinutes(5)), parameters.effect())));
+        var program = new RunProgram(
+                parameters.argv(), parameters.chdir(), context.timeoutOr(Duration.ofMinutes(5)), parameters.effect());
+        return StepPlan.Planned.of(RollingRestart.guard(context, List.of(program), Set.copyOf(parameters.restarts())));
     }
 }

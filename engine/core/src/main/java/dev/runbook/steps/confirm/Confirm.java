@@ -45,7 +45,7 @@ public final class Confirm extends NamedStepType<Confirm.Parameters> {
     }
 
     @Override
-    public NeededFacts facts() {
+    public NeededFacts facts(WrittenParameter parameters) {
         return NeededFacts.LOGIN;
     }
 

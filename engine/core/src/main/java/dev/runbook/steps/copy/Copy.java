@@ -1,5 +1,6 @@
 package dev.runbook.steps.copy;
 
+import dev.runbook.facts.FileFacts;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.FileAction;
@@ -17,12 +18,18 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Writes a file on a host. */
 public final class Copy extends NamedStepType<Copy.Parameters> {
+    /** Paths that may be a static pod manifest. Only the facts of the control plane show whether they are. */
+    private static final Pattern POSSIBLE_MANIFEST =
+            Pattern.compile("manifest|kubelet|apiserver|/etcd[^/]*$|\\.(ya?ml|json)$");
+
     /** Fields of the step. */
     public record Parameters(
             @Doc("File on this machine to send; alternative to content.")
@@ -60,12 +67,15 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
                 "copy",
                 Parameters.class,
                 "Writes a file on the host, from a file on this machine or from a text; a rollback restores the file"
-                        + " that it replaced.");
+                    + " that it replaced. Replacing the manifest of a running etcd or API server pod restarts the pod,"
+                    + " on one host at a time.");
     }
 
     @Override
-    public NeededFacts facts() {
-        return NeededFacts.LOGIN;
+    public NeededFacts facts(WrittenParameter parameters) {
+        boolean isOrdinaryFile = parameters.field("dest") instanceof WrittenParameter.Known(var dest, var _)
+                && !POSSIBLE_MANIFEST.matcher(dest.toString()).find();
+        return isOrdinaryFile ? NeededFacts.LOGIN : NeededFacts.CONTROL_PLANE;
     }
 
     @Override
@@ -98,6 +108,9 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
             staged = folder + "/" + RunFolder.name(parameters.dest()) + "." + number;
         }
         var attributes = Parameters.attributes(parameters.mode(), parameters.owner(), parameters.group());
+        if (isInPlace(parameters, attributes, context)) {
+            return StepPlan.Planned.nothing(parameters.dest() + " already has this content, owner and mode");
+        }
         RunFolder.ensure(actions, folder);
         if (parameters.content().isPresent()) {
             actions.add(new FileAction.CreateFile(staged, parameters.content().get(), attributes, staged + ".unused"));
@@ -111,7 +124,21 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
                     source, staged, file.get().size(), file.get().sha256(), attributes));
         }
         actions.add(new FileAction.PlaceFile(staged, parameters.dest(), staged + ".before"));
-        return StepPlan.Planned.of(actions.list());
+        return StepPlan.Planned.of(RollingRestart.guard(context, actions.list()));
+    }
+
+    /** Returns whether the facts show the wanted file, so that running the step again restarts no static pod. */
+    private static boolean isInPlace(Parameters parameters, Attributes attributes, StepContext context) {
+        var wanted = parameters
+                .content()
+                .map(FileFacts::sha256)
+                .or(() -> parameters.src().flatMap(context.files()::read).map(LocalFiles.LocalFile::sha256));
+        return context.facts().manifests().stream()
+                .flatMap(directory -> directory.manifests().stream())
+                .filter(manifest -> manifest.path().equals(parameters.dest()))
+                .flatMap(manifest -> context.state().text(manifest.path()).stream())
+                .anyMatch(file -> file.attributes().equals(attributes)
+                        && wanted.equals(Optional.of(FileFacts.sha256(file.text()))));
     }
 
     private static Problem missing(Path source) {

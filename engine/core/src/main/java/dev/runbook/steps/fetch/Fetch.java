@@ -61,7 +61,7 @@ public final class Fetch extends NamedStepType<Fetch.Parameters> {
     }
 
     @Override
-    public NeededFacts facts() {
+    public NeededFacts facts(WrittenParameter parameters) {
         return NeededFacts.LOGIN;
     }
 

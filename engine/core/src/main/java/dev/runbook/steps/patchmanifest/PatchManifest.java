@@ -12,6 +12,7 @@ import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ConfigEdit;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,8 @@ public final class PatchManifest extends NamedStepType<PatchManifest.Parameters>
                 "patch-manifest",
                 Parameters.class,
                 "Changes flags, hostPaths or the data folder in a static pod's manifest or a unit's files, and no other"
-                        + " byte.");
+                        + " byte. A running etcd or API server pod is restarted, on one host at a time. A unit reads"
+                        + " the change at its next start.");
     }
 
     @Override
@@ -97,7 +99,13 @@ public final class PatchManifest extends NamedStepType<PatchManifest.Parameters>
         }
         return actions.isEmpty()
                 ? StepPlan.Planned.nothing("the configuration has these values already")
-                : new StepPlan.Planned(actions.list(), Map.of(), List.of(), edit.diffs(), List.of(), false);
+                : new StepPlan.Planned(
+                        RollingRestart.guard(context, actions.list()),
+                        Map.of(),
+                        List.of(),
+                        edit.diffs(),
+                        List.of(),
+                        false);
     }
 
     private static String edited(String text, Parameters parameters) throws ConfigProblem {

@@ -16,6 +16,7 @@ import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.PodRestart;
 import dev.runbook.steps.shared.StartAgain;
+import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.time.Duration;
 
 /** Restarts the API side of one host after the other, whether it serves or not. */
@@ -56,6 +57,10 @@ public final class RestartApiserver extends NamedStepType<RestartApiserver.Param
         if (!context.cluster().forSteps().renewsExpired(context.run().planned())
                 && context.facts().runsContainer(ControlPlaneComponent.API_SERVER)) {
             actions.add(new Await(api.get().ready(), deadline, Direction.BACKWARD));
+        }
+        // After certificates have expired, the other API servers may become ready only through their own restart.
+        if (!context.cluster().forSteps().renewsExpired(context.run().planned())) {
+            RollingRestart.awaitOtherApiServer(context).ifPresent(actions::add);
         }
         var pods = ControlPlaneComponent.podsOf(context.facts());
         if (!pods.isEmpty()) {

@@ -1,9 +1,11 @@
 package dev.runbook.steps.service;
 
 import dev.runbook.model.Probe;
+import dev.runbook.model.Problem;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.ServiceAction;
+import dev.runbook.step.CriticalService;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effects;
 import dev.runbook.step.NamedStepType;
@@ -13,6 +15,7 @@ import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneEffects;
+import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.time.Duration;
 
 /** Starts, stops or restarts a systemd unit. */
@@ -39,7 +42,8 @@ public final class Service extends NamedStepType<Service.Parameters> {
         super(
                 "service",
                 Parameters.class,
-                "Starts, stops or restarts a systemd unit; a rollback returns it to its former state.");
+                "Starts, stops or restarts a systemd unit; a rollback returns it to its former state. etcd, an API"
+                        + " server or their container runtime is restarted on one host at a time.");
     }
 
     /** A control plane component that is started or stopped as a unit has the same effects as with its own step type. */
@@ -59,6 +63,18 @@ public final class Service extends NamedStepType<Service.Parameters> {
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var unit = parameters.unit();
+        for (var service : CriticalService.values()) {
+            if (unit.equals(ControlPlaneComponent.unit(service.component()))
+                    && service.manifestPath(context.facts()).isPresent()
+                    && !context.facts().units().containsKey(unit)) {
+                var suffix = service == CriticalService.ETCD ? "etcd" : "apiserver";
+                return StepPlan.Refused.because(Problem.on(
+                        context.host(),
+                        "no-such-unit",
+                        unit + " does not exist, because " + service.description() + " runs as a static pod",
+                        "use restart-" + suffix + ", stop-" + suffix + " or start-" + suffix + " instead of service"));
+            }
+        }
         var deadline = context.timeoutOr(
                 Duration.ofMinutes(2),
                 unit.equals(ControlPlaneComponent.unit(ControlPlaneComponent.ETCD)) ? context.largestData() : 0);
@@ -85,6 +101,6 @@ public final class Service extends NamedStepType<Service.Parameters> {
                 actions.add(new Await(new Probe.UnitActive(unit), deadline, Direction.FORWARD));
             }
         }
-        return StepPlan.Planned.of(actions.list());
+        return StepPlan.Planned.of(RollingRestart.guard(context, actions.list()));
     }
 }

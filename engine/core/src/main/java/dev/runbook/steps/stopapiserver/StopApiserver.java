@@ -48,6 +48,11 @@ public final class StopApiserver extends NamedStepType<StopApiserver.Parameters>
     }
 
     @Override
+    public boolean declaresOutage() {
+        return true;
+    }
+
+    @Override
     public Effects effects(WrittenParameter parameters) {
         return ControlPlaneEffects.apiServersStop();
     }

@@ -44,6 +44,11 @@ public final class StopEtcd extends NamedStepType<StopEtcd.Parameters> {
     }
 
     @Override
+    public boolean declaresOutage() {
+        return true;
+    }
+
+    @Override
     public Effects effects(WrittenParameter parameters) {
         return ControlPlaneEffects.membersStop();
     }

@@ -16,6 +16,7 @@ import dev.runbook.steps.shared.Actions;
 import dev.runbook.steps.shared.ConfigEdit;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ServingCluster;
+import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -109,14 +110,12 @@ final class ServersPlanning {
     private StepPlan changed(EtcdServers wanted) throws ConfigProblem {
         var actions = new Actions(context.state());
         var edit = new ConfigEdit(context, actions);
-        new ApiServerRestart(context)
-                .around(
-                        actions,
-                        () -> edit.manifest(
-                                context.facts().manifests().orElseThrow(),
-                                ControlPlaneComponent.API_SERVER,
-                                text -> ConfigEdit.withFlags(text, Map.of(FLAG, wanted.toString()))));
-        return new StepPlan.Planned(actions.list(), Map.of(), List.of(), edit.diffs(), List.of(), false);
+        edit.manifest(
+                context.facts().manifests().orElseThrow(),
+                ControlPlaneComponent.API_SERVER,
+                text -> ConfigEdit.withFlags(text, Map.of(FLAG, wanted.toString())));
+        return new StepPlan.Planned(
+                RollingRestart.guard(context, actions.list()), Map.of(), List.of(), edit.diffs(), List.of(), false);
     }
 
     private Optional<MemberFacts> member(String host) {

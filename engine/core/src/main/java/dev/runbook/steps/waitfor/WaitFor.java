@@ -68,7 +68,7 @@ public final class WaitFor extends NamedStepType<WaitFor.Parameters> {
     }
 
     @Override
-    public NeededFacts facts() {
+    public NeededFacts facts(WrittenParameter parameters) {
         return NeededFacts.LOGIN;
     }
 

@@ -96,7 +96,8 @@ final class NowText {
             case Probe.ProgramVersion program -> "starting " + program.path() + " to see its release";
             case Probe.MemberRuns member ->
                 "waiting for the member at " + member.access().url() + " to run etcd " + member.version();
-            case Probe.CanRollBack _ -> "waiting for the other members to serve";
+            case Probe.CanRollBack _, Probe.MemberCanStop _ -> "waiting for the other members to serve";
+            case Probe.ApiServerCanStop _ -> "waiting for another API server to be ready";
             case Probe.MembersAgree agree -> "waiting for " + agree.members().size() + " members to agree";
             case Probe.MembersCompared compared ->
                 "comparing " + compared.members().size() + " members";

@@ -176,6 +176,8 @@ final class StepEstimate {
                     Probe.RaftSnapshotSaved _,
                     Probe.NoV2Keys _,
                     Probe.NoV2Requests _,
+                    Probe.MemberCanStop _,
+                    Probe.ApiServerCanStop _,
                     Probe.CanRollBack _ -> FILE_ACTION;
         };
     }

@@ -53,10 +53,17 @@ final class SimActions {
             case ContainerAction.EndContainers end -> node.services.kubelet().end(end, half, node::passes);
             // A simulated member has no raft log.
             case AdvanceRaftLog _ -> SimTree.done();
-            case RunProgram program -> node.programs().run(program, node.run() + "/" + number);
+            case RunProgram program -> node.programs().run(program, node.run() + "/" + number, this::restartUnit);
             case ReplaceKubeadmConfig replace -> node.cluster().kubeadmConfig().replace(node, replace);
             case Await _ -> throw new IllegalArgumentException("a node waits itself");
         };
+    }
+
+    private boolean restartUnit(String unit) {
+        return node.services.units().containsKey(unit)
+                && node.services
+                        .apply(new ServiceAction.RestartUnit(unit), node::passes)
+                        .succeeded();
     }
 
     private ActionResult changeMembers(MembershipAction change) {

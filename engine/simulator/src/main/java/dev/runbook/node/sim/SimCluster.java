@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +50,7 @@ public final class SimCluster {
     private final SimSnapshots snapshots;
     private final SimScratch scratch = new SimScratch();
     private final SimKubeadmConfig kubeadmConfig = new SimKubeadmConfig();
+    private final SimAvailability availability = new SimAvailability(this);
 
     SimCluster(String oldCluster, int size, int hosts, SimTime time, SimSnapshots snapshots) {
         this.time = time;
@@ -86,6 +88,34 @@ public final class SimCluster {
 
     public SimKubeadmConfig kubeadmConfig() {
         return kubeadmConfig;
+    }
+
+    public SimAvailability availability() {
+        return availability;
+    }
+
+    /** Returns whether the members on these hosts form the quorum of a cluster. */
+    boolean isQuorum(List<String> hosts) {
+        return hosts.stream()
+                .map(members::get)
+                .filter(member -> running(member.clusterId()).contains(member.memberId()))
+                .collect(Collectors.groupingBy(RunningMember::clusterId, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .anyMatch(count -> 2 * count.getValue() > votersOf(count.getKey()));
+    }
+
+    boolean hasMembers() {
+        return size > 0;
+    }
+
+    /** Returns whether an API server has ever run. */
+    boolean hasApiServers() {
+        return hasApiServers;
+    }
+
+    Set<String> apiServers() {
+        return Set.copyOf(apiServers);
     }
 
     SimScratch scratch() {
@@ -277,10 +307,11 @@ public final class SimCluster {
         if (quorumStays && asking.equals(List.of(host))) {
             // For as long as a restart: the API servers beside the others serve.
             restarting.add(host);
-        } else if (!asking.isEmpty()) {
+        } else if (!asking.isEmpty() && votersOf(stopping.clusterId()) > 2) {
+            // A smaller cluster cannot restart a member in any other way. SimAvailability records its downtime.
             violation(host + " stops its member while API servers run on " + asking);
         }
-        members.remove(host);
+        availability.stop(host, "member", from, () -> members.remove(host));
         if (hanging.remove(host)) {
             return grace;
         }
@@ -322,8 +353,9 @@ public final class SimCluster {
         }
     }
 
-    void apiServerStops(String host) {
-        if (apiServers.remove(host)) {
+    void apiServerStops(String host, Duration now) {
+        if (apiServers.contains(host)) {
+            availability.stop(host, "API server", now, () -> apiServers.remove(host));
             sequence.add(host + " stops its API server");
         }
         if (restarting.remove(host)) {
@@ -357,6 +389,7 @@ public final class SimCluster {
 
     /** Whether etcd answers the API server of this host. */
     boolean serves(String host) {
-        return asks(host).anyMatch(member -> hasQuorum(member.clusterId()));
+        // A run on the hosts of the API servers alone knows nothing about an external etcd.
+        return !hasMembers() || asks(host).anyMatch(member -> hasQuorum(member.clusterId()));
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.node.sim;
 
+import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.DataFacts;
 import dev.runbook.facts.HostFacts;
@@ -89,6 +90,10 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
         if (facts.member().filter(member -> !facts.runs(member)).isPresent()) {
             node.services.memberCannotStart();
         }
+        ApiServerFacts.of(facts)
+                .flatMap(server -> server.flag("etcd-servers"))
+                .filter(urls -> facts.member().isPresent() && !urls.contains(","))
+                .ifPresent(_ -> cluster.availability().usesOnlyLocalMember(name));
         node.services.boot(units);
         return node;
     }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -32,6 +33,9 @@ final class SimKubelet {
     private Duration started = Duration.ZERO;
     /** When its next scan finds a manifest. */
     private final Map<String, Duration> found = new HashMap<>();
+
+    /** The manifest from which each container was started. The kubelet restarts a pod whose manifest has changed. */
+    private final Map<String, Optional<String>> startedFrom = new HashMap<>();
 
     SimKubelet(String host, SimTree tree, SimCluster cluster, SimServices services) {
         this.host = host;
@@ -85,7 +89,7 @@ final class SimKubelet {
 
     /** Looks at its folder, and finds what is new there only after a while. */
     private void look(Duration after) {
-        if (!services.runs(SimServices.KUBELET)) {
+        if (!services.runs(SimServices.KUBELET) || services.isRuntimeStopped()) {
             return;
         }
         sourcesReady |= asksOwnApiServer
@@ -93,6 +97,9 @@ final class SimKubelet {
                 : cluster.apiServerAnswers();
         for (var pod : PODS) {
             boolean wanted = tree.there(manifest(pod)) && !(pod.equals(ETCD) && services.podDies());
+            if (wanted && services.containers.contains(pod) && isOutdated(pod)) {
+                containerStops(pod, DELAYS.kubeletActs(), DELAYS.podGrace());
+            }
             if (wanted && services.containers.add(pod)) {
                 podStarts(pod, after);
             } else if (!wanted && sourcesReady && services.containers.contains(pod)) {
@@ -101,7 +108,17 @@ final class SimKubelet {
         }
     }
 
+    private boolean isOutdated(String pod) {
+        return !tree.content(manifest(pod)).equals(startedFrom.get(pod));
+    }
+
+    /** Stops every container, as the stop of a container runtime does at worst. */
+    void runtimeStops() {
+        stopThroughRuntime(PODS.reversed(), Duration.ZERO);
+    }
+
     private void podStarts(String pod, Duration after) {
+        startedFrom.put(pod, tree.content(manifest(pod)));
         found.put(pod, services.now().plus(after));
         services.settles(pod, after.plus(DELAYS.containerRuns()));
         if (pod.equals(ETCD)) {
@@ -122,7 +139,7 @@ final class SimKubelet {
         } else {
             takes = after.plus(DELAYS.stopOf(pod, grace));
             if (pod.equals(API_SERVER)) {
-                cluster.apiServerStops(host);
+                cluster.apiServerStops(host, services.now());
             }
         }
         services.settles(pod, takes);

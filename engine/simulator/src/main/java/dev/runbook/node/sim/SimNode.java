@@ -31,6 +31,11 @@ public final class SimNode implements Node {
     /** Undo batches number their actions from here. */
     private static final long FIRST_UNDO = 1_000_000;
 
+    private static final long ACTIONS_PER_STEP = 1000;
+
+    /** An action that a later controller repeats has its number raised by a multiple of this. */
+    private static final long NUMBERS_PER_EPOCH = 10_000_000;
+
     private final String name;
     private final SimCluster cluster;
     final SimTree tree = new SimTree();
@@ -60,6 +65,15 @@ public final class SimNode implements Node {
         this.faults = new SimFaults(this);
         this.waits = new SimWaits(this);
         this.lock = new SimLock(name);
+    }
+
+    static boolean isUndo(long number) {
+        return number % NUMBERS_PER_EPOCH >= FIRST_UNDO;
+    }
+
+    /** Returns the index of the step that an action or an undo belongs to. */
+    static int step(long number) {
+        return (int) (number % FIRST_UNDO / ACTIONS_PER_STEP);
     }
 
     public SimCluster cluster() {
@@ -217,6 +231,7 @@ public final class SimNode implements Node {
             }
             var begun = now;
             services.at(begun);
+            cluster.availability().actionBegins(name, number);
             var result = journalled(batch, action, number, faults.at(undo, index), seen);
             if (undo && !result.succeeded()) {
                 cluster.stoppable(name, false);

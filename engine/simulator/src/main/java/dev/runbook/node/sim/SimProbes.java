@@ -88,6 +88,13 @@ final class SimProbes {
                 case Probe.AcceptsWrites writes -> members.acceptsWrites(writes);
                 case Probe.MemberRuns runs -> result(members.memberRuns(runs));
                 case Probe.CanRollBack still -> members.canRollBack(still);
+                case Probe.MemberCanStop stop -> members.memberCanStop(stop);
+                case Probe.ApiServerCanStop stop ->
+                    result(unless(
+                            stop.others().isEmpty()
+                                    || !otherApiServers().isEmpty()
+                                    || apiServer().isPresent(),
+                            "no other API server is ready"));
                 case Probe.MembersAgree(var all) -> members.membersAgree(all);
                 case Probe.MembersCompared(var all) -> members.membersCompared(all);
                 case Probe.WithinLimits limits -> members.withinLimits(limits);
@@ -131,6 +138,14 @@ final class SimProbes {
         return unless(node.cluster().serves(node.name()), "it answers 500: etcd is not ready");
     }
 
+    private List<String> otherApiServers() {
+        var cluster = node.cluster();
+        return cluster.apiServers().stream()
+                .filter(host -> !host.equals(node.name()) && cluster.serves(host))
+                .filter(cluster.availability()::reachesEtcd)
+                .toList();
+    }
+
     private Optional<String> lacking(List<Need> needs) {
         return needs.stream()
                 .flatMap(need -> node.seeded().lacking(need).map(why -> need.describe() + ": " + why).stream())
@@ -153,14 +168,18 @@ final class SimProbes {
         return switch (probe) {
             case Probe.ContainerGone(var name) -> time.settled(host + name);
             case Probe.ContainerRunning(var name) -> time.settled(host + name);
-            case Probe.CanRollBack _ -> Duration.ZERO;
+            case Probe.ApiServerCanStop _ ->
+                otherApiServers().stream()
+                        .map(other -> time.settled(other + "/" + SimServices.READY))
+                        .min(Duration::compareTo)
+                        .orElse(Duration.ZERO);
             case Probe.MemberIs _,
                     Probe.AcceptsWrites _,
                     Probe.MemberRuns _,
                     Probe.KeyPresence _,
                     Probe.KeyCount _,
                     Probe.WithinLimits _ -> time.settled(host + SimServices.MEMBER);
-            case Probe.MembersAgree _, Probe.MembersCompared _ ->
+            case Probe.MembersAgree _, Probe.MembersCompared _, Probe.MemberCanStop _, Probe.CanRollBack _ ->
                 node.cluster().members().keySet().stream()
                         .map(other -> time.settled(other + "/" + SimServices.MEMBER))
                         .max(Duration::compareTo)

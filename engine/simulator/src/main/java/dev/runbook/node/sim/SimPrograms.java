@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The few programs that a simulated node can run. Of any other it is assumed that it does what its author declared, and
@@ -58,8 +59,12 @@ final class SimPrograms {
         return List.copyOf(assumed);
     }
 
-    /** As programs.sh: what ended well under this number of this run is not run again. */
-    ActionResult run(RunProgram program, String number) {
+    /**
+     * Runs a program, unless it has already succeeded under this number (see programs.sh).
+     *
+     * @param restartUnit restarts a unit, and returns false if the node does not simulate that unit
+     */
+    ActionResult run(RunProgram program, String number, Predicate<String> restartUnit) {
         if (program.mutates() && !ended.add(number)) {
             return SimTree.already();
         }
@@ -80,6 +85,12 @@ final class SimPrograms {
                         .forEach(path -> tree.setUp(path, "", Attributes.PRIVATE_FILE));
             case "rm" ->
                 argv.stream().skip(1).filter(path -> !path.startsWith("-")).forEach(tree::remove);
+            case "systemctl" -> {
+                boolean isRestart = argv.size() == 3 && argv.get(1).equals("restart");
+                if (!isRestart || !restartUnit.test(argv.getLast().replaceFirst("(\\.service)?$", ".service"))) {
+                    assume(argv, "its declared effect is assumed");
+                }
+            }
             default -> assume(argv, "its declared effect is assumed");
         }
         return SimTree.done();

@@ -26,6 +26,8 @@ import java.util.function.Consumer;
 public final class SimServices {
     static final String KUBELET = "kubelet.service";
     static final String ETCD = "etcd.service";
+    private static final String API_SERVER = "kube-apiserver.service";
+    private static final List<String> RUNTIMES = List.of("containerd.service", "crio.service");
     static final String MANIFESTS = "/etc/kubernetes/manifests";
     /** What settles when a member has started. */
     static final String MEMBER = "member";
@@ -135,8 +137,13 @@ public final class SimServices {
             case ServiceAction.StartUnit start -> start(start.unit());
             case ServiceAction.StopUnit stop -> stop(stop.unit(), passes);
             case ServiceAction.RestartUnit restart -> {
+                // A unit that the facts do not have is assumed to run, both before and after a restart.
+                boolean isUnknown = units.putIfAbsent(restart.unit(), true) == null;
                 stop(restart.unit(), passes);
                 start(restart.unit());
+                if (isUnknown) {
+                    units.remove(restart.unit());
+                }
                 yield SimTree.done();
             }
             case ServiceAction.ReloadUnits _ -> reload();
@@ -153,6 +160,10 @@ public final class SimServices {
             units.put(unit, !etcd || unitStartsEtcd());
             if (unit.equals(KUBELET)) {
                 kubelet.starts();
+            } else if (unit.equals(API_SERVER)) {
+                settles(SERVES, DELAYS.apiServerServes());
+                settles(READY, DELAYS.apiServerReady());
+                cluster.apiServerStarts(host);
             }
         }
         return SimTree.done();
@@ -170,8 +181,16 @@ public final class SimServices {
             now = now.plus(takes);
         } else if (unit.equals(KUBELET)) {
             kubelet.stops();
+        } else if (unit.equals(API_SERVER)) {
+            cluster.apiServerStops(host, now);
+        } else if (RUNTIMES.contains(unit)) {
+            kubelet.runtimeStops();
         }
         return SimTree.done();
+    }
+
+    boolean isRuntimeStopped() {
+        return RUNTIMES.stream().anyMatch(unit -> !units.getOrDefault(unit, true));
     }
 
     private ActionResult reload() {

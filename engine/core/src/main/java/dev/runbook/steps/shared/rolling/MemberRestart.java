@@ -29,11 +29,11 @@ import java.util.Optional;
  */
 public final class MemberRestart {
     /** etcd's own: a leader hands over, and the rest takes milliseconds. */
-    private static final PodRestart.Stop MEMBER =
+    static final PodRestart.Stop MEMBER =
             new PodRestart.Stop(List.of(ControlPlaneComponent.ETCD), Duration.ofSeconds(30));
 
     /** For requests under way; with open watches it would not end by itself. */
-    private static final PodRestart.Stop API_SERVER =
+    static final PodRestart.Stop API_SERVER =
             new PodRestart.Stop(List.of(ControlPlaneComponent.API_SERVER), Duration.ofSeconds(2));
 
     private final ServingMember serving;

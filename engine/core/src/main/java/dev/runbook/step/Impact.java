@@ -1,0 +1,215 @@
+package dev.runbook.step;
+
+import dev.runbook.facts.HostFacts;
+import dev.runbook.model.NodeState;
+import dev.runbook.model.Probe;
+import dev.runbook.model.action.Action;
+import dev.runbook.model.action.AdvanceRaftLog;
+import dev.runbook.model.action.Await;
+import dev.runbook.model.action.BackupAction;
+import dev.runbook.model.action.ChangedPaths;
+import dev.runbook.model.action.ContainerAction;
+import dev.runbook.model.action.EtcdDataAction;
+import dev.runbook.model.action.FileAction;
+import dev.runbook.model.action.MaintenanceAction;
+import dev.runbook.model.action.MembershipAction;
+import dev.runbook.model.action.ReplaceKubeadmConfig;
+import dev.runbook.model.action.RunProgram;
+import dev.runbook.model.action.ScratchAction;
+import dev.runbook.model.action.ServiceAction;
+import dev.runbook.model.action.TransferAction;
+import dev.runbook.step.ServiceState.Status;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The effect of a host's actions on one {@link CriticalService}. It is derived from the actions alone, so it is known
+ * for every step type.
+ *
+ * @param interrupts whether the actions stop or restart the service while it may be serving
+ * @param leavesRestartToKubelet whether the kubelet restarts the service at a time of its own, so that a health check
+ *     could still reach the old container
+ * @param awaitsHealth whether a health check follows the last interruption
+ * @param after the state of the service after the last action
+ */
+public record Impact(boolean interrupts, boolean leavesRestartToKubelet, boolean awaitsHealth, ServiceState after) {
+    private static final String KUBELET = "kubelet.service";
+
+    /** Returns whether the service is interrupted and runs again after the last action. */
+    public boolean restarts() {
+        return interrupts && after.mayServe();
+    }
+
+    static Impact of(
+            CriticalService service, HostFacts host, ServiceState before, NodeState node, List<Action> actions) {
+        var trace = new Trace(service, host, before);
+        if (service.isConfiguredOn(host)) {
+            var state = node;
+            for (var action : actions) {
+                if (action.direction().forward()) {
+                    var next = action.after(state);
+                    trace.apply(action, state, next);
+                    state = next;
+                }
+            }
+        }
+        return new Impact(
+                trace.interrupts,
+                trace.leavesRestartToKubelet,
+                trace.awaitsHealth,
+                new ServiceState(trace.status, trace.hasPendingEdit));
+    }
+
+    /** Follows the service through the actions, as systemd, the kubelet and the container runtime would. */
+    private static final class Trace {
+        private final CriticalService service;
+        private final HostFacts host;
+        private Status status;
+        private boolean hasPendingEdit;
+        private boolean interrupts;
+        private boolean leavesRestartToKubelet;
+        private boolean awaitsHealth;
+
+        /** A program is opaque. A step declares that its program restarts the service by checking that it can stop. */
+        private boolean isRestartDeclared;
+
+        Trace(CriticalService service, HostFacts host, ServiceState before) {
+            this.service = service;
+            this.host = host;
+            this.status = before.status();
+            this.hasPendingEdit = before.hasPendingEdit();
+        }
+
+        void apply(Action action, NodeState before, NodeState after) {
+            switch (action) {
+                case ServiceAction.StopUnit stop -> stopIf(dependsOn(stop.unit()));
+                case ServiceAction.RestartUnit restart -> {
+                    if (isOwnUnit(restart.unit()) && status == Status.STOPPED) {
+                        status = Status.SERVING;
+                    } else {
+                        interruptIf(dependsOn(restart.unit()));
+                    }
+                }
+                case ServiceAction.StartUnit start -> {
+                    if (isOwnUnit(start.unit()) && !mayServe()) {
+                        status = Status.SERVING;
+                    }
+                }
+                case ContainerAction.StopContainers stop ->
+                    stopIf(stop.containers().contains(service.component()));
+                case ContainerAction.EndContainers end ->
+                    stopIf(end.containers().stream()
+                            .anyMatch(each -> each.container().equals(service.component())));
+                case RunProgram program -> interruptIf(isRestartDeclared && program.mutates());
+                case Await await -> observe(await.probe());
+                case ServiceAction.ReloadUnits _,
+                        FileAction _,
+                        TransferAction _,
+                        BackupAction _,
+                        EtcdDataAction _,
+                        MembershipAction _,
+                        MaintenanceAction _,
+                        ReplaceKubeadmConfig _,
+                        AdvanceRaftLog _,
+                        ScratchAction _ -> {}
+            }
+            service.manifestPath(host).ifPresent(manifest -> syncPod(manifest, action, before, after));
+        }
+
+        private void observe(Probe probe) {
+            isRestartDeclared |= switch (service) {
+                case ETCD -> probe instanceof Probe.MemberCanStop;
+                case API_SERVER -> probe instanceof Probe.ApiServerCanStop;
+            };
+            if (isHealthCheck(probe) && status != Status.STOPPED) {
+                awaitsHealth = true;
+                status = Status.SERVING;
+            }
+        }
+
+        private boolean isHealthCheck(Probe probe) {
+            return switch (service) {
+                case ETCD ->
+                    probe instanceof Probe.MembersAgree
+                            || (probe instanceof Probe.MemberIs check
+                                    && host.member()
+                                            .filter(own -> check.access().equals(own.access())
+                                                    || check.access().equals(own.fromOthers()))
+                                            .isPresent());
+                case API_SERVER ->
+                    (probe instanceof Probe.HttpsOk request && request.path().equals("/readyz"))
+                            // The address of an API server inside K3s or a similar distribution is not known.
+                            || (probe instanceof Probe.UnitActive(var unit)
+                                    && isOwnUnit(unit)
+                                    && !unit.equals(service.component() + ".service"));
+            };
+        }
+
+        /** Applies what the kubelet does after an action: it makes the container match the manifest. */
+        private void syncPod(String manifest, Action action, NodeState before, NodeState after) {
+            hasPendingEdit |= mayServe() && changes(manifest, action, before, after);
+            boolean isPresent = after.present(manifest);
+            // A kubelet that is not the usual unit cannot be seen or stopped, so it is assumed to run.
+            boolean kubeletRuns = after.units().getOrDefault(KUBELET, true);
+            if (!isPresent) {
+                stopIf(kubeletRuns || !mayServe());
+            } else if (kubeletRuns && !isRuntimeStopped(after)) {
+                if (status == Status.STOPPED) {
+                    status = Status.SERVING;
+                } else if (hasPendingEdit) {
+                    interruptIf(true);
+                    leavesRestartToKubelet = true;
+                    hasPendingEdit = false;
+                }
+            }
+        }
+
+        private boolean changes(String manifest, Action action, NodeState before, NodeState after) {
+            var target = host.place(manifest);
+            return !before.at(manifest).equals(after.at(manifest))
+                    || (action instanceof FileAction file
+                            && ChangedPaths.of(file).stream()
+                                    .map(this::resolve)
+                                    .anyMatch(path -> path.equals(manifest) || path.equals(target)));
+        }
+
+        /** Normalizes a path, and follows a symbolic link in its directory if the facts have one. */
+        private String resolve(String path) {
+            var normal = Path.of(path).normalize();
+            var directory = normal.getParent();
+            return directory == null ? path : host.place(directory.toString()) + "/" + normal.getFileName();
+        }
+
+        private boolean isRuntimeStopped(NodeState state) {
+            return state.units().entrySet().stream()
+                    .anyMatch(unit -> !unit.getValue() && service.mayRunIn(unit.getKey(), host));
+        }
+
+        private boolean isOwnUnit(String unit) {
+            return service.unit(host).filter(unit::equals).isPresent();
+        }
+
+        private boolean dependsOn(String unit) {
+            return isOwnUnit(unit) || service.mayRunIn(unit, host);
+        }
+
+        private boolean mayServe() {
+            return ServiceState.of(status).mayServe();
+        }
+
+        private void interruptIf(boolean applies) {
+            if (applies && mayServe()) {
+                interrupts = true;
+                awaitsHealth = false;
+            }
+        }
+
+        private void stopIf(boolean applies) {
+            if (applies) {
+                interruptIf(true);
+                status = Status.STOPPED;
+                hasPendingEdit = false;
+            }
+        }
+    }
+}

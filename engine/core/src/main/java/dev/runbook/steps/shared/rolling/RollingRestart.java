@@ -1,0 +1,234 @@
+package dev.runbook.steps.shared.rolling;
+
+import static dev.runbook.step.CriticalService.API_SERVER;
+import static dev.runbook.step.CriticalService.ETCD;
+
+import dev.runbook.facts.LiveMember;
+import dev.runbook.facts.MemberFacts;
+import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.ExpectedMember;
+import dev.runbook.model.Probe;
+import dev.runbook.model.action.Action;
+import dev.runbook.model.action.Await;
+import dev.runbook.model.action.Direction;
+import dev.runbook.model.action.ServiceAction;
+import dev.runbook.step.Availability;
+import dev.runbook.step.CriticalService;
+import dev.runbook.step.Impact;
+import dev.runbook.step.StepContext;
+import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ApiServerAddress;
+import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.PodRestart;
+import dev.runbook.steps.shared.StartAgain;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Adds health checks around actions that interrupt the host's etcd member or API server. Before the interruption, the
+ * other hosts must be able to serve without this one. After it, the service must be healthy again. Both checks also
+ * apply in a rollback. The planner then runs the step on one host at a time.
+ */
+public final class RollingRestart {
+    /** Time for the other hosts to become healthy. A longer wait would only delay the report of a fault. */
+    private static final Duration OTHERS_HEALTHY = Duration.ofMinutes(1);
+
+    /** Time for requests in progress. An API server with open watches never exits by itself. */
+    private static final Duration API_SERVER_GRACE = Duration.ofSeconds(10);
+
+    private final StepContext context;
+    private final Availability availability;
+    private final List<Action> change;
+    private final Set<CriticalService> declared;
+
+    private RollingRestart(StepContext context, List<Action> change, Set<CriticalService> declared) {
+        this.context = context;
+        this.availability = context.availability();
+        this.change = change;
+        this.declared = declared;
+    }
+
+    /** Returns the actions with the checks, or unchanged if they interrupt nothing that clients could be using. */
+    public static List<Action> guard(StepContext context, List<Action> change) {
+        return guard(context, change, Set.of());
+    }
+
+    /**
+     * Returns the actions with the checks.
+     *
+     * @param declared the services that a program among the actions restarts
+     */
+    public static List<Action> guard(StepContext context, List<Action> change, Set<CriticalService> declared) {
+        return new RollingRestart(context, change, declared).build();
+    }
+
+    /** Returns the check that another API server is ready, for steps that restart the API server by themselves. */
+    public static Optional<Action> awaitOtherApiServer(StepContext context) {
+        return new RollingRestart(context, List.of(), Set.of()).awaitCanStop(API_SERVER, Direction.BOTH);
+    }
+
+    private List<Action> build() {
+        var interrupted = services(service -> impact(service).interrupts() || declared.contains(service));
+        if (interrupted.isEmpty()) {
+            return change;
+        }
+        boolean losesLocalMember = interrupted.contains(ETCD) && availability.usesOnlyLocalMember(context.host());
+        var affected = services(service -> interrupted.contains(service) || losesLocalMember);
+        boolean restarts =
+                interrupted.stream().allMatch(service -> impact(service).after().mayServe());
+
+        var actions = new Actions(context.state());
+        if (restarts) {
+            var components = new ArrayList<>(List.of("kubelet"));
+            affected.forEach(service -> components.add(service.component()));
+            StartAgain.check(context, actions, components);
+        }
+        // A rollback performs these in reverse order, so it waits for the member before the API server.
+        for (var service : affected.reversed()) {
+            if (availability.state(context.host(), service).isServing()) {
+                awaitHealthy(service, Direction.BACKWARD).ifPresent(actions::add);
+            }
+        }
+        for (var service : affected) {
+            awaitCanStop(service, restarts ? Direction.BOTH : Direction.FORWARD).ifPresent(actions::add);
+        }
+        addChange(actions, affected);
+        if (restarts) {
+            affected.forEach(service -> awaitHealthy(service, Direction.FORWARD).ifPresent(actions::add));
+        }
+        return actions.list();
+    }
+
+    /** Returns the services that match and that clients could be using, the member first. */
+    private List<CriticalService> services(Predicate<CriticalService> filter) {
+        return Arrays.stream(CriticalService.values())
+                .filter(service -> availability.mayBeAvailable(service)
+                        && availability.state(context.host(), service).mayServe())
+                .filter(filter)
+                .toList();
+    }
+
+    private Impact impact(CriticalService service) {
+        return availability.impact(context.host(), service, context.state(), change);
+    }
+
+    /** Restarts static pods with a changed manifest explicitly, because the kubelet would do so at an unknown time. */
+    private void addChange(Actions actions, List<CriticalService> affected) {
+        var edited = EnumSet.noneOf(CriticalService.class);
+        edited.addAll(services(service -> impact(service).leavesRestartToKubelet()));
+        if (edited.isEmpty() || !context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
+            for (var action : change) {
+                // The rollback restarts the unit again, so that the unit reads the files that the rollback restores.
+                actions.add(
+                        action instanceof ServiceAction.RestartUnit restart
+                                ? new ServiceAction.RestartUnit(restart.unit(), Direction.BOTH)
+                                : action);
+            }
+            return;
+        }
+        var stops = new ArrayList<PodRestart.Stop>();
+        if (edited.contains(API_SERVER)) {
+            stops.add(new PodRestart.Stop(List.of(API_SERVER.component()), API_SERVER_GRACE));
+        } else if (affected.contains(API_SERVER)
+                && API_SERVER.manifestPath(context.facts()).isPresent()
+                && !hasAlarms()) {
+            // See MemberRestart.dependentApiServer for the reason, and for the exception of a full database.
+            stops.add(MemberRestart.API_SERVER);
+        }
+        if (edited.contains(ETCD)) {
+            stops.add(MemberRestart.MEMBER);
+        }
+        new PodRestart(context, stops, deadline(ETCD)).around(actions, () -> change.forEach(actions::add));
+    }
+
+    private Optional<Action> awaitCanStop(CriticalService service, Direction direction) {
+        var others = availability.hosts(service).stream()
+                .filter(host -> !host.equals(context.host()))
+                .map(context.cluster()::of)
+                .toList();
+        // Where the plan accepts downtime, the check requires no more than the plan expects to be serving.
+        int required =
+                Math.min(availability.required(service), availability.servingWithout(service, Set.of(context.host())));
+        Optional<Probe> probe = switch (service) {
+            case ETCD ->
+                context.facts()
+                        .member()
+                        .map(own -> new Probe.MemberCanStop(
+                                own.access(),
+                                others.stream()
+                                        .flatMap(host -> host.member().stream())
+                                        .map(other -> accessFrom(own, other))
+                                        .toList(),
+                                required));
+            case API_SERVER ->
+                ApiServerAddress.of(context.facts())
+                        .map(own -> new Probe.ApiServerCanStop(
+                                own.ready(),
+                                others.stream()
+                                        .filter(_ -> required > 0)
+                                        .flatMap(host -> ApiServerAddress.of(host).stream())
+                                        .filter(other -> !other.host().equals(own.host()))
+                                        .map(other -> new Probe.HttpsOk(
+                                                other.host(),
+                                                other.port(),
+                                                own.ready().path(),
+                                                own.ready().authorityFile()))
+                                        .toList()));
+        };
+        return probe.map(check -> new Await(check, context.membersTimeoutOr(OTHERS_HEALTHY), direction));
+    }
+
+    /** Uses this host's certificates, because their paths can differ from host to host. */
+    private static EtcdAccess accessFrom(MemberFacts own, MemberFacts other) {
+        var remote = other.fromOthers();
+        return new EtcdAccess(
+                remote.host(),
+                remote.port(),
+                remote.tls().flatMap(_ -> own.access().tls()));
+    }
+
+    private Optional<Action> awaitHealthy(CriticalService service, Direction direction) {
+        Optional<Probe> probe = switch (service) {
+            case ETCD ->
+                context.facts().member().map(member -> new Probe.MemberIs(member.access(), healthy(direction)));
+            case API_SERVER ->
+                ApiServerAddress.of(context.facts())
+                        .<Probe>map(ApiServerAddress::ready)
+                        .or(() -> service.unit(context.facts()).map(Probe.UnitActive::new));
+        };
+        return probe.map(check -> new Await(check, deadline(service), direction));
+    }
+
+    /** An alarm or a learner must not block a rollback, or a run that began with one. */
+    private ExpectedMember healthy(Direction direction) {
+        boolean hasLearners = context.cluster()
+                .answers()
+                .flatMap(answer -> answer.members().stream())
+                .anyMatch(LiveMember.Peer::learner);
+        return new ExpectedMember(
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                direction.forward() && !hasLearners && !hasAlarms());
+    }
+
+    private boolean hasAlarms() {
+        return context.cluster().answers().anyMatch(answer -> !answer.alarms().isEmpty());
+    }
+
+    private Duration deadline(CriticalService service) {
+        return context.membersTimeoutOr(
+                switch (service) {
+                    case ETCD -> Duration.ofMinutes(3);
+                    case API_SERVER -> Duration.ofMinutes(5);
+                });
+    }
+}

@@ -1,0 +1,6 @@
+name: Stop and start every member
+hosts: etcd
+steps:
+  - service: {name: etcd, state: stopped}
+  - service: {name: etcd, state: started}
+  - verify:

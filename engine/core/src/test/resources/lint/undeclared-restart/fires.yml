@@ -1,0 +1,7 @@
+name: Restart etcd with a command
+hosts: etcd
+steps:
+  - command:
+      argv: [systemctl, restart, etcd]
+      undo: [systemctl, restart, etcd]
+  - verify:
