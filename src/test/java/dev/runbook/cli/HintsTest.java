@@ -17,8 +17,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -275,7 +279,7 @@ class HintsTest {
     void everyProblemCodeHasARowInTheTableOfHints() throws IOException {
         var table = Files.readString(Program.home().resolve("docs/hints.md"));
         var steps = StepTypes.ALL.names();
-        var missing = new java.util.TreeSet<String>();
+        var missing = new TreeSet<String>();
         int codes = 0;
         for (var source : SourceTexts.sources()) {
             var matcher = CODE.matcher(source);
@@ -295,6 +299,63 @@ class HintsTest {
         assertThat(codes).isGreaterThan(150);
     }
 
+    /** A command of this program, or of another program in backticks. */
+    private static final Pattern NAMED_COMMAND =
+            Pattern.compile("(?:`|: |\\b[Tt]ry |^ *)runbook ((?:apply|plan|runs|backups|snapshot|inventory|schedule)"
+                + " [a-z][a-z-]*|[a-z]+)|`(etcdctl|etcdutl|systemctl|journalctl|kubectl|kubeadm|crictl|docker|ssh|ssh-keygen|ssh-keyscan|ssh-add|ansible-inventory|age-keygen|chattr|chmod)["
+                + " `]");
+
+    private static final Pattern BUILT_COMMAND =
+            Pattern.compile("SuggestedCommands\\.(?:apply\\([^\"]*\"([a-z-]+)\"|removeMember\\()");
+
+    /** Returns the commands that the messages name, by the class that has the message. */
+    private static Map<String, Set<String>> commandsByClass() throws IOException {
+        var found = new TreeMap<String, Set<String>>();
+        BiConsumer<SourceTexts.Text, String> add = (text, command) -> found.computeIfAbsent(
+                        text.file().replaceAll(".*/|\\.java$", ""), _ -> new TreeSet<>())
+                .add(command);
+        for (var text : SourceTexts.messages()) {
+            for (var match : NAMED_COMMAND.matcher(text.text()).results().toList()) {
+                if (match.group(2) != null) {
+                    add.accept(text, match.group(2));
+                } else if (PROGRAM.getSubcommands().containsKey(match.group(1).split(" ", 2)[0])) {
+                    add.accept(text, "runbook " + match.group(1));
+                }
+            }
+        }
+        for (var source : SourceTexts.sourcesByFile()) {
+            BUILT_COMMAND
+                    .matcher(source.text())
+                    .results()
+                    .forEach(match -> add.accept(
+                            source, "runbook apply " + Objects.requireNonNullElse(match.group(1), "remove-member")));
+        }
+        return found;
+    }
+
+    @Test
+    void documentsEveryHintThatNamesCommand() throws IOException {
+        var page = Files.readString(Program.home().resolve("docs/hints.md"));
+        var rows = page.substring(page.indexOf("## Hints that name a command"), page.indexOf("## Runbook files"))
+                .lines()
+                .filter(line -> line.startsWith("| `"))
+                .map(line -> List.of(line.split("\\|", -1)))
+                .toList();
+        var commands = commandsByClass();
+        var missing = new ArrayList<String>();
+        commands.forEach((source, named) -> named.stream()
+                .filter(command -> rows.stream()
+                        .filter(row -> spans(row.get(1)).contains(source))
+                        .flatMap(row -> spans(row.get(2)).stream())
+                        .noneMatch(listed -> (listed + " ").startsWith(command + " ")))
+                .forEach(command -> missing.add(source + ": " + command)));
+        assertThat(missing).as("hints without a row").isEmpty();
+        assertThat(rows.stream().flatMap(row -> spans(row.get(1)).stream()))
+                .as("classes in the table")
+                .isSubsetOf(commands.keySet());
+        assertThat(rows).allSatisfy(row -> assertThat(row.subList(1, 6)).noneMatch(String::isBlank));
+    }
+
     /** Commands that change a host, a cluster or a file, without the name of their program. */
     private static final Pattern CHANGING =
             Pattern.compile("(?:systemctl|etcdctl|kubectl|kubeadm|ssh-keygen|runbook) ((?:start|stop|restart)"
@@ -306,7 +367,7 @@ class HintsTest {
     void everyCommandThatChangesSomethingHasTheWrongStateThatItCouldMeet() throws IOException {
         var page = Files.readString(Program.home().resolve("docs/hints.md"));
         var table = page.substring(page.indexOf("## Followed on the wrong state"));
-        var missing = new java.util.TreeSet<String>();
+        var missing = new TreeSet<String>();
         for (var text : SourceTexts.messages()) {
             var matcher = CHANGING.matcher(text.text());
             while (matcher.find()) {

@@ -32,6 +32,15 @@ public final class SourceTexts {
         return sources;
     }
 
+    /** Returns each source file as one text. */
+    public static List<Text> sourcesByFile() throws IOException {
+        var sources = new ArrayList<Text>();
+        for (var file : files()) {
+            sources.add(new Text(Program.home().relativize(file).toString(), Files.readString(file)));
+        }
+        return sources;
+    }
+
     public static List<Text> messages() throws IOException {
         var texts = new ArrayList<Text>();
         for (var file : files()) {

@@ -45,8 +45,8 @@ public final class Alarms {
         return raised.stream().allMatch(Alarms::isNoSpace)
                 ? "run `runbook apply make-room -i INVENTORY` to free space, with -e quota_mib=N if the quota is too"
                         + " small"
-                : "repair the member that the alarm names with `runbook apply rejoin -i INVENTORY -e member=HOST`,"
-                        + " then run `etcdctl alarm disarm`";
+                : "remove the member that the alarm names with `runbook apply remove-member -i INVENTORY -e"
+                      + " member=HOST`, run `etcdctl alarm disarm`, then add the member again with the rejoin runbook";
     }
 
     private static String type(String alarm) {

@@ -63,8 +63,9 @@ final class OldSite {
                     "the cluster of this backup still answers at " + String.join(", ", answering)
                             + ": two clusters with one identity would act on the same volumes, load balancers"
                             + " and workers",
-                    "move a cluster that serves with `runbook apply move`, which loses no write; else power the"
-                            + " old hosts off, or accept it with -e allow=old-site-answers"));
+                    "move a cluster that serves with `runbook apply move` and an inventory of the old and new hosts,"
+                            + " which loses no write; else power the old hosts off, or accept it with -e"
+                            + " allow=old-site-answers"));
         }
         return problems;
     }

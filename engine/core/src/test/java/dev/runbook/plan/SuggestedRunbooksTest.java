@@ -41,7 +41,8 @@ class SuggestedRunbooksTest {
         NEVER_STARTED_LEARNER,
         HOST_DOWN,
         HOST_REMOVED_FROM_INVENTORY,
-        NO_SPACE
+        NO_SPACE,
+        CORRUPT
     }
 
     @TempDir
@@ -96,8 +97,11 @@ class SuggestedRunbooksTest {
                         new ClusterFacts(hosts, groups),
                         live(answers -> FactEdits.copy(answers, Map.of("apiServers", List.of()))));
             }
-            case NO_SPACE ->
-                everywhere(facts, live(answers -> FactEdits.copy(answers, Map.of("alarms", List.of("NOSPACE " + id)))));
+            case NO_SPACE, CORRUPT ->
+                everywhere(
+                        facts,
+                        live(answers -> FactEdits.copy(
+                                answers, Map.of("alarms", List.of(state.name().replace("_", "") + " " + id)))));
         };
     }
 

@@ -22,6 +22,16 @@ class UpgradeRefusalsTest {
         assertThat(problems(version)).containsOnly(code);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3.5.1, apply downgrade-etcd", "3.4.23, apply restore-before-upgrade"})
+    void suggestsDowngradeOnlyWhereEtcdSupportsIt(String version, String suggestion) throws IOException {
+        var refused = (Planner.Result.Refused)
+                new SamplePlans(folder, SampleFacts.stacked()).shipped("upgrade-etcd.yml", "version=" + version);
+        assertThat(refused.problems())
+                .isNotEmpty()
+                .allMatch(problem -> problem.next().contains(suggestion));
+    }
+
     @Test
     void aLaterPatchIsPlanned() throws IOException {
         assertThat(problems("3.5.30")).isEmpty();

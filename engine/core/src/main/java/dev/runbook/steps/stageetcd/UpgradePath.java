@@ -27,7 +27,8 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
             return problem(
                     "older-release",
                     "which is later than " + wanted,
-                    "give a later release; back to an earlier one leads `runbook apply downgrade-etcd`");
+                    "give a later version. To go back: "
+                            + ofDowngrade(running).map(Problem::next).orElse("use `runbook apply downgrade-etcd`"));
         }
         if (running.sameMinor(wanted)) {
             return Optional.empty();
@@ -50,7 +51,11 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
 
     private Optional<Problem> ofDowngrade(EtcdVersion running) {
         if (running.isBefore(wanted)) {
-            return problem("later-release", "which is earlier than " + wanted, "use `runbook apply upgrade-etcd`");
+            return problem(
+                    "later-release",
+                    "which is earlier than " + wanted,
+                    ofUpgrade(running).map(refusal -> refusal.next() + " with ").orElse("use ")
+                            + "`runbook apply upgrade-etcd`");
         }
         if (running.sameMinor(wanted)) {
             return Optional.empty();
@@ -59,8 +64,8 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
             return problem(
                     "no-downgrade",
                     "and etcd has its downgrade from 3.6 on",
-                    "`runbook apply restore-before-upgrade` leads back with a snapshot of that time; what was written"
-                            + " since is lost");
+                    "use `runbook apply restore-before-upgrade` with a snapshot of that version, which loses all"
+                            + " writes since");
         }
         return wanted.isMinorBefore(running)
                 ? Optional.empty()

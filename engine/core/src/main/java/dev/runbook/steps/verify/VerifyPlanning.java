@@ -207,7 +207,7 @@ final class VerifyPlanning {
         return Problem.ofCall(
                         "alarm",
                         "alarm " + alarm + " is raised, and a cluster restored from a snapshot of now has it too",
-                        "after NOSPACE, `runbook apply make-room` lets it take writes again")
+                        Alarms.remedy(List.of(alarm)))
                 .asWarning();
     }
 

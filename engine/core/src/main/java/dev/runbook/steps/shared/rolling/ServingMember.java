@@ -74,13 +74,7 @@ public record ServingMember(
                             + MemberSilence.reason(context.facts())
                                     .map(why -> ": " + why)
                                     .orElse(""),
-                    "every member must serve: start it"
-                            + (member.get().data().memberPresent()
-                                    ? ". If it fails to start because its data is damaged, use the rejoin runbook"
-                                    : " with "
-                                            + SuggestedCommands.apply(
-                                                    context.cluster(), "rejoin", "member=" + context.host())
-                                            + ", because its data is lost")));
+                    "every member must serve: " + remedy(context, member.get())));
         }
         return switch (ServingCluster.without(context, "")) {
             case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
@@ -92,6 +86,16 @@ public record ServingMember(
                 yield problems.isEmpty() ? plan.apply(serving) : new StepPlan.Refused(problems);
             }
         };
+    }
+
+    private static String remedy(StepContext context, MemberFacts member) {
+        if (MemberSilence.runsSilently(context.facts())) {
+            return MemberSilence.remedy(context);
+        }
+        return member.data().memberPresent()
+                ? "start it. If it fails to start because its data is damaged, use the rejoin runbook"
+                : "its data is lost, so run "
+                        + SuggestedCommands.apply(context.cluster(), "rejoin", "member=" + context.host());
     }
 
     /** The same for what one host does for the whole cluster. */
