@@ -36,13 +36,19 @@ class NewSiteStackedTest {
             var hosts = fleet.nodes();
             var one = hosts.subList(0, 1);
             var backup = "backup=" + sites.backup();
+            one.getFirst().exec("mv /usr/bin/kubeadm /root").require("hide kubeadm");
             assertThat(sites.apply(Program.shipped(ELSEWHERE), one, backup)
                             .expect(ExitCode.PREFLIGHT)
                             .stderr())
-                    .contains("[old-site-answers]");
+                    .contains("[old-site-answers]", "it has no kubeadm");
+            one.getFirst().exec("mv /root/kubeadm /usr/bin").require("install kubeadm");
             sites.destroyOld();
 
             var report = sites.apply(Program.shipped(ELSEWHERE), one, backup).expect(ExitCode.DONE);
+            assertThat(sites.apply(Program.shipped(ELSEWHERE), one, backup)
+                            .expect(ExitCode.PREFLIGHT)
+                            .stderr())
+                    .contains("[host-not-new]");
             for (int size = 2; size <= 3; size++) {
                 sites.apply(Program.shipped("add-member.yml"), hosts.subList(0, size), "member=new" + size)
                         .expect(ExitCode.DONE);
