@@ -61,7 +61,7 @@ class SimulatedTest {
                         "The API was away for",
                         "when the last API server served a request with rights");
         assertThat(restore("plan", "restore.yml", STACKED, "--simulate").stdout())
-                .containsPattern("The API will be away for about \\d s: .* as in run .*-sim on these hosts");
+                .containsPattern("The API will be away for about \\d+ s: .* as in run .*-sim on these hosts");
         assertThat(applied.stderr()).contains("SIMULATED: no host was connected to.");
         assertThat(program.run("runs").stdout()).contains("-sim");
     }
