@@ -25,6 +25,14 @@ class FleetDemoTest {
                 .hasSize(3);
     }
 
+    @Test
+    @Tag("kubernetes")
+    @Tag("thorough")
+    void restoresTheDeletedNamespace(@TempDir Path directory) throws Exception {
+        assertThat(runDemo(directory, "--kubernetes"))
+                .containsSubsequence("namespace \"shop\" deleted", "5. Check the result", "shop", "prices", "checkout");
+    }
+
     private static String runDemo(Path directory, String... options) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

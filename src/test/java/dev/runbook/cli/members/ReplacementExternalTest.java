@@ -1,0 +1,111 @@
+package dev.runbook.cli.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.Program;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.Login;
+import dev.runbook.fleet.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Runs the runbooks that prepare a replacement host on real members under systemd. */
+@Tag("fleet")
+@ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.EXTERNAL_FLEET)
+class ReplacementExternalTest {
+    /** No member listens here. */
+    private static final String LOST_PEER_URL = "https://127.0.0.9:2390";
+
+    private final ControlPlane members = ControlPlanes.external(DebianSuite.TRIXIE);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void replacesALostMemberWithAnEmptyHost() {
+        members.awaitHealthy();
+        var key = members.writeNew("before");
+        var fleet = members.fleet();
+        var replacement = fleet.nodes().getLast();
+        // Turn the last member into an empty host, and register a member that never responds in its place.
+        var oldId = findMemberId(replacement.name());
+        replacement.exec("systemctl stop etcd && rm -rf /var/lib/etcd/default").require("erase the member");
+        changeMembers("member", "remove", oldId);
+        changeMembers("member", "add", "lost", "--peer-urls=" + LOST_PEER_URL);
+        var lostId = findMemberId(LOST_PEER_URL);
+
+        new Program(directory.resolve("state"))
+                .run(members.apply(
+                        Program.shipped("replace-member.yml"),
+                        Login.OPS,
+                        "gone=" + lostId,
+                        "-e",
+                        "member=" + replacement.name()))
+                .expect(ExitCode.DONE);
+
+        members.awaitHealthy();
+        assertThat(listMembers())
+                .hasSize(3)
+                .allMatch(line -> line.contains(", started, ") && line.endsWith(", false"))
+                .noneMatch(line -> line.startsWith(lostId + ","));
+        assertThat(members.have(key)).isEqualTo(members.all(true));
+        assertThat(new HashSet<>(members.hashes(members.revision()).values())).hasSize(1);
+    }
+
+    @Test
+    void installsTheRestoreToolOnEveryHost() throws IOException {
+        members.awaitHealthy();
+        var tool = Files.writeString(directory.resolve("etcdutl"), "#!/bin/sh\necho sent\n");
+        try {
+            new Program(directory.resolve("state"))
+                    .run(members.apply(Program.shipped("etcd-tools.yml"), Login.OPS, "program=" + tool))
+                    .expect(ExitCode.DONE);
+
+            assertThat(members.onEach(
+                            node -> node.exec("/usr/local/bin/etcdutl; stat -c '%U %a' /usr/local/bin/etcdutl")
+                                    .require("run the tool")))
+                    .isEqualTo(members.all("sent\nroot 755\n"));
+        } finally {
+            members.onEach(node -> node.exec("rm -f /usr/local/bin/etcdutl").require("remove the tool"));
+        }
+    }
+
+    /** Retries, because etcd rejects membership changes during an election and shortly after one. */
+    private void changeMembers(String... arguments) {
+        var fleet = members.fleet();
+        Polling.until("etcdctl " + String.join(" ", arguments), Duration.ofMinutes(1), () -> {
+            var result = fleet.etcdctl(fleet.nodes().getFirst(), arguments);
+            return result.succeeded() ? "" : "exit status " + result.exitCode() + ": " + result.stderr();
+        });
+    }
+
+    private String findMemberId(String field) {
+        return listMembers().stream()
+                .filter(line -> line.contains(", " + field + ", "))
+                .map(line -> line.substring(0, line.indexOf(',')))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private List<String> listMembers() {
+        var fleet = members.fleet();
+        return fleet.etcdctl(fleet.nodes().getFirst(), "member", "list")
+                .require("list the members")
+                .lines()
+                .toList();
+    }
+}
