@@ -59,8 +59,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <properties>
-            <!-- Tests wait for nodes most of the time: a thread for each class, which waits for its fleet and for one of
-                 two places, see FleetGuard. -->
+            <!-- Tests wait for nodes most of the time: a thread for each class, which waits for its fleet and for a
+                 permit from FleetGuard. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.default = same_thread

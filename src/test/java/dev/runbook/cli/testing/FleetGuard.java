@@ -23,8 +23,13 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * healthy or still locked, the later tests of the class fail with that reason, and the next class gets a new fleet.
  */
 public final class FleetGuard implements InvocationInterceptor, BeforeAllCallback, AfterAllCallback {
-    /** Two cores serve two control planes: beside a third one, real members miss the program's deadlines. */
-    private static final Semaphore BUSY_FLEETS = new Semaphore(2, true);
+    /**
+     * Two cores can run two fleets at a time. With a third, members miss the program's deadlines. One permit is reserved
+     * for the Kubernetes tests, which take longest, so that they never queue behind the other tests.
+     */
+    private static final Semaphore KUBERNETES_PERMIT = new Semaphore(1, true);
+
+    private static final Semaphore SYSTEMD_PERMIT = new Semaphore(1, true);
 
     /** By the fleet, which test left it so, and how. */
     private static final Map<Fleet, String> BROKEN = new ConcurrentHashMap<>();
@@ -47,7 +52,7 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
 
     @Override
     public void beforeAll(ExtensionContext context) throws InterruptedException {
-        BUSY_FLEETS.acquire();
+        permit(context).acquire();
     }
 
     @Override
@@ -55,7 +60,11 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
         ownFleets(context).stream()
                 .filter(controlPlane -> broken(controlPlane).isEmpty() && PAUSED.add(controlPlane.fleet()))
                 .forEach(controlPlane -> controlPlane.fleet().pause());
-        BUSY_FLEETS.release();
+        permit(context).release();
+    }
+
+    private static Semaphore permit(ExtensionContext context) {
+        return context.getTags().contains("kubernetes") ? KUBERNETES_PERMIT : SYSTEMD_PERMIT;
     }
 
     @Override
