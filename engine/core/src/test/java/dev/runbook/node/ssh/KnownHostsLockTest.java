@@ -8,13 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class KnownHostsLockTest {
     @Test
-    @EnabledOnOs(OS.LINUX)
     void holdsFileLockUntilLineIsWritten(@TempDir Path directory) throws IOException {
         var file = Files.writeString(directory.resolve("known_hosts"), "# no line break");
         var inode = ":" + Files.getAttribute(file, "unix:ino") + " ";
