@@ -52,7 +52,7 @@ class AbsentHostTest {
                 .awaitLine(Program.LIMIT, "[ 7/", "Switch every member");
         dead.kill();
         var stuck = interrupted.end(Program.LIMIT).expect(ExitCode.STUCK);
-        assertThat(stuck.stdout()).contains("with --unreachable " + dead.name());
+        assertThat(stuck.stdout()).contains("runbook apply ... --unreachable " + dead.name());
 
         var restored = program.run(members.apply(runbook, Login.ROOT, snapshot, "--unreachable", dead.name()))
                 .expect(ExitCode.DONE);

@@ -12,6 +12,7 @@ import dev.runbook.node.Claim;
 import dev.runbook.node.NodeSet;
 import dev.runbook.plan.Plan;
 import java.time.Clock;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -307,6 +308,9 @@ public final class Executor {
         var returned = interrupt.request() == Interrupt.Request.STOP_NOW
                 ? Set.<String>of()
                 : locks.takeAgain(result.unreachable());
+        // A second pass skips every host that is left over, and counts the healthy ones among them as unreachable.
+        var reachable = new HashSet<>(result.left().keySet());
+        reachable.removeAll(result.unreachable());
         if (!returned.isEmpty()) {
             new NodeJournals(locks.journals(returned))
                     .resolved(log.state(), clock.instant())
@@ -316,9 +320,11 @@ public final class Executor {
         if (result.complete()) {
             return new RunOutcome.RolledBack(cause, Compensations.remaining(log.state()));
         }
+        var unreachable = new HashSet<>(result.unreachable());
+        unreachable.removeAll(reachable);
         return interrupt.request() == Interrupt.Request.STOP_NOW
                 ? new RunOutcome.Interrupted(cause)
-                : new RunOutcome.Stuck(cause, false, result.leftovers(), result.unreachable());
+                : new RunOutcome.Stuck(cause, false, result.leftovers(), unreachable);
     }
 
     private RunOutcome ended(RunOutcome outcome) {

@@ -125,7 +125,11 @@ class ExecutorTest {
         fleet.node("etcd1").faults().failAt(lastProof(Setting.EXTERNAL, plan, "etcd1"), Fault.DIES);
         fleet.node("etcd2").faults().failUndoAt(0, Fault.FAILED_BEFORE);
         var events = new ArrayList<RunEvent>();
-        assertThat(fleet.apply(plan, events::add, _ -> {})).isInstanceOf(RunOutcome.Stuck.class);
+        // etcd2 is left over too, but it is not down.
+        assertThat(fleet.apply(plan, events::add, _ -> {}))
+                .isInstanceOfSatisfying(
+                        RunOutcome.Stuck.class,
+                        stuck -> assertThat(stuck.unreachable()).containsExactly("etcd1"));
         assertThat(fleet.cluster.violations()).isEmpty();
         assertThat(fleet.cluster.members()).containsOnlyKeys("etcd1", "etcd2");
         assertThat(fleet.node("cp8").services().containers()).isEmpty();

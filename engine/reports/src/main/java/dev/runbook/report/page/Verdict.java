@@ -156,17 +156,22 @@ record Verdict(Tone tone, String title, String text, List<Next> next) {
                                     "Check the hosts, then say for each program whether it is done:",
                                     "runbook resume " + run + " --assume-done STEP:HOST")));
         }
+        // A page that is made from a journal alone does not know which hosts were unreachable.
+        var down = data.outcome().orElse(null) instanceof RunOutcome.Stuck stuck
+                ? hosts.stream().filter(stuck.unreachable()::contains).toList()
+                : List.of("HOST");
+        var next = new ArrayList<Next>();
+        next.add(new Next("Repair what is listed below, then continue the rollback:", "runbook resume " + run));
+        if (!down.isEmpty()) {
+            next.add(new Next(
+                    "If " + String.join(", ", down) + " stays down, do without:",
+                    "runbook apply ... --unreachable " + String.join(",", down)));
+        }
         return new Verdict(
                 Tone.BAD,
                 "Manual intervention required",
                 why(data, ", and the rollback is incomplete") + unfinished(data, hosts),
-                List.of(
-                        new Next("Repair what is listed below, then continue the rollback:", "runbook resume " + run),
-                        new Next(
-                                "If " + (hosts.isEmpty() ? "a host" : String.join(", ", hosts))
-                                        + " stays down, do without:",
-                                "runbook apply ... --unreachable "
-                                        + (hosts.isEmpty() ? "HOST" : String.join(",", hosts)))));
+                next);
     }
 
     /** What began the rollback, as a sentence with a blank after it; empty where the rollback was requested. */
