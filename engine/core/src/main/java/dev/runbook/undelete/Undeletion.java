@@ -205,7 +205,7 @@ public final class Undeletion {
             }
             linkOwners();
         } catch (UndeleteFailure e) {
-            report.accept(String.valueOf(e.getMessage()));
+            String.valueOf(e.getMessage()).lines().forEach(report);
             report.accept("Not all are back. What is back stays: remove the cause, and repeat this for the others.");
             return false;
         }

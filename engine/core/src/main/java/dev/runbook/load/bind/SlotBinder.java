@@ -39,7 +39,7 @@ final class SlotBinder {
                 all(components).flatMap(values -> switch (Construction.of(shape, values, position, Optional.empty())) {
                     case Construction.Made(var made) -> Optional.of(made);
                     case Construction.Refused(var problem) ->
-                        refuse(problem.withSummary("on host " + scope.host().name() + ": " + problem.summary()));
+                        refuse(problem.withSummary(hostPrefix(slot) + problem.summary()));
                 });
         };
     }
@@ -62,10 +62,16 @@ final class SlotBinder {
                 switch (Conversion.of(value, slot.shape(), surroundings)) {
                     case Conversion.Done(var done) -> Optional.of(done);
                     case Conversion.Refused(var code, var summary, var next) ->
-                        refuse(Problem.at(
-                                position, code, "on host " + scope.host().name() + ": " + summary, next));
+                        refuse(Problem.at(position, code, hostPrefix(slot) + summary, next));
                 };
         };
+    }
+
+    /** Names the host only if the value can differ between hosts, so that a wrong input is reported once. */
+    private String hostPrefix(Slot slot) {
+        return slot.references().stream().allMatch(name -> name.startsWith("inputs."))
+                ? ""
+                : "on host " + scope.host().name() + ": ";
     }
 
     private Optional<Object> refuse(Problem problem) {

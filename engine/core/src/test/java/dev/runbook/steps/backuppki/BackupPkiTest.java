@@ -57,4 +57,21 @@ class BackupPkiTest {
                 .allMatch(target -> target.store().equals("/srv/backups/prod"))
                 .allMatch(target -> target.signingKey().equals(Optional.of(key)));
     }
+
+    @Test
+    void reportsWrongStoreOnceForAllHosts(@TempDir Path directory) throws IOException {
+        var result = new SamplePlans(directory, SampleFacts.stacked())
+                .shipped(
+                        "backup-offsite.yml",
+                        "to=relative/prod",
+                        "encrypt_to=age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq");
+
+        assertThat(result)
+                .isInstanceOfSatisfying(
+                        Planner.Result.Refused.class,
+                        refused -> assertThat(refused.problems())
+                                .singleElement()
+                                .satisfies(
+                                        problem -> assertThat(problem.summary()).contains("not relative/prod")));
+    }
 }
