@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Each rule has a folder of its name below {@code lint}: fires.yml breaks this rule only; clean.yml, which differs as little
@@ -55,6 +56,13 @@ class LintCasesTest {
                     .as(runbook + " without an inventory")
                     .isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.runbook.lint.ShippedRunbooksTest#runbooks")
+    void noShippedRunbookHasAnUndeclaredOutage(String runbook) {
+        assertThat(lint(TOP, "runbooks/" + runbook, Optional.of("inventory/stacked.yml")))
+                .noneMatch(problem -> problem.code().equals(Rule.UNDECLARED_OUTAGE.code()));
     }
 
     /** A stacked cluster's runbook on an inventory of an external etcd would restore no member. */

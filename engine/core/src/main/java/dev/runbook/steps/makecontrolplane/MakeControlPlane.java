@@ -83,6 +83,12 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
                 : effects.setting(Effect.API_STOPPED, Effect.MEMBER_STOPPED, Effect.SNAPSHOT_KEPT);
     }
 
+    /** The step accepts only new hosts, so whatever it leaves stopped has never served. */
+    @Override
+    public boolean declaresOutage() {
+        return true;
+    }
+
     @Override
     public Optional<WantedHost> wantedHost(Parameters parameters) {
         return Optional.of(new WantedHost(
