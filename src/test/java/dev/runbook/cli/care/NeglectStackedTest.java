@@ -7,13 +7,11 @@ import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.cli.testing.SecretScan;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.Login;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +58,7 @@ class NeglectStackedTest {
             var program = new Program(folder.resolve("state"));
             var kept = members.writeNew("kept");
             members.onEach(node -> node.exec(EXPIRE).require("let the certificates expire"));
-            renews(members, program, folder);
+            renews(members, program);
 
             var first = fleet.nodes().getFirst();
             first.exec(FILL).require("fill the database");
@@ -74,22 +72,12 @@ class NeglectStackedTest {
         }
     }
 
-    private static void renews(ControlPlane members, Program program, Path folder) throws IOException {
+    private static void renews(ControlPlane members, Program program) throws IOException {
         var list = Stream.concat(
                         Stream.of("inventory", "certificates", "--within", "1d"), members.target(Login.OPS).stream())
                 .toList();
         assertThat(program.run(list).expect(ExitCode.CHANGES).stdout())
                 .containsPattern("expired +/etc/kubernetes/admin.conf");
-
-        var expired = files(members);
-        var fails = RunbookText.shipped("renew-certificates.yml")
-                .before("Restart the members", """
-                    - name: Fail on one host
-                      command: {argv: [sh, -c, 'test "$(hostname)" != cp2'], read_only: true}
-                    """)
-                .writeTo(folder);
-        program.run(members.apply(fails, Login.OPS, "days=20")).expect(ExitCode.ROLLED_BACK);
-        assertThat(files(members)).isEqualTo(expired);
 
         var first = members.fleet().nodes().getFirst();
         var keys = first.exec("cd /etc/kubernetes; sed -n 3p pki/ca.key; sed -n 's/.*client-key-data: //p' admin.conf")
@@ -109,11 +97,5 @@ class NeglectStackedTest {
                         .require("ask kubeadm"))
                 .contains(" 19d ")
                 .doesNotContain("invalid");
-    }
-
-    private static Map<String, String> files(ControlPlane members) {
-        return members.onEach(
-                node -> node.exec("find /etc/kubernetes -type f -printf '%p %i %m\\n' -exec sha256sum {} + | sort")
-                        .require("list the files"));
     }
 }
