@@ -5,7 +5,8 @@
 #   runbook schedule render --systemd maintain -i /etc/runbook/prod.yml --at 'Sun 03:00'
 #
 #   * One member at a time, the leader last. It answers no request meanwhile, nor does an API server that asks this member alone.
-#   * Every member must serve. The run ends at the first one that is slow or differs.
+#   * Every member must serve. The run stops at the first member that is slow, differs, or pauses for more than 7 s unexpectedly.
+#   * Under the alarm NOSPACE it always compacts. If that frees too little, the alarm stays raised and the run fails: use make-room.yml.
 name: Maintain etcd
 hosts: etcd
 
@@ -18,6 +19,14 @@ inputs:
     type: int
     default: 1000
     description: Revisions of history that a compaction leaves
+  slow_disk:
+    type: bool
+    default: false
+    description: Expect a member to pause for more than 7 s; transfer the leadership first, and wait 30 s between members
+  allow:
+    type: list
+    default: []
+    description: Codes of problems to accept, as printed by the run that they block
 
 steps:
   - name: Compact where nothing else does
@@ -25,18 +34,33 @@ steps:
     hosts: etcd:kube_control_plane
     compact:
       keep: ${{ inputs.keep }}
+      allow: ${{ inputs.allow }}
 
   - name: Defragment
     defragment:
       rule: ${{ inputs.rule }}
       compacted: ${{ steps.history.compacts }}
+      slow_disk: ${{ inputs.slow_disk }}
+      allow: ${{ inputs.allow }}
 
-  - name: Verify that every database is below its quota
+  # Monitoring watches the alarm, so a scheduled run does not disarm it in a database that is still nearly full.
+  - name: Verify that enough space was freed to disarm the alarm
+    when: steps.history.alarm
     verify:
       etcd: false
+      members: quorum
       metrics:
-        - db_size < quota
+        - db_size < 0.8 * quota
+
+  # Without room for etcd's largest request of 1.5 MiB, the next write could raise the alarm again, so it stays raised.
+  - name: Verify that every database has room below its quota
+    verify:
+      etcd: false
+      members: quorum
+      metrics:
+        - db_size < 0.95 * quota && db_size + 1572864.0 < quota
         - {condition: db_in_use < 0.8 * quota, warn: true}
 
   - name: Disarm NOSPACE if it is raised, and write
     disarm:
+      allow: ${{ inputs.allow }}

@@ -45,6 +45,7 @@ class HintsTest {
 
     /** Options of other programs: etcd and its tools, Kubernetes, kubectl, k3s, crictl, sops and the shell's. */
     private static final Set<String> FOREIGN = Set.of(
+            "--prefix",
             "--add-age",
             "--patches",
             "--clusterrole",

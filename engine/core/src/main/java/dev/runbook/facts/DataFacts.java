@@ -1,6 +1,7 @@
 package dev.runbook.facts;
 
 import dev.runbook.model.Attributes;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param walBytes size of member/wal
  * @param freeBytes free on its file system
  * @param memberPresent whether etcd has written here: the folder contains member/
+ * @param temporaryDatabases allocated bytes of the files member/snap/db.tmp.*, by path; empty when there is none
  */
 public record DataFacts(
         String path,
@@ -25,4 +27,29 @@ public record DataFacts(
         long databaseBytes,
         long walBytes,
         long freeBytes,
-        boolean memberPresent) {}
+        boolean memberPresent,
+        Optional<Map<String, Long>> temporaryDatabases) {
+    /** A directory without temporary databases. */
+    public DataFacts(
+            String path,
+            boolean present,
+            Attributes attributes,
+            boolean mountPoint,
+            Optional<String> label,
+            long databaseBytes,
+            long walBytes,
+            long freeBytes,
+            boolean memberPresent) {
+        this(
+                path,
+                present,
+                attributes,
+                mountPoint,
+                label,
+                databaseBytes,
+                walBytes,
+                freeBytes,
+                memberPresent,
+                Optional.empty());
+    }
+}

@@ -30,8 +30,8 @@ public final class AbsentHosts {
     /** Codes of problems of hosts that cannot be used, and are not down. */
     private static final Set<String> UP = Set.of(HostFacts.HANGS, HostFacts.REFUSES);
 
-    /** Codes of warnings that a restore gives for members that it leaves out. */
-    private static final Set<String> FOLLOWED_UP = Set.of("fewer-members", "unreachable-majority");
+    /** Codes of warnings about members that a run leaves out. Their hints are repeated after the run. */
+    private static final Set<String> FOLLOWED_UP = Set.of("fewer-members", "unreachable-majority", "member-away");
 
     /** Codes of warnings that a successful run repeats in full, because they leave work for the operator. */
     private static final Set<String> REPEATED = Set.of(NewSite.LEFT, VersionFacts.KUBELET_SKEW);

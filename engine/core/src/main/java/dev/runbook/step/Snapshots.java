@@ -1,5 +1,6 @@
 package dev.runbook.step;
 
+import dev.runbook.etcd.objects.SpaceUse;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Secret;
 import dev.runbook.model.StoredFile;
@@ -48,8 +49,9 @@ public interface Snapshots {
      *
      * @param presentBytes of the keys and values that a compaction leaves
      * @param largest resources by namespace, a line each
+     * @param heaviest the resource and namespace whose current objects take the most space
      */
-    record Filling(long presentBytes, List<String> largest) {}
+    record Filling(long presentBytes, List<String> largest, Optional<SpaceUse> heaviest) {}
 
     /** Result of reading a file. */
     sealed interface Read {

@@ -6,7 +6,9 @@ import dev.runbook.model.Attributes;
 import dev.runbook.model.Query;
 import dev.runbook.node.NodeUnreachable;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Reads the facts of a data or WAL folder, present or missing. */
 final class DataSurvey {
@@ -50,7 +52,25 @@ final class DataSurvey {
                         .orElse(0L),
                 bytes(walSize),
                 bytes(free),
-                host.answer(insideStat) instanceof Answer.PathInfo);
+                host.answer(insideStat) instanceof Answer.PathInfo,
+                host.answer(database) instanceof Answer.PathInfo
+                        ? findTemporaryDatabases(path + "/member/snap")
+                        : Optional.empty());
+    }
+
+    /** Finds the sparse files that a defragmentation writes. A directory that the login cannot list is not reported as a problem. */
+    private Optional<Map<String, Long>> findTemporaryDatabases(String directory) throws NodeUnreachable {
+        var sizes = new TreeMap<String, Long>();
+        if (host.once(new Query.ListFolder(directory)) instanceof Answer.Names(var names)) {
+            for (var name : names) {
+                var path = directory + "/" + name;
+                if (name.matches("db\\.tmp\\.\\d+")
+                        && host.once(new Query.TreeSize(path)) instanceof Answer.Bytes(var allocated)) {
+                    sizes.put(path, allocated);
+                }
+            }
+        }
+        return sizes.isEmpty() ? Optional.empty() : Optional.of(sizes);
     }
 
     /** A folder that is lost belonged to whom the one around it belongs. */

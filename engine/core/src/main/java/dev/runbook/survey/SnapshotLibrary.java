@@ -18,6 +18,7 @@ import dev.runbook.step.SnapshotFacts;
 import dev.runbook.step.Snapshots;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,13 +151,14 @@ public final class SnapshotLibrary implements Snapshots {
 
     private Filling sumUp(Path path) {
         if (entry(path) instanceof Entry.Described) {
-            return new Filling(0, List.of());
+            return new Filling(0, List.of(), Optional.empty());
         }
         try {
             var uses = SpaceUse.of(keys(path));
             return new Filling(
                     uses.stream().mapToLong(SpaceUse::presentBytes).sum(),
-                    uses.stream().limit(5).map(SpaceUse::describe).toList());
+                    uses.stream().limit(5).map(SpaceUse::describe).toList(),
+                    uses.stream().max(Comparator.comparingLong(SpaceUse::presentBytes)));
         } catch (BadSnapshot e) {
             throw new IllegalStateException("the file was read whole before", e);
         }

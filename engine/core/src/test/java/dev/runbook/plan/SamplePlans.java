@@ -13,6 +13,7 @@ import dev.runbook.model.StoredFile;
 import dev.runbook.step.RemoteFiles;
 import dev.runbook.step.RunIdentity;
 import dev.runbook.step.SnapshotFacts;
+import dev.runbook.step.Snapshots;
 import dev.runbook.steps.StepTypes;
 import dev.runbook.survey.LocalFileReader;
 import dev.runbook.survey.SnapshotLibrary;
@@ -38,6 +39,7 @@ public final class SamplePlans {
     private final ClusterFacts facts;
     private final Path snapshot;
     private UnaryOperator<SnapshotFacts> edit;
+    private Optional<Snapshots.Filling> filling = Optional.empty();
     private RemoteFiles remote = RemoteFiles.UNREAD;
     private NewSite site = NewSite.NONE;
 
@@ -75,6 +77,12 @@ public final class SamplePlans {
     public SamplePlans withSnapshot(UnaryOperator<SnapshotFacts> change) {
         var before = edit;
         edit = found -> change.apply(before.apply(found));
+        return this;
+    }
+
+    /** Replaces what fills the snapshot's database. */
+    public SamplePlans withFilling(Snapshots.Filling replacement) {
+        filling = Optional.of(replacement);
         return this;
     }
 
@@ -205,7 +213,7 @@ public final class SamplePlans {
     }
 
     /** The real library, with the edits of a case. */
-    private final class EditedSnapshots implements dev.runbook.step.Snapshots {
+    private final class EditedSnapshots implements Snapshots {
         private final SnapshotLibrary library = new SnapshotLibrary();
         private long largest;
 
@@ -238,7 +246,7 @@ public final class SamplePlans {
 
         @Override
         public Filling filling(Path path) {
-            return library.filling(path);
+            return filling.orElseGet(() -> library.filling(path));
         }
 
         @Override

@@ -8,6 +8,7 @@ import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.EtcdDataAction;
+import dev.runbook.model.action.MaintenanceAction;
 import dev.runbook.model.action.TransferAction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +42,19 @@ public final class ProofText {
         }
     }
 
-    /** What a wait could not tell, or found beyond a limit that only warns. */
+    /** Returns a warning for a check that passed with a reservation, or for a defragmentation that paused its member for long. */
     public Optional<Problem> warning(RunEvent event) {
+        if (event instanceof RunEvent.ActionEnded ended
+                && ended.result() instanceof ActionResult.Done(var took, var _)
+                && action(ended) instanceof MaintenanceAction.Defragment
+                && took.compareTo(MaintenanceAction.Defragment.LONG_PAUSE) > 0) {
+            return Optional.of(Problem.on(
+                            ended.host(),
+                            "long-pause",
+                            "the member paused for " + took.toSeconds() + " s during its defragmentation",
+                            "requests to this member timed out meanwhile, so check whether controllers have restarted")
+                    .asWarning());
+        }
         return event instanceof RunEvent.ActionEnded ended
                         && ended.result() instanceof ActionResult.Done(var _, var note)
                         && action(ended) instanceof Await

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.EtcdTool;
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
+import dev.runbook.model.action.MaintenanceAction;
+import dev.runbook.model.action.MembershipAction.Through;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,10 +21,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ProofTextTest {
-    private static final Action LEASES = new Await(
-            new Probe.LeasesRenewed(new EtcdAccess("127.0.0.1", 2379, Optional.empty()), 5),
-            Duration.ofMinutes(1),
-            Direction.FORWARD);
+    private static final EtcdAccess ACCESS = new EtcdAccess("127.0.0.1", 2379, Optional.empty());
+    private static final Action LEASES =
+            new Await(new Probe.LeasesRenewed(ACCESS, 5), Duration.ofMinutes(1), Direction.FORWARD);
 
     private static List<String> proven(Optional<String> reservation) {
         var text = new ProofText();
@@ -30,6 +32,36 @@ class ProofTextTest {
         text.accept(
                 new RunEvent.ActionEnded(Instant.EPOCH, 0, "n1", 0, new ActionResult.Done(Duration.ZERO, reservation)));
         return text.sentences();
+    }
+
+    @Test
+    void repeatsAnAcceptedAlarmInsteadOfClaimingAWrite() {
+        var text = new ProofText();
+        var write = new Await(new Probe.AcceptsWrites(ACCESS, List.of("NOSPACE")), Duration.ZERO, Direction.FORWARD);
+
+        text.accept(end(text, write, new ActionResult.Done(Duration.ZERO, Optional.of("etcd still rejects writes"))));
+
+        assertThat(text.sentences()).isEmpty();
+        assertThat(text.remainingAlarm()).contains("etcd still rejects writes");
+    }
+
+    @Test
+    void warnsWithTheMeasuredTimeOfALongPause() {
+        var text = new ProofText();
+        var through = new Through(new EtcdTool.OnHost("etcdctl", "/usr/bin/etcdctl"), List.of(ACCESS));
+        var defragment = new MaintenanceAction.Defragment(through, Duration.ofMinutes(3), Optional.empty());
+
+        assertThat(text.warning(end(text, defragment, new ActionResult.Done(Duration.ofSeconds(6)))))
+                .isEmpty();
+        assertThat(text.warning(end(text, defragment, new ActionResult.Done(Duration.ofSeconds(16)))))
+                .hasValueSatisfying(warning -> assertThat(warning.summary()).contains("paused for 16 s"));
+    }
+
+    /** Announces a step with this action, and returns the event of the action's end. */
+    private static RunEvent end(ProofText text, Action action, ActionResult result) {
+        text.accept(new RunEvent.StepIntended(
+                Instant.EPOCH, 0, "Step", "any", new TreeMap<>(Map.of("n1", List.of(action)))));
+        return new RunEvent.ActionEnded(Instant.EPOCH, 0, "n1", 0, result);
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.runbook.model.action;
 
 import dev.runbook.model.action.MembershipAction.Through;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Care of a cluster that serves, by etcdctl on the node: so the node's lock fences it, and its journal has it. */
 public sealed interface MaintenanceAction extends Action {
@@ -67,11 +68,22 @@ public sealed interface MaintenanceAction extends Action {
         }
     }
 
-    /** A member writes its database anew, without free pages. It answers no request meanwhile. */
-    record Defragment(Through through, Duration deadline) implements MaintenanceAction {
+    /**
+     * Rewrites a member's database without its free pages. The member answers no request meanwhile.
+     *
+     * @param longestPause if the completed defragmentation took longer, the action fails, so that no further member pauses
+     */
+    record Defragment(Through through, Duration deadline, Optional<Duration> longestPause)
+            implements MaintenanceAction {
+        /** After this time, etcd fails a waiting write: 5 s and two election timeouts (etcd: ServerConfig.ReqTimeout). */
+        public static final Duration LONG_PAUSE = Duration.ofSeconds(7);
+
         @Override
         public String describe() {
-            return "defragment the member at " + through.members().getFirst().url();
+            return "defragment the member at " + through.members().getFirst().url()
+                    + longestPause
+                            .map(pause -> " with a pause of at most " + pause.toSeconds() + " s")
+                            .orElse("");
         }
 
         @Override

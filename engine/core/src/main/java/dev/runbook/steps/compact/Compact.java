@@ -29,7 +29,9 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
             @Default("1000")
             long keep,
 
-            @Doc("Also where API servers or the members compact by themselves.") @Default("false")
+            @Doc("Compact also if the API servers or the members compact by themselves. Under the alarm NOSPACE,"
+                    + " the step always does so.")
+            @Default("false")
             boolean always,
 
             @Doc("A snapshot of now: the plan shows what fills the database, and is refused where that is too much"
@@ -37,7 +39,10 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
             Optional<Path> snapshot,
 
             @Doc("The quota in bytes that a later step sets; 0 where it stays.") @Default("0")
-            long quota) {
+            long quota,
+
+            @Doc("Codes of problems to accept. member-away skips members that are down, as long as a quorum serves.")
+            List<String> allow) {
         public Parameters {
             if (keep < 0 || quota < 0) {
                 throw new IllegalArgumentException("keep and quota are 0 or more");
@@ -45,8 +50,8 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
         }
     }
 
-    /** Pages are filled to this part at most (etcd: server/storage/backend). */
-    private static final double FILL = 0.9;
+    /** Bytes that a database needs for its other buckets. */
+    private static final long OVERHEAD = 1 << 20;
 
     public Compact() {
         super(
@@ -58,29 +63,63 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
 
     @Override
     public List<Output> outputs() {
-        return List.of(new Output("compacts", ValueType.BOOL, "Whether it does."));
+        return List.of(
+                new Output("compacts", ValueType.BOOL, "Whether the step compacts."),
+                new Output("alarm", ValueType.BOOL, "Whether an alarm is raised when the plan is made."),
+                new Output(
+                        "in_use",
+                        ValueType.INT,
+                        "Upper estimate of the bytes in use after the step. 0 if unknown: the estimate needs a"
+                                + " snapshot and keep: 0."));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         long revision = context.cluster().highestRevision().orElse(0) - parameters.keep();
+        // A full database shows that the automatic compaction does not keep up, whatever the flags say.
+        boolean full =
+                context.cluster().answers().anyMatch(answer -> !answer.alarms().isEmpty());
         var needless = revision < 2
                 ? Optional.of("the history is no longer than what is to stay")
-                : others(context.cluster()).filter(_ -> !parameters.always());
-        var plan = ServingMember.plan(
+                : others(context.cluster()).filter(_ -> !parameters.always() && !full);
+        var plan = ServingMember.planMaintenance(
                 context,
+                parameters.allow(),
                 serving -> needless.isPresent()
                         ? StepPlan.Planned.nothing(needless.get())
                         : compact(parameters, serving, revision));
         return plan instanceof StepPlan.Planned planned
                 ? new StepPlan.Planned(
                         planned.actions(),
-                        Map.of("compacts", needless.isEmpty()),
+                        Map.of(
+                                "compacts",
+                                needless.isEmpty(),
+                                "alarm",
+                                full,
+                                "in_use",
+                                needless.isEmpty() ? estimateInUse(parameters, context) : 0L),
                         planned.notes(),
                         List.of(),
                         planned.warnings(),
                         false)
                 : plan;
+    }
+
+    /** In the worst case, values that are slightly larger than half a page take twice their size. */
+    private static long estimateInUse(Parameters parameters, StepContext context) {
+        var snapshot = parameters.snapshot().filter(_ -> parameters.keep() == 0);
+        if (snapshot.isEmpty()
+                || !(context.snapshots().read(snapshot.get()) instanceof Snapshots.Read.Good(var facts))) {
+            return 0;
+        }
+        var filling = context.snapshots().filling(snapshot.get());
+        long grownSince = context.cluster()
+                .answers()
+                .flatMap(answer -> answer.database().stream())
+                .mapToLong(database -> database.inUse() - facts.usedBytes())
+                .reduce(0, Math::max);
+        // A backup that stays in its store has not been read.
+        return filling.heaviest().isEmpty() ? 0 : 2 * filling.presentBytes() + grownSince + OVERHEAD;
     }
 
     private static Optional<String> others(ClusterFacts cluster) {
@@ -119,14 +158,9 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
                             + Metric.format(serving.quota()),
                     "give a larger one, or none"));
         }
-        long present = filling.map(Snapshots.Filling::presentBytes).orElse(0L);
-        if (present > FILL * quota) {
-            return StepPlan.Refused.because(Problem.ofCall(
-                    "too-full",
-                    "without their history the keys take " + Metric.format((double) present) + ", and the quota is "
-                            + Metric.format(quota) + "; the largest: " + String.join("; ", largest),
-                    "raise it with -e quota_mib=" + 2 * Math.ceilDiv(present, 1 << 20)
-                            + " (etcd recommends 8192 at most), and then delete what is not needed"));
+        var tooFull = filling.flatMap(found -> FullDatabase.check(serving, found, quota));
+        if (tooFull.isPresent()) {
+            return StepPlan.Refused.because(tooFull.get());
         }
         return serving.withEtcdctl(through -> StepPlan.Planned.of(
                 List.of(new MaintenanceAction.Compact(

@@ -1,9 +1,11 @@
 package dev.runbook.steps.disarm;
 
+import dev.runbook.facts.LiveMember;
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.MaintenanceAction;
+import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.NamedStepType;
@@ -17,8 +19,10 @@ import java.util.List;
 
 /** Lets a cluster take writes again that has raised the alarm NOSPACE. */
 public final class Disarm extends NamedStepType<Disarm.Parameters> {
-    /** No fields. */
-    public record Parameters() {}
+    /** Fields of the step. */
+    public record Parameters(
+            @Doc("Codes of problems to accept. member-away skips members that are down, as long as a quorum serves.")
+            List<String> allow) {}
 
     public Disarm() {
         super(
@@ -36,8 +40,20 @@ public final class Disarm extends NamedStepType<Disarm.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return ServingMember.planOnce(
+        var first = context.stepHosts().stream()
+                .filter(host -> context.cluster()
+                        .of(host)
+                        .answer()
+                        .flatMap(LiveMember.Answers::leaderId)
+                        .isPresent())
+                .findFirst()
+                .orElse(context.host());
+        if (!first.equals(context.host())) {
+            return StepPlan.Planned.nothing("done once, on " + first);
+        }
+        return ServingMember.planMaintenance(
                 context,
+                parameters.allow(),
                 serving -> serving.withEtcdctl(own -> {
                     var actions = new Actions(context.state());
                     if (serving.isFull()) {

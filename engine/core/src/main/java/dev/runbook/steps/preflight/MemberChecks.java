@@ -10,6 +10,7 @@ import dev.runbook.step.Effect;
 import dev.runbook.step.StepContext;
 import dev.runbook.steps.shared.MembershipWarnings;
 import dev.runbook.steps.shared.NoMember;
+import dev.runbook.steps.shared.TemporaryDatabases;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +36,7 @@ final class MemberChecks {
         }
         member.ifPresent(found -> {
             problems.addAll(MemberLeftovers.check(context.facts(), found));
+            TemporaryDatabases.warning(context.host(), found.data()).ifPresent(problems::add);
             problems.addAll(PeerCertificate.check(context.facts(), found));
             if (found.live() instanceof LiveMember.Answers answers) {
                 problems.addAll(alarms(context, answers));

@@ -8,6 +8,7 @@ import dev.runbook.step.SnapshotFacts;
 import dev.runbook.step.StepContext;
 import dev.runbook.steps.shared.RestoreProblems;
 import dev.runbook.steps.shared.RestoreTool;
+import dev.runbook.steps.shared.TemporaryDatabases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,7 @@ final class SnapshotChecks {
         long needed = Math.max(2 * snapshot.size(), 2 * member.get().data().databaseBytes())
                 + member.get().data().walBytes();
         if (member.get().data().freeBytes() < needed) {
-            problems.add(Problem.on(
+            var noSpace = Problem.on(
                     context.host(),
                     "no-space",
                     member.get().data().path() + " is on a file system with "
@@ -37,7 +38,9 @@ final class SnapshotChecks {
                             + " free; twice the database and the WAL is "
                             + mebibytes(needed),
                     "free space there (`runbook runs clean` removes what finished runs retain, and asks first), or"
-                            + " grow the file system"));
+                            + " grow the file system");
+            problems.add(TemporaryDatabases.explain(
+                    noSpace, context.host(), member.get().data()));
         }
         if (!otherRelease) {
             RestoreTool.find(facts, member.get())

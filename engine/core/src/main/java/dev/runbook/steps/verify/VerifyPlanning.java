@@ -43,11 +43,14 @@ final class VerifyPlanning {
 
     StepPlan plan() {
         var member = context.facts().member();
-        if (parameters.etcd()) {
+        boolean readsMetrics = member.isPresent() && !parameters.metrics().isEmpty();
+        if (parameters.etcd() || (readsMetrics && parameters.members() == Verify.Members.QUORUM)) {
             var problem = cannotBeVerified();
             if (problem.isPresent()) {
                 return problem.get();
             }
+        }
+        if (parameters.etcd()) {
             member.ifPresent(parameters.members() == Verify.Members.QUORUM ? this::compare : this::verifyMember);
         }
         parameters

@@ -12,7 +12,8 @@ public enum Metric {
     DB_SIZE(
             Unit.BYTES,
             "etcd_mvcc_db_total_size_in_bytes",
-            "at its quota etcd refuses writes: `runbook apply make-room` frees space, and raises the quota where told"),
+            "etcd rejects writes at its quota: run `runbook apply make-room -i INVENTORY` to free space, with -e"
+                    + " quota_mib=N if the quota is too small"),
     DB_IN_USE(
             Unit.BYTES,
             "etcd_mvcc_db_total_size_in_use_in_bytes",

@@ -13,8 +13,10 @@ import java.util.List;
  * @param revisions versions of them that no compaction has dropped, the present ones included
  * @param bytes of keys and values of all these
  * @param presentBytes of the present ones, which a compaction leaves
+ * @param prefix of exactly these objects' keys; empty if the keys are not those of Kubernetes objects
  */
-public record SpaceUse(String resource, String namespace, long objects, long revisions, long bytes, long presentBytes) {
+public record SpaceUse(
+        String resource, String namespace, String prefix, long objects, long revisions, long bytes, long presentBytes) {
     /** The largest first. */
     public static List<SpaceUse> of(StoreView store) throws BadSnapshot {
         var sums = new HashMap<List<String>, SpaceUse>();
@@ -25,9 +27,20 @@ public record SpaceUse(String resource, String namespace, long objects, long rev
                             .isPresent()
                     ? 1
                     : 0;
+            var name = key.nameText();
+            var prefix = object.name().equals(name)
+                    ? ""
+                    : name.substring(0, name.length() - object.name().length());
             sums.merge(
                     List.of(object.resource(), object.namespace()),
-                    new SpaceUse(object.resource(), object.namespace(), present, 1, key.size(), present * key.size()),
+                    new SpaceUse(
+                            object.resource(),
+                            object.namespace(),
+                            prefix,
+                            present,
+                            1,
+                            key.size(),
+                            present * key.size()),
                     SpaceUse::plus);
         });
         return sums.values().stream()
@@ -39,6 +52,7 @@ public record SpaceUse(String resource, String namespace, long objects, long rev
         return new SpaceUse(
                 resource,
                 namespace,
+                prefix.equals(other.prefix) ? prefix : "",
                 objects + other.objects,
                 revisions + other.revisions,
                 bytes + other.bytes,

@@ -37,7 +37,10 @@ final class EtcdctlScript {
             case MaintenanceAction.EnableDowngrade enable -> List.of("rb_enable_downgrade", enable.version());
             case MaintenanceAction.CancelDowngrade _ -> List.of("rb_cancel_downgrade");
             case MaintenanceAction.Compact compact -> List.of("rb_compact", Long.toString(compact.revision()));
-            case MaintenanceAction.Defragment _ -> List.of("rb_defragment");
+            case MaintenanceAction.Defragment defragment ->
+                List.of(
+                        "rb_defragment",
+                        defragment.longestPause().map(ScriptArguments::seconds).orElse(""));
             case MaintenanceAction.DisarmNoSpace _ -> List.of("rb_disarm_no_space");
             case MaintenanceAction.TryWrite write ->
                 List.of("rb_try_write", Long.toString(write.within().toMillis()));

@@ -34,6 +34,7 @@ public record ServingMember(
     /** After this long etcdctl and API servers give a request up. */
     public static final Duration SLOWEST_WRITE = Duration.ofSeconds(5);
 
+    private static final String MEMBER_AWAY = "member-away";
     private static final String NO_SPACE = "NOSPACE ";
 
     /** Plans with the host's member, or refuses. */
@@ -98,6 +99,78 @@ public record ServingMember(
                         + SuggestedCommands.apply(context.cluster(), "rejoin", "member=" + context.host());
     }
 
+    /**
+     * Plans maintenance that restarts no member, and that may therefore leave out members that are down while a quorum serves.
+     *
+     * @param allow codes of problems that the operator accepts
+     */
+    public static StepPlan planMaintenance(
+            StepContext context, List<String> allow, Function<ServingMember, StepPlan> plan) {
+        var member = context.facts().member();
+        if (member.isEmpty()) {
+            return StepPlan.Planned.nothing("no etcd member is configured here");
+        }
+        return switch (ServingCluster.without(context, "")) {
+            // Without a quorum nothing can be left out, and the usual refusal says why each member is unreachable.
+            case ServingCluster.Found.Refused _ -> plan(context, plan);
+            case ServingCluster.Found.Serves(ServingCluster cluster) ->
+                context.facts()
+                        .answer()
+                        .filter(answer -> answer.leaderId().isPresent())
+                        .map(answer -> new ServingMember(context, member.get(), answer, cluster).maintain(allow, plan))
+                        .orElseGet(() -> StepPlan.Planned.nothing("skipped: the member on this host does not serve"));
+        };
+    }
+
+    private StepPlan maintain(List<String> allow, Function<ServingMember, StepPlan> plan) {
+        var down = cluster.members().stream()
+                .filter(peer -> !peer.learner() && !cluster.serves(peer))
+                .toList();
+        var errors = new ArrayList<>(problems(down));
+        var warnings = new ArrayList<Problem>();
+        for (var peer : down) {
+            var problem = absent(peer, allow.contains(MEMBER_AWAY));
+            (problem.isError() ? errors : warnings).add(problem);
+        }
+        if (!errors.isEmpty()) {
+            return new StepPlan.Refused(errors);
+        }
+        var result = plan.apply(this);
+        if (!(result instanceof StepPlan.Planned planned)) {
+            return result;
+        }
+        warnings.addAll(planned.warnings());
+        return new StepPlan.Planned(
+                planned.actions(), planned.outputs(), planned.notes(), planned.diffs(), warnings, false);
+    }
+
+    private Problem absent(LiveMember.Peer peer, boolean allowed) {
+        var name = ServingCluster.name(peer);
+        var reason = context.cluster().hosts().values().stream()
+                .filter(host -> host.member().flatMap(cluster::entryOf).equals(Optional.of(peer)))
+                .findFirst()
+                .map(host -> MemberSilence.reason(host).orElse("it has no leader"))
+                .orElse("its host is not in this run");
+        var quorum = cluster.quorum();
+        var summary = "member " + name + " does not serve (" + reason + ")"
+                + (quorum.serving() > quorum.needed()
+                        ? ""
+                        : ", so the cluster has no quorum while another member pauses for its defragmentation");
+        return allowed
+                ? Problem.ofCall(
+                                MEMBER_AWAY,
+                                summary,
+                                "member " + name
+                                        + " is still to be defragmented: run this runbook again when it is back,"
+                                        + " or remove it with "
+                                        + SuggestedCommands.removeMember(context.cluster(), peer))
+                        .asWarning()
+                : Problem.ofCall(
+                        MEMBER_AWAY,
+                        summary,
+                        "start the member, or continue without it with -e allow=member-away (allow: on this step)");
+    }
+
     /** The same for what one host does for the whole cluster. */
     public static StepPlan planOnce(StepContext context, Function<ServingMember, StepPlan> plan) {
         var first = context.stepHosts().stream()
@@ -121,7 +194,7 @@ public record ServingMember(
                                 + "remove it with " + SuggestedCommands.removeMember(context.cluster(), peer)));
             } else if (!cluster.serves(peer) && !repaired.contains(peer)) {
                 problems.add(Problem.ofCall(
-                        "member-away",
+                        MEMBER_AWAY,
                         name + " does not serve, or its host is not in this run",
                         "every member must serve: start it; if it is gone for good, remove it with "
                                 + SuggestedCommands.removeMember(context.cluster(), peer)));
@@ -173,6 +246,7 @@ public record ServingMember(
     /** Hands the leadership over, should the member have it by then. */
     public Optional<Action> handOver() {
         return own().flatMap(through -> cluster.members().stream()
+                .filter(cluster::serves)
                 .map(LiveMember.Peer::id)
                 .filter(id -> !id.equals(answer.memberId()))
                 .findFirst()
@@ -189,9 +263,20 @@ public record ServingMember(
      * full ones, whose hashes cannot be compared between a compaction and the next write.
      */
     public void awaitAll(Actions actions, Duration deadline) {
-        var all = context.cluster().members().stream()
-                .map(MemberFacts::fromOthers)
+        await(context.cluster().members(), actions, deadline);
+    }
+
+    /** Waits like {@link #awaitAll}, but only for the members that serve when the plan is made. */
+    public void awaitServing(Actions actions, Duration deadline) {
+        var serving = context.cluster().hosts().values().stream()
+                .filter(cluster.serving()::containsValue)
+                .flatMap(host -> host.member().stream())
                 .toList();
+        await(serving, actions, deadline);
+    }
+
+    private void await(List<MemberFacts> members, Actions actions, Duration deadline) {
+        var all = members.stream().map(MemberFacts::fromOthers).toList();
         if (!isFull() && context.cluster().largestDatabase() <= Probe.MembersCompared.HASHED) {
             actions.add(new Await(new Probe.MembersAgree(all), deadline, Direction.FORWARD));
             return;

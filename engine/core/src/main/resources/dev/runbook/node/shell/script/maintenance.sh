@@ -53,8 +53,22 @@ rb_compact() { # container seconds revision program...
     done
 }
 
-rb_defragment() { # container seconds program...
-    rb_run_tool "$@" --command-timeout="${2}s" defrag
+# An empty longest-pause allows a pause of any length.
+rb_defragment() { # container seconds longest-pause program...
+    rb_container=$1
+    rb_limit=$2
+    rb_longest_pause=$3
+    shift 3
+    rb_now
+    rb_pause_began=$rb_uptime
+    rb_run_tool "$rb_container" "$rb_limit" "$@" --command-timeout="${rb_limit}s" defrag
+    rb_now
+    rb_paused=$((rb_uptime - rb_pause_began))
+    if [ -n "$rb_longest_pause" ] && [ "$rb_paused" -gt "$rb_longest_pause" ]; then
+        rb_fail "the member is defragmented, but it paused for $rb_paused s, so the remaining members were left alone." \
+            "To continue, run again at a quiet time with -e slow_disk=true (slow_disk: on this step):" \
+            "the leadership is then transferred first, and the run waits between members"
+    fi
 }
 
 rb_disarm_no_space() { # container seconds program...

@@ -104,7 +104,7 @@ final class Examples {
                 new MaintenanceAction.EnableDowngrade(through(HOST), "3.6"),
                 new MaintenanceAction.CancelDowngrade(through(HOST)),
                 new MaintenanceAction.Compact(through(HOST), 1234, MINUTE),
-                new MaintenanceAction.Defragment(through(IMAGE), MINUTE),
+                new MaintenanceAction.Defragment(through(IMAGE), MINUTE, Optional.of(Duration.ofSeconds(7))),
                 new MaintenanceAction.DisarmNoSpace(through(HOST)),
                 new AdvanceRaftLog(through(HOST).members().getFirst(), 10_001, MINUTE),
                 new MaintenanceAction.TryWrite(through(HOST), Duration.ofSeconds(1)),

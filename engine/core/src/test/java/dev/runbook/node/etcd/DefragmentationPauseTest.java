@@ -1,0 +1,55 @@
+package dev.runbook.node.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.model.ActionResult;
+import dev.runbook.model.Connection;
+import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.EtcdTool;
+import dev.runbook.model.action.Action;
+import dev.runbook.model.action.MaintenanceAction;
+import dev.runbook.model.action.MembershipAction.Through;
+import dev.runbook.node.Batch;
+import dev.runbook.node.Claim;
+import dev.runbook.node.open.NodeFactory;
+import dev.runbook.node.shell.script.ShellSettings;
+import dev.runbook.node.ssh.SshSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The node measures how long a defragmentation takes. */
+class DefragmentationPauseTest {
+    @Test
+    void failsAfterAPauseThatExceedsItsLimit(@TempDir Path folder) throws Exception {
+        var etcdctl = Files.writeString(
+                folder.resolve("etcdctl"), "#!/bin/sh\n[ ! -e \"$0.used\" ] || sleep 2\n: >\"$0.used\"\n");
+        Files.setPosixFilePermissions(etcdctl, PosixFilePermissions.fromString("rwx------"));
+        var through = new Through(
+                new EtcdTool.OnHost("etcdctl", etcdctl.toString()),
+                List.of(new EtcdAccess("127.0.0.1", 2379, Optional.empty())));
+        var deadline = Duration.ofMinutes(1);
+        List<Action> actions = List.of(
+                new MaintenanceAction.Defragment(through, deadline, Optional.of(deadline)),
+                new MaintenanceAction.Defragment(through, deadline, Optional.of(Duration.ofSeconds(1))));
+        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        try (var node = new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())
+                .node("here", new Connection.Local(new Connection.Become.No()))) {
+            node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
+
+            var results =
+                    node.perform(new Batch("r1", 1, 1, actions), (_, _) -> {}).results();
+
+            assertThat(results.getFirst()).isInstanceOf(ActionResult.Done.class);
+            assertThat(results.getLast().why().orElseThrow().summary())
+                    .containsPattern("paused for \\d+ s")
+                    .contains("-e slow_disk=true");
+        }
+    }
+}
