@@ -303,7 +303,7 @@ class HintsTest {
     /** A command of this program, or of another program in backticks. */
     private static final Pattern NAMED_COMMAND =
             Pattern.compile("(?:`|: |\\b[Tt]ry |^ *)runbook ((?:apply|plan|runs|backups|snapshot|inventory|schedule)"
-                + " [a-z][a-z-]*|[a-z]+)|`(etcdctl|etcdutl|systemctl|journalctl|kubectl|kubeadm|crictl|docker|ssh|ssh-keygen|ssh-keyscan|ssh-add|ansible-inventory|age-keygen|chattr|chmod)["
+                + " [a-z][a-z-]*|[a-z]+)|`(etcdctl|etcdutl|systemctl|journalctl|kubectl|kubeadm|crictl|docker|ssh|ssh-keygen|ssh-keyscan|ssh-add|ansible-inventory|age-keygen|chattr|chmod|rm)["
                 + " `]");
 
     private static final Pattern BUILT_COMMAND =
