@@ -17,6 +17,7 @@ steps:
   - name: Verify that the members agree
     verify:
       etcd: true
+      writes: false
     timeout: 30s
 
   # From a follower, because the leader is busy with the cluster's writes.
