@@ -46,7 +46,7 @@ public final class AnyRecord {
         return switch (type.getSimpleName()) {
             case "String" -> text();
             case "int", "Integer" -> Arbitraries.integers().between(1, 65535);
-            case "long" -> Arbitraries.longs();
+            case "long", "Long" -> Arbitraries.longs();
             case "double", "Double" -> Arbitraries.of(0.0, 1.25, 3600.001);
             case "boolean", "Boolean" -> Arbitraries.of(true, false);
             case "Duration" -> Arbitraries.longs().between(0, 1L << 40).map(Duration::ofNanos);
