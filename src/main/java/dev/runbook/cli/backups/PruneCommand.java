@@ -86,9 +86,12 @@ final class PruneCommand implements Callable<Integer> {
             List<String> refusals = List.of();
             if (!decision.kept()) {
                 refusals = yes ? pruning.delete(store, backup) : refusals;
-                removed++;
-                bytes += backup.size();
-                retained |= !refusals.isEmpty();
+                if (refusals.isEmpty()) {
+                    removed++;
+                    bytes += backup.size();
+                } else {
+                    retained = true;
+                }
             }
             terminal.emit(new BackupLine.BackupPruned(
                     cluster.name(),
