@@ -68,7 +68,7 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
     /** Empty for a text that is no signature. */
     static Optional<SshSignature> parse(String armored) {
         var text = armored.strip();
-        if (!text.startsWith(BEGIN) || !text.endsWith(END)) {
+        if (text.length() < BEGIN.length() + END.length() || !text.startsWith(BEGIN) || !text.endsWith(END)) {
             return Optional.empty();
         }
         try {

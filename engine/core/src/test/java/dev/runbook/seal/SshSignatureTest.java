@@ -106,6 +106,12 @@ class SshSignatureTest {
         assertThatThrownBy(() -> verify("key.pub", MESSAGE)).hasMessageContaining("is damaged, or no SSH signature");
     }
 
+    @Test
+    void rejectsArmorWithOverlappingMarkers() {
+        assertThat(SshSignature.parse("-----BEGIN SSH SIGNATURE-----END SSH SIGNATURE-----"))
+                .isEmpty();
+    }
+
     /** Any changed character is refused, unless it changes no bit of the signature. */
     @Test
     void aDamagedSignatureIsRefused() throws IOException, InterruptedException {
