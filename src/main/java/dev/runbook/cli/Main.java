@@ -25,9 +25,9 @@ import dev.runbook.cli.runs.UnlockCommand;
 import dev.runbook.cli.schedule.ScheduleCommand;
 import dev.runbook.cli.snapshot.SnapshotCommand;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.MutationFlag;
 import dev.runbook.cli.terminal.ProgramVersion;
 import dev.runbook.cli.terminal.Refusal;
-import dev.runbook.cli.terminal.Touched;
 import dev.runbook.report.line.InvocationLine;
 import dev.runbook.report.line.LineWriter;
 import dev.runbook.text.ControlCharacters;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Entry point of the command line. */
+/** The entry point of the CLI. */
 @Command(
         name = "runbook",
         mixinStandardHelpOptions = true,
@@ -60,7 +60,7 @@ import picocli.CommandLine.Spec;
                 + " nothing changed; 6 changes pending (plan --detailed-exitcode); 70 internal error, nothing changed."
         })
 public final class Main implements Runnable {
-    /** In the order of the help. */
+    /** The subcommands, in the order in which the help lists them. */
     private static final List<Class<?>> COMMANDS = List.of(
             ApplyCommand.class,
             PlanCommand.class,
@@ -85,8 +85,8 @@ public final class Main implements Runnable {
             CompletionCommand.class,
             ManualCommand.class);
 
-    /** Those that need the others: they describe the whole program. */
-    private static final Set<String> DESCRIBE_ALL = Set.of("completion", "manual");
+    /** The commands that describe the entire CLI and therefore need all subcommands to be registered. */
+    private static final Set<String> COMMANDS_NEEDING_ALL_SUBCOMMANDS = Set.of("completion", "manual");
 
     @Spec
     CommandSpec spec = CommandSpec.create();
@@ -102,65 +102,73 @@ public final class Main implements Runnable {
             System.out.println(ProgramVersion.line());
             return;
         }
-        new DecryptedFiles(RunStore.ofEnvironment(), Clock.systemUTC())
-                .removeLeftovers(note -> System.err.println(errorText(note)));
+        new DecryptedFiles(RunStore.fromEnvironment(), Clock.systemUTC())
+                .removeLeftovers(note -> System.err.println(formatError(note)));
         int code = execute(args);
-        if (code != 0 || otherThreadsRun()) {
+        if (code != 0 || hasOtherNonDaemonThreads()) {
             System.exit(code);
         }
-        // The JVM ends with its last thread. System.exit would search every library for a logger, a third of a short
-        // command.
+        // The JVM exits when its last thread finishes. System.exit would scan every library for a logger, which takes a
+        // third of a short command's run time.
     }
 
-    private static boolean otherThreadsRun() {
+    private static boolean hasOtherNonDaemonThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .anyMatch(thread -> !thread.isDaemon() && !thread.equals(Thread.currentThread()));
     }
 
-    /** The program as far as the arguments need it: to read the options of every command takes longer than most commands. */
-    static CommandLine program(String... args) {
+    /**
+     * Builds the command line with only the subcommands that the arguments need, because loading the options of every
+     * command takes longer than most commands run.
+     */
+    static CommandLine buildCommandLine(String... args) {
         var program = new CommandLine(new Main());
         var first = args.length == 0 ? "" : args[0];
         var named = COMMANDS.stream()
                 .filter(command -> command.getAnnotation(Command.class).name().equals(first))
                 .toList();
-        (named.isEmpty() || DESCRIBE_ALL.contains(first) ? COMMANDS : named).forEach(program::addSubcommand);
-        versioned(program.getCommandSpec());
-        // In `-e @vars.yml` the file holds YAML. picocli would read it as more arguments, and print them when it fails.
+        (named.isEmpty() || COMMANDS_NEEDING_ALL_SUBCOMMANDS.contains(first) ? COMMANDS : named)
+                .forEach(program::addSubcommand);
+        setVersionProvider(program.getCommandSpec());
+        // In `-e @vars.yml`, the file contains YAML. picocli would expand the file into arguments and print them on
+        // failure.
         return program.setExpandAtFiles(false);
     }
 
-    /** Every command has {@code --version}, which says that of the program. */
-    private static void versioned(CommandSpec command) {
+    /** Makes {@code --version} print the CLI version for a command and all its subcommands. */
+    private static void setVersionProvider(CommandSpec command) {
         command.versionProvider(new ProgramVersion());
-        command.subcommands().values().forEach(each -> versioned(each.getCommandSpec()));
+        command.subcommands().values().forEach(each -> setVersionProvider(each.getCommandSpec()));
     }
 
-    /** Runs the whole program, except that the process does not exit. */
+    /** Runs the CLI and returns the exit code, without exiting the process. */
     static int execute(String... args) {
         boolean debug = List.of(args).contains("--debug");
-        Touched.clear();
-        return program(args)
+        MutationFlag.clear();
+        return buildCommandLine(args)
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler(Main::refuse)
-                .setExecutionExceptionHandler((exception, commandLine, _) -> fail(exception, commandLine, debug, args))
+                .setParameterExceptionHandler(Main::handleUsageError)
+                .setExecutionExceptionHandler(
+                        (exception, commandLine, _) -> handleExecutionError(exception, commandLine, debug, args))
                 .execute(args);
     }
 
-    /** Prints the refusal of a command line for programs that read JSON Lines. */
-    private static void emitRefusal(String[] args, String why, ExitCode code) {
+    /** Prints the rejection of a command as a JSON Lines event if {@code --json} was passed. */
+    private static void emitRefusal(String[] args, String reason, ExitCode code) {
         if (List.of(args).contains("--json")) {
-            var line = LineWriter.write(new InvocationLine.Refused(why, code.number()));
+            var line = LineWriter.write(new InvocationLine.Refused(reason, code.number()));
             System.out.println(ControlCharacters.escapeLine(line, Style.PLAIN));
         }
     }
 
-    /** Escapes control characters and indents continuation lines, because the message can contain names from a backup. */
-    private static String errorText(String message) {
+    /**
+     * Escapes control characters and indents continuation lines, because the message can contain names from a backup.
+     */
+    private static String formatError(String message) {
         return "runbook: " + ControlCharacters.escapeLines(message, Style.PLAIN).replaceAll("\n(?! |hint: )", "\n  ");
     }
 
-    private static int refuse(CommandLine.ParameterException exception, String[] args) {
+    private static int handleUsageError(CommandLine.ParameterException exception, String[] args) {
         var err = exception.getCommandLine().getErr();
         emitRefusal(args, String.valueOf(exception.getMessage()), ExitCode.BAD_INPUT);
         err.println("runbook: " + exception.getMessage());
@@ -169,17 +177,18 @@ public final class Main implements Runnable {
         return ExitCode.BAD_INPUT.number();
     }
 
-    private static int fail(Exception exception, CommandLine commandLine, boolean debug, String[] args) {
+    private static int handleExecutionError(
+            Exception exception, CommandLine commandLine, boolean debug, String[] args) {
         var refusal = Refusal.of(exception);
         if (refusal.isPresent()) {
             emitRefusal(args, refusal.get().text(), refusal.get().code());
-            commandLine.getErr().println(errorText(refusal.get().text()));
+            commandLine.getErr().println(formatError(refusal.get().text()));
             return refusal.get().code().number();
         }
-        var code = Touched.isMarked() ? ExitCode.STUCK : ExitCode.INTERNAL;
+        var code = MutationFlag.isMarked() ? ExitCode.STUCK : ExitCode.INTERNAL;
         emitRefusal(args, String.valueOf(exception.getMessage()), code);
         var err = commandLine.getErr();
-        err.println(errorText("internal error: " + exception));
+        err.println(formatError("internal error: " + exception));
         err.println(
                 code == ExitCode.STUCK
                         ? "A run may be in progress: `runbook runs` shows its state."

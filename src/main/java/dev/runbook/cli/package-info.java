@@ -1,8 +1,9 @@
 /**
- * The command line's entry point. Each family of commands has a room below; {@code CliArchitectureTest} says which room may
- * touch which.
+ * The entry point of the CLI. Each group of commands has its own subpackage, and {@code CliArchitectureTest} defines
+ * the allowed dependencies between them.
  *
- * <p>{@code dev.runbook.cli} is the only code that prints, reads the environment, asks the operator, or ends the process.
+ * <p>{@code dev.runbook.cli} is the only code that prints, reads the environment, prompts the operator, or exits the
+ * process.
  */
 @NullMarked
 package dev.runbook.cli;

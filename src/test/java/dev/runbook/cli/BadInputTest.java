@@ -3,12 +3,12 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.NodeFiles;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
 import java.io.IOException;
@@ -30,7 +30,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Invalid input and unreachable hosts are refused before any change, with all problems reported at once. */
+/**
+ * Tests that invalid input and unreachable hosts are rejected before any change, and that all problems are reported at
+ * once.
+ */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
@@ -42,13 +45,13 @@ class BadInputTest {
     private NodeFiles before;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     void backUp(@TempDir Path backups) {
         members = ControlPlanes.secondExternal();
         members.awaitSettled();
-        snapshot = members.backUp(new Program(backups.resolve("state")), backups.resolve("backup.db"), Login.ROOT);
+        snapshot = members.backUp(new CliRunner(backups.resolve("state")), backups.resolve("backup.db"), Login.ROOT);
         members.fleet().nodes().forEach(node -> node.exec("rm -rf /var/lib/runbook"));
     }
 
@@ -58,14 +61,15 @@ class BadInputTest {
     }
 
     @AfterEach
-    void nothingChanged() {
+    void assertNothingChanged() {
         before.assertUnchanged(members);
         members.awaitHealthy();
     }
 
     @Test
-    void unknownHostKeys() throws IOException {
-        var refused = refused(inventory(), Files.createFile(folder.resolve("known_hosts")), snapshot);
+    void rejectsUnknownHostKeys() throws IOException {
+        var refused = applyExpectingPreflightFailure(
+                inventory(), Files.createFile(directory.resolve("known_hosts")), snapshot);
 
         assertThat(refused.stderr())
                 .contains("etcd1", "etcd2", "etcd3", "SHA256:", "--accept-new-host-keys")
@@ -73,13 +77,14 @@ class BadInputTest {
     }
 
     @Test
-    void aChangedHostKey() throws IOException {
+    void rejectsChangedHostKey() throws IOException {
         var lines = Files.readAllLines(knownHosts());
-        var ofThird = lines.get(2).substring(lines.get(2).indexOf(' '));
-        var ofSecond = lines.get(1).substring(0, lines.get(1).indexOf(' '));
-        var mixed = Files.write(folder.resolve("known_hosts"), List.of(lines.get(0), ofSecond + ofThird, lines.get(2)));
+        var thirdHostKey = lines.get(2).substring(lines.get(2).indexOf(' '));
+        var secondHostName = lines.get(1).substring(0, lines.get(1).indexOf(' '));
+        var mixed = Files.write(
+                directory.resolve("known_hosts"), List.of(lines.get(0), secondHostName + thirdHostKey, lines.get(2)));
 
-        var refused = refused(inventory(), mixed, snapshot);
+        var refused = applyExpectingPreflightFailure(inventory(), mixed, snapshot);
 
         assertThat(refused.stderr())
                 .contains("etcd2", "shows another host key", "known_hosts")
@@ -87,91 +92,95 @@ class BadInputTest {
     }
 
     @Test
-    void aRejectedUserKey() throws IOException {
+    void reportsUnauthorizedUserKey() throws IOException {
         var key = members.fleet()
                 .node("etcd1")
                 .exec("ssh-keygen -q -t ed25519 -N '' -f /tmp/other && cat /tmp/other && rm /tmp/other /tmp/other.pub")
-                .require("make a key");
+                .requireSuccess("make a key");
         var file = Files.createFile(
-                folder.resolve("other-key"),
+                directory.resolve("other-key"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, key);
-        var text = text(Login.ROOT)
+        var text = readInventory(Login.ROOT)
                 .replaceAll("ansible_ssh_private_key_file: .*", "ansible_ssh_private_key_file: " + file);
 
-        var refused = refused(inventory(text), knownHosts(), snapshot);
+        var refused = applyExpectingPreflightFailure(inventory(text), knownHosts(), snapshot);
 
         assertThat(refused.stderr()).contains("etcd1 does not let root in", "other-key", "authorized_keys");
     }
 
     @Test
-    void aWrongSudoPassword() throws IOException {
-        var text = text(Login.SRE).replace(members.fleet().sudoPassword(), "wrong");
+    void reportsWrongSudoPassword() throws IOException {
+        var text = readInventory(Login.SRE).replace(members.fleet().sudoPassword(), "wrong");
 
-        var refused = refused(inventory(text), knownHosts(), snapshot);
+        var refused = applyExpectingPreflightFailure(inventory(text), knownHosts(), snapshot);
 
         assertThat(refused.stderr()).contains("etcd1", "sudo", "password");
     }
 
     @Test
-    void unreachableHosts() throws IOException {
+    void reportsAllUnreachableHosts() throws IOException {
         var stopped = members.fleet().node("etcd2");
         var disconnected = members.fleet().node("etcd3");
-        stopped.exec("pkill -STOP -x sshd").require("stop sshd");
+        stopped.exec("pkill -STOP -x sshd").requireSuccess("stop sshd");
         disconnected.disconnect();
-        ProgramResult refused;
+        CliResult refused;
         try {
-            refused = refused(inventory(), knownHosts(), snapshot, "--connect-timeout", "3");
+            refused = applyExpectingPreflightFailure(inventory(), knownHosts(), snapshot, "--connect-timeout", "3");
         } finally {
-            stopped.exec("pkill -CONT -x sshd").require("continue sshd");
+            stopped.exec("pkill -CONT -x sshd").requireSuccess("continue sshd");
             disconnected.connect();
         }
         assertThat(refused.stderr())
                 .contains("etcd2: error[unreachable]: no SSH connection", "nothing greeted us within 3 s")
                 .contains("etcd3: error[unreachable]: no SSH connection", "try `ssh -p");
-        assertThat(refused.took()).isLessThan(Duration.ofSeconds(40));
+        assertThat(refused.elapsed()).isLessThan(Duration.ofSeconds(40));
     }
 
     @Test
-    void invalidSnapshots() throws IOException {
+    void rejectsInvalidSnapshots() throws IOException {
         var bytes = Files.readAllBytes(snapshot);
-        var truncated = Files.write(folder.resolve("truncated.db"), Arrays.copyOf(bytes, bytes.length - 5000));
-        assertThat(invalid(inventory(), knownHosts(), truncated).stderr()).contains("truncated.db");
+        var truncated = Files.write(directory.resolve("truncated.db"), Arrays.copyOf(bytes, bytes.length - 5000));
+        assertThat(applyExpectingBadInput(inventory(), knownHosts(), truncated).stderr())
+                .contains("truncated.db");
 
-        var text = Files.writeString(folder.resolve("notes.txt"), "no line of this is a database\n".repeat(1000));
-        assertThat(invalid(inventory(), knownHosts(), text).stderr()).contains("notes.txt");
+        var text = Files.writeString(directory.resolve("notes.txt"), "no line of this is a database\n".repeat(1000));
+        assertThat(applyExpectingBadInput(inventory(), knownHosts(), text).stderr())
+                .contains("notes.txt");
 
         bytes[bytes.length / 2] ^= 1;
-        var changed = Files.write(folder.resolve("changed.db"), bytes);
-        assertThat(invalid(inventory(), knownHosts(), changed).stderr()).contains("changed.db", "Nothing was changed.");
+        var changed = Files.write(directory.resolve("changed.db"), bytes);
+        assertThat(applyExpectingBadInput(inventory(), knownHosts(), changed).stderr())
+                .contains("changed.db", "Nothing was changed.");
     }
 
     @Test
-    void aSnapshotOfOtherMembers() throws IOException {
-        var old = folder.resolve("old.db");
-        try (var packed = new GZIPInputStream(Files.newInputStream(
-                Program.home().resolve("engine/etcd/src/test/resources/etcd/etcd-3.4.23-mixed.db.gz")))) {
-            Files.copy(packed, old);
+    void rejectsSnapshotFromDifferentCluster() throws IOException {
+        var old = directory.resolve("old.db");
+        try (var compressed = new GZIPInputStream(Files.newInputStream(
+                CliRunner.home().resolve("engine/etcd/src/test/resources/etcd/etcd-3.4.23-mixed.db.gz")))) {
+            Files.copy(compressed, old);
         }
 
-        var refused = refused(inventory(), knownHosts(), old);
+        var refused = applyExpectingPreflightFailure(inventory(), knownHosts(), old);
 
         assertThat(refused.stderr()).contains("[snapshot-of-other-members]").doesNotContain("[other-version]");
     }
 
     @Test
-    void aMemberMissingFromTheInventory() throws IOException {
-        var text = text(Login.ROOT).replaceAll("(?s)        etcd3:.*?(?=    kube_control_plane)", "");
+    void rejectsInventoryThatOmitsMember() throws IOException {
+        var text = readInventory(Login.ROOT).replaceAll("(?s)        etcd3:.*?(?=    kube_control_plane)", "");
 
-        assertThat(refused(inventory(text), knownHosts(), snapshot).stderr())
-                .contains("[member-not-in-inventory]", "https://" + third().address() + ":2380");
-        // A host of the inventory needs no query.
-        assertThat(invalid(inventory(), knownHosts(), snapshot, "--limit", "etcd1:etcd2")
+        assertThat(applyExpectingPreflightFailure(inventory(text), knownHosts(), snapshot)
+                        .stderr())
+                .contains("[member-not-in-inventory]", "https://" + thirdNode().address() + ":2380");
+        // A host that is in the inventory but excluded by --limit is detected without querying the cluster.
+        assertThat(applyExpectingBadInput(inventory(), knownHosts(), snapshot, "--limit", "etcd1:etcd2")
                         .stderr())
                 .contains("error[RB201]: restore leaves out etcd3", "Nothing was changed.");
     }
 
-    private FleetNode third() {
+    private FleetNode thirdNode() {
         return members.fleet().node("etcd3");
     }
 
@@ -180,10 +189,10 @@ class BadInputTest {
     }
 
     private Path inventory(String text) throws IOException {
-        return Files.writeString(folder.resolve("inventory.yml"), text);
+        return Files.writeString(directory.resolve("inventory.yml"), text);
     }
 
-    private String text(Login login) throws IOException {
+    private String readInventory(Login login) throws IOException {
         return Files.readString(members.fleet().inventory(login));
     }
 
@@ -191,18 +200,19 @@ class BadInputTest {
         return members.fleet().directory().resolve("known_hosts");
     }
 
-    private ProgramResult refused(Path inventory, Path knownHosts, Path snapshot, String... more) {
-        return apply(inventory, knownHosts, snapshot, more).expect(ExitCode.PREFLIGHT);
+    private CliResult applyExpectingPreflightFailure(
+            Path inventory, Path knownHosts, Path snapshot, String... extraArguments) {
+        return apply(inventory, knownHosts, snapshot, extraArguments).expect(ExitCode.PREFLIGHT);
     }
 
-    private ProgramResult invalid(Path inventory, Path knownHosts, Path snapshot, String... more) {
-        return apply(inventory, knownHosts, snapshot, more).expect(ExitCode.BAD_INPUT);
+    private CliResult applyExpectingBadInput(Path inventory, Path knownHosts, Path snapshot, String... extraArguments) {
+        return apply(inventory, knownHosts, snapshot, extraArguments).expect(ExitCode.BAD_INPUT);
     }
 
-    private ProgramResult apply(Path inventory, Path knownHosts, Path snapshot, String... more) {
+    private CliResult apply(Path inventory, Path knownHosts, Path snapshot, String... extraArguments) {
         var arguments = new ArrayList<>(List.of(
                 "apply",
-                Program.shipped("restore-external.yml").toString(),
+                CliRunner.shippedRunbook("restore-external.yml").toString(),
                 "-y",
                 "-i",
                 inventory.toString(),
@@ -210,7 +220,7 @@ class BadInputTest {
                 knownHosts.toString(),
                 "-e",
                 "snapshot=" + snapshot));
-        arguments.addAll(List.of(more));
-        return new Program(folder.resolve("state")).run(arguments);
+        arguments.addAll(List.of(extraArguments));
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

@@ -19,17 +19,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.Option;
 
-/** The packages of the command line: which one may know which, and how large one may be. */
+/** Enforces the dependency rules and the size limit for the CLI packages. */
 class CliArchitectureTest {
     private static final String CLI = "dev.runbook.cli";
-    private static final int MOST_FILES = 30;
+    private static final int MAX_FILES = 30;
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages(CLI);
 
-    /** Each package with the others of the command line that it may know. */
-    private static final Map<String, Set<String>> MAY_KNOW = Map.ofEntries(
+    /** The other CLI packages that each CLI package may depend on. */
+    private static final Map<String, Set<String>> ALLOWED_DEPENDENCIES = Map.ofEntries(
             Map.entry("options", Set.of()),
             Map.entry("terminal", Set.of("options")),
             Map.entry("authoring", Set.of("options", "terminal")),
@@ -46,13 +46,13 @@ class CliArchitectureTest {
             Map.entry("demo", Set.of("options", "terminal", "inventory", "apply")));
 
     static Iterable<String> packages() {
-        return MAY_KNOW.keySet().stream().sorted().toList();
+        return ALLOWED_DEPENDENCIES.keySet().stream().sorted().toList();
     }
 
     @ParameterizedTest
     @MethodSource("packages")
-    void knowsOnlyWhatItMay(String name) {
-        var allowed = MAY_KNOW.getOrDefault(name, Set.of());
+    void dependsOnlyOnAllowedPackages(String name) {
+        var allowed = ALLOWED_DEPENDENCIES.getOrDefault(name, Set.of());
         classes()
                 .that()
                 .resideInAPackage(CLI + "." + name + "..")
@@ -60,21 +60,21 @@ class CliArchitectureTest {
                 .onlyDependOnClassesThat(describe(
                         "are of " + name + ", of " + allowed + ", or outside the command line",
                         other -> !other.getPackageName().startsWith(CLI)
-                                || room(other).equals(name)
-                                || allowed.contains(room(other))))
+                                || subpackageOf(other).equals(name)
+                                || allowed.contains(subpackageOf(other))))
                 .check(CLASSES);
     }
 
     @Test
-    void everyPackageIsInTheTable() {
-        assertThat(CLASSES.stream().map(CliArchitectureTest::room).filter(room -> !room.isEmpty()))
-                .isSubsetOf(MAY_KNOW.keySet());
+    void everyPackageHasDependencyRules() {
+        assertThat(CLASSES.stream().map(CliArchitectureTest::subpackageOf).filter(subpackage -> !subpackage.isEmpty()))
+                .isSubsetOf(ALLOWED_DEPENDENCIES.keySet());
     }
 
     @Test
-    void onlyEntryPointsAreOutsideThePackages() {
+    void topLevelPackageContainsOnlyMain() {
         assertThat(CLASSES.stream()
-                        .filter(type -> room(type).isEmpty() && isWritten(type))
+                        .filter(type -> subpackageOf(type).isEmpty() && isHandwritten(type))
                         .map(JavaClass::getSimpleName))
                 .containsOnly("Main", "package-info");
     }
@@ -88,9 +88,12 @@ class CliArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** The JVM gives methods in any order, and with it completions would differ from one build to the next. */
+    /**
+     * The JVM returns methods in an unspecified order, so options declared on methods would make shell completions
+     * differ between builds.
+     */
     @Test
-    void optionsAreFields() {
+    void declaresOptionsOnlyOnFields() {
         noMethods().should().beAnnotatedWith(Option.class).check(CLASSES);
     }
 
@@ -102,7 +105,7 @@ class CliArchitectureTest {
     @Test
     void packagesStaySmall() {
         var files = CLASSES.stream()
-                .filter(CliArchitectureTest::isWritten)
+                .filter(CliArchitectureTest::isHandwritten)
                 .collect(Collectors.groupingBy(
                         JavaClass::getPackageName,
                         Collectors.mapping(
@@ -112,16 +115,18 @@ class CliArchitectureTest {
                                         .orElseThrow(),
                                 Collectors.toSet())));
         assertThat(files)
-                .allSatisfy((name, sources) -> assertThat(sources).as(name).hasSizeLessThanOrEqualTo(MOST_FILES));
+                .allSatisfy((name, sources) -> assertThat(sources).as(name).hasSizeLessThanOrEqualTo(MAX_FILES));
     }
 
-    /** Not by the build, which adds the options of each command as code. */
-    private static boolean isWritten(JavaClass type) {
+    /** Returns false for the model classes that the build generates from the options of each command. */
+    private static boolean isHandwritten(JavaClass type) {
         return !type.getName().endsWith("Model");
     }
 
-    /** The package right below the command line's; empty for the command line's own. */
-    private static String room(JavaClass type) {
+    /**
+     * Returns the name of the CLI subpackage that contains a class, or an empty string for the top-level CLI package.
+     */
+    private static String subpackageOf(JavaClass type) {
         var name = type.getPackageName();
         return name.equals(CLI) ? "" : name.substring(CLI.length() + 1).split("\\.", 2)[0];
     }

@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliProcess;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A run that was committed, on a host that has a {@code /var/lib} of its own. */
+/** Tests committed runs on a local host that has a private {@code /var/lib} mount. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class CommittedRunTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private Path inventory() throws IOException {
+    private Path createInventory() throws IOException {
         assertThat(new ProcessBuilder("unshare", "--mount", "true")
                         .start()
                         .onExit()
@@ -31,15 +31,15 @@ class CommittedRunTest {
                         .exitValue())
                 .as("this user may make namespaces")
                 .isZero();
-        var disk = Files.createDirectory(folder.resolve("disk"));
-        var sudo = Files.writeString(folder.resolve("sudo"), """
+        var disk = Files.createDirectory(directory.resolve("disk"));
+        var sudo = Files.writeString(directory.resolve("sudo"), """
             #!/bin/sh
             while [ "$1" != -- ]; do shift; done
             shift
             exec unshare --mount sh -c 'mount --bind "$0" /var/lib && exec "$@"' "%s" "$@"
             """.formatted(disk));
         Files.setPosixFilePermissions(sudo, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return Files.writeString(folder.resolve("inventory.yml"), """
+        return Files.writeString(directory.resolve("inventory.yml"), """
             all:
               hosts:
                 a: {ansible_connection: local, ansible_become: true, ansible_become_exe: %s}
@@ -47,85 +47,89 @@ class CommittedRunTest {
     }
 
     @Test
-    void aRollbackThatIsRefusedLeavesNoLock() throws IOException {
-        var inventory = inventory().toString();
-        var runbook = Files.writeString(folder.resolve("runbook.yml"), """
+    void rejectedRollbackLeavesNoLock() throws IOException {
+        var inventory = createInventory().toString();
+        var runbook = Files.writeString(directory.resolve("runbook.yml"), """
             name: Test
             hosts: all
             steps:
               - {name: Commit, commit: }
               - {name: after it, command: {argv: [mkdir, /var/lib/one], undo: [rmdir, /var/lib/one]}}
             """);
-        var run = new Program(folder.resolve("first"))
+        var run = new CliRunner(directory.resolve("first"))
                 .run("apply", runbook.toString(), "-i", inventory, "-y")
                 .expect(ExitCode.DONE)
-                .run();
-        assertThat(new Program(folder.resolve("second"))
+                .runId();
+        assertThat(new CliRunner(directory.resolve("second"))
                         .run("rollback", run, "--from-node", "a", "-i", inventory, "-y")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
                 .contains("is committed");
-        assertThat(folder.resolve("disk/runbook/lock")).doesNotExist();
+        assertThat(directory.resolve("disk/runbook/lock")).doesNotExist();
     }
 
     /** Starts a run whose last step waits until the file {@code proceed} exists. */
-    private RunningProgram startWaitingRun(String firstStep) throws IOException {
-        var runbook =
-                Files.writeString(folder.resolve("runbook.yml"), """
+    private CliProcess startWaitingRun(String firstStep) throws IOException {
+        var runbook = Files.writeString(
+                directory.resolve("runbook.yml"), """
                     name: Test
                     hosts: all
                     steps:
                       - %s
                       - name: Wait
                         wait-for: {path: %s}
-                    """.formatted(firstStep, folder.resolve("proceed")));
-        return new Program(folder.resolve("first"))
-                .start(List.of("apply", runbook.toString(), "-i", inventory().toString(), "-y", "--json"))
+                    """.formatted(firstStep, directory.resolve("proceed")));
+        return new CliRunner(directory.resolve("first"))
+                .start(List.of(
+                        "apply", runbook.toString(), "-i", createInventory().toString(), "-y", "--json"))
                 .awaitStep("wait-for");
     }
 
     @Test
     void reportsCommitAndReleasedLocksWhenInterruptedAfterCommit() throws IOException {
         var running = startWaitingRun("{name: Commit, commit: }");
-        var run = running.run();
-        var program = new Program(folder.resolve("first"));
+        var run = running.runId();
+        var program = new CliRunner(directory.resolve("first"));
 
-        // Neither form of takeover may stop the controller for a command that is then refused.
+        // Neither form of takeover may stop the running controller if the command is going to be rejected.
         program.run("rollback", run, "--take-over", "-y").expect(ExitCode.BAD_INPUT);
-        new Program(folder.resolve("second"))
+        new CliRunner(directory.resolve("second"))
                 .run(
                         "rollback",
                         run,
                         "--from-node",
                         "a",
                         "-i",
-                        folder.resolve("inventory.yml").toString(),
+                        directory.resolve("inventory.yml").toString(),
                         "-y")
                 .expect(ExitCode.BAD_INPUT);
 
-        running.interrupt().awaitLine(Program.LIMIT, "Send the signal again").interrupt();
-        var stopped = running.end(Program.LIMIT).expect(ExitCode.INTERRUPTED);
+        running.interrupt()
+                .awaitLine(CliRunner.TIMEOUT, "Send the signal again")
+                .interrupt();
+        var stopped = running.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.INTERRUPTED);
         assertThat(stopped.stderr())
                 .contains("stopped after its commit", "No host is locked.", "next: runbook resume " + run)
                 .doesNotContain("runbook rollback", "the run is rolled back");
         assertThat(stopped.stdout())
                 .contains("\"committed\":true,\"lockedHosts\":[],\"next\":[\"runbook resume " + run + "\"]");
-        assertThat(folder.resolve("disk/runbook/lock")).doesNotExist();
+        assertThat(directory.resolve("disk/runbook/lock")).doesNotExist();
 
-        Files.createFile(folder.resolve("proceed"));
+        Files.createFile(directory.resolve("proceed"));
         program.run("resume", run, "-y").expect(ExitCode.DONE);
     }
 
     @Test
     void refusesToRevertUncommittedRunAndToRollBackSuccessfulRun() throws IOException {
         var running = startWaitingRun("{command: {argv: [mkdir, /var/lib/one], undo: [rmdir, /var/lib/one]}}");
-        var run = running.run();
-        var program = new Program(folder.resolve("first"));
+        var run = running.runId();
+        var program = new CliRunner(directory.resolve("first"));
         assertThat(program.run("revert", run, "-y").expect(ExitCode.BAD_INPUT).stderr())
                 .contains("is not committed", "runbook rollback " + run);
 
-        Files.createFile(folder.resolve("proceed"));
-        assertThat(running.end(Program.LIMIT).expect(ExitCode.DONE).stdout()).contains("\"committed\":false");
+        Files.createFile(directory.resolve("proceed"));
+        assertThat(running.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.DONE).stdout())
+                .contains("\"committed\":false");
         assertThat(program.run("rollback", run, "-y").expect(ExitCode.BAD_INPUT).stderr())
                 .contains("Its changes are still in place");
     }

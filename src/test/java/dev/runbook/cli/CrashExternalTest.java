@@ -1,6 +1,6 @@
 package dev.runbook.cli;
 
-import dev.runbook.cli.CrashProof.Successor;
+import dev.runbook.cli.CrashTestHarness.Successor;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.CrashPoint;
 import dev.runbook.cli.testing.FleetGuard;
@@ -17,10 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * The program is killed after a record of its journal, and another process ends the run: forward at every other point,
- * backward at the others. CI runs a sample; {@code -Dcrash.points=all} uses the first and the last record of each kind in
- * each step, {@code every} uses all records; {@code -Dcrash.taken} does the same for runs that another controller takes
- * over.
+ * Kills the CLI after a journal record and lets another process finish the run, alternating between resume and
+ * rollback. CI runs a sample of the crash points. {@code -Dcrash.points=all} uses the first and last record of each
+ * kind in each step, and {@code -Dcrash.points=every} uses all records. {@code -Dcrash.taken} takes the same values for
+ * runs that another controller takes over.
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
@@ -28,40 +28,43 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class CrashExternalTest {
-    private static final int WITH_THE_JOURNAL = 2;
-    private static final int FROM_A_NODE = 1;
+    private static final int DEFAULT_LOCAL_JOURNAL_POINTS = 2;
+    private static final int DEFAULT_TAKEOVER_POINTS = 1;
 
-    private CrashProof proof;
+    private CrashTestHarness harness;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     void start() {
-        proof = CrashProof.on(ControlPlanes.secondExternal());
+        harness = CrashTestHarness.forControlPlane(ControlPlanes.secondExternal());
     }
 
     @TestFactory
-    Stream<DynamicTest> endsWithTheJournal() {
-        return walk(CrashPoint.wanted(proof.points(), "crash.points", WITH_THE_JOURNAL), Successor.WITH_THE_JOURNAL);
+    Stream<DynamicTest> recoversFromControllerJournal() {
+        return createTests(
+                CrashPoint.selectByProperty(harness.points(), "crash.points", DEFAULT_LOCAL_JOURNAL_POINTS),
+                Successor.WITH_THE_JOURNAL);
     }
 
     @TestFactory
-    Stream<DynamicTest> endsFromTheJournalOfANode() {
-        var stored = proof.points().stream().filter(CrashPoint::isAfterPlan).toList();
-        return walk(CrashPoint.wanted(stored, "crash.taken", FROM_A_NODE), Successor.FROM_A_NODE);
+    Stream<DynamicTest> recoversFromNodeJournal() {
+        var stored = harness.points().stream().filter(CrashPoint::isAfterPlan).toList();
+        return createTests(
+                CrashPoint.selectByProperty(stored, "crash.taken", DEFAULT_TAKEOVER_POINTS), Successor.FROM_A_NODE);
     }
 
-    private Stream<DynamicTest> walk(List<CrashPoint> points, Successor successor) {
+    private Stream<DynamicTest> createTests(List<CrashPoint> points, Successor successor) {
         return points.stream().map(point -> {
-            boolean back = points.indexOf(point) % 2 == 1 && !point.isAfterCommit(proof.points());
-            var name = (back ? "rollback" : "resume") + " after " + point;
+            boolean rollBack = points.indexOf(point) % 2 == 1 && !point.isAfterCommit(harness.points());
+            var name = (rollBack ? "rollback" : "resume") + " after " + point;
             return DynamicTest.dynamicTest(name, () -> {
-                var run = folder.resolve(successor + "-" + point.number());
-                if (back) {
-                    proof.rollsBack(point, successor, run);
+                var run = directory.resolve(successor + "-" + point.number());
+                if (rollBack) {
+                    harness.assertRollsBack(point, successor, run);
                 } else {
-                    proof.resumes(point, successor, run);
+                    harness.assertResumes(point, successor, run);
                 }
             });
         });

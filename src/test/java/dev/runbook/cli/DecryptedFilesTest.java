@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliProcess;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
-import dev.runbook.cli.testing.RunningProgram;
 import dev.runbook.cli.testing.SimulatedBackup;
+import dev.runbook.seal.EncodingStreams;
 import dev.runbook.seal.Recipients;
-import dev.runbook.seal.SealedOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Decrypted snapshots and keys stay on the controller only while a process, a saved plan or an unfinished run needs them. */
+/**
+ * Tests that decrypted snapshots and keys remain on the controller only while a process, a saved plan or an unfinished
+ * run needs them.
+ */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class DecryptedFilesTest {
@@ -38,14 +41,14 @@ class DecryptedFilesTest {
     void writeCompressedSnapshot() throws IOException {
         state = directory.resolve("state");
         var plain = SimulatedBackup.writeTo(directory.resolve("plain.db"));
-        try (var out =
-                SealedOutput.to(Files.newOutputStream(directory.resolve("backup.db.zst")), Recipients.of(List.of()))) {
+        try (var out = EncodingStreams.open(
+                Files.newOutputStream(directory.resolve("backup.db.zst")), Recipients.of(List.of()))) {
             Files.copy(plain, out);
         }
     }
 
     @Test
-    void removesThemOnCtrlCAtTheConfirmation() throws Exception {
+    void removesDecryptedFilesOnCtrlCAtConfirmation() throws Exception {
         var apply = applyUntilConfirmation();
 
         signal(apply, "INT");
@@ -54,7 +57,7 @@ class DecryptedFilesTest {
     }
 
     @Test
-    void removesThoseOfAKilledProcessAtTheNextStart() throws Exception {
+    void removesFilesOfKilledProcessOnNextStart() throws Exception {
         var apply = applyUntilConfirmation();
         run("runs");
         assertThat(decryptedFiles()).as("while the process lives").isNotEmpty();
@@ -67,23 +70,24 @@ class DecryptedFilesTest {
     }
 
     @Test
-    void listsAndCleansThoseOfASavedPlan() throws Exception {
-        var plan = new Program(state)
-                .run(restore("plan", "-o", directory.resolve("saved.plan").toString()));
+    void listsAndCleansFilesOfSavedPlan() throws Exception {
+        var plan = new CliRunner(state)
+                .run(restoreArguments(
+                        "plan", "-o", directory.resolve("saved.plan").toString()));
 
-        assertThat(run("runs").stderr()).contains("for the saved plan of run " + plan.run());
+        assertThat(run("runs").stderr()).contains("for the saved plan of run " + plan.runId());
         assertThat(decryptedFiles()).isNotEmpty();
 
-        run("runs", "clean", plan.run(), "--yes");
+        run("runs", "clean", plan.runId(), "--yes");
         assertThat(decryptedFiles()).isEmpty();
     }
 
     @Test
-    void keepsThoseThatAnUnfinishedRunStillHasToSend() throws Exception {
-        var run = new Program(state)
-                .killedAfter(5, restore("apply", "--yes", "--json"))
-                .run();
-        // Only a run on real hosts can be resumed.
+    void keepsFilesThatUnfinishedRunStillNeeds() throws Exception {
+        var run = new CliRunner(state)
+                .runAndKillAfter(5, restoreArguments("apply", "--yes", "--json"))
+                .runId();
+        // Make the simulated run look like a run on real hosts, because only those can be resumed.
         Files.move(state.resolve("runs/" + run + "-sim"), state.resolve("runs/" + run));
 
         assertThat(run("runs").stderr()).contains("`runbook resume " + run + "`");
@@ -91,9 +95,10 @@ class DecryptedFilesTest {
     }
 
     @Test
-    void removesThoseOfASavedPlanAfterOneDay() throws Exception {
-        new Program(state)
-                .run(restore("plan", "-o", directory.resolve("saved.plan").toString()))
+    void removesFilesOfSavedPlanAfterOneDay() throws Exception {
+        new CliRunner(state)
+                .run(restoreArguments(
+                        "plan", "-o", directory.resolve("saved.plan").toString()))
                 .expect(ExitCode.DONE);
         assertThat(decryptedFiles()).isNotEmpty();
 
@@ -103,33 +108,39 @@ class DecryptedFilesTest {
         assertThat(decryptedFiles()).isEmpty();
     }
 
-    /** Starts a restore on a pseudo terminal, where it waits for the answer. */
-    private RunningProgram applyUntilConfirmation() throws IOException {
-        var apply = new Program(state)
-                .startOnTerminal(directory.resolve("pid"), restore("apply"))
-                .awaitLine(Program.LIMIT, "Commit");
+    /** Starts a restore on a pseudo-terminal, and returns when the CLI waits for confirmation. */
+    private CliProcess applyUntilConfirmation() throws IOException {
+        var apply = new CliRunner(state)
+                .startOnTerminal(directory.resolve("pid"), restoreArguments("apply"))
+                .awaitLine(CliRunner.TIMEOUT, "Commit");
         assertThat(decryptedFiles()).isNotEmpty();
         return apply;
     }
 
-    private void signal(RunningProgram apply, String name) throws IOException, InterruptedException {
+    private void signal(CliProcess apply, String name) throws IOException, InterruptedException {
         var pid = Files.readString(directory.resolve("pid")).strip();
         assertThat(new ProcessBuilder("kill", "-" + name, pid).start().waitFor())
                 .isZero();
-        apply.exitCode(Program.LIMIT);
+        apply.awaitExitCode(CliRunner.TIMEOUT);
     }
 
-    private List<String> restore(String command, String... more) {
-        var inventory = Program.home().resolve("inventory/simulated.yml").toString();
+    private List<String> restoreArguments(String command, String... extraArguments) {
+        var inventory = CliRunner.home().resolve("inventory/simulated.yml").toString();
         var snapshot = "snapshot=" + directory.resolve("backup.db.zst");
         return Stream.concat(
-                        Stream.of(command, Program.shipped("restore.yml").toString(), "-i", inventory, "-e", snapshot),
-                        Stream.of(more))
+                        Stream.of(
+                                command,
+                                CliRunner.shippedRunbook("restore.yml").toString(),
+                                "-i",
+                                inventory,
+                                "-e",
+                                snapshot),
+                        Stream.of(extraArguments))
                 .toList();
     }
 
-    private ProgramResult run(String... arguments) {
-        return new Program(state).run(arguments).expect(ExitCode.DONE);
+    private CliResult run(String... arguments) {
+        return new CliRunner(state).run(arguments).expect(ExitCode.DONE);
     }
 
     private List<Path> decryptedFiles() throws IOException {

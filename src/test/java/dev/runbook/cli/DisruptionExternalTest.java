@@ -3,13 +3,13 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.CrashPoint;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * A node, or the connection to it, is lost after a record of the journal, and returns: the run ends restored or rolled
- * back. CI runs a sample; {@code -Ddisturbed.cuts=10 -Ddisturbed.partitions=6} uses more points.
+ * Tests that a run ends restored or rolled back when a node or its connection is temporarily lost after a journal
+ * record. CI runs a sample. Pass {@code -Ddisruption.cuts=10 -Ddisruption.partitions=6} to test more points.
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
@@ -41,118 +41,122 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class DisruptionExternalTest {
-    private CrashProof proof;
+    private CrashTestHarness harness;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     void start() {
-        proof = CrashProof.on(ControlPlanes.secondExternal());
+        harness = CrashTestHarness.forControlPlane(ControlPlanes.secondExternal());
     }
 
     private ControlPlane members() {
-        return proof.controlPlane();
+        return harness.controlPlane();
     }
 
-    /** The whole machine stops, and the contents of its memory are lost. */
+    /** Simulates a power failure: the entire machine stops and loses the contents of its memory. */
     @TestFactory
     @Tag("thorough")
-    Stream<DynamicTest> aNodeLosesItsPower() {
-        return walk("disruption.cuts", 1, "power", FleetNode::kill, FleetNode::start, 3);
+    Stream<DynamicTest> recoversWhenNodeLosesPower() {
+        return createTests("disruption.cuts", 1, "power", FleetNode::kill, FleetNode::start, 3);
     }
 
-    /** Members reach each other, but the controller does not reach this one. */
+    /** The members can still reach each other, but the controller cannot reach one node. */
     @TestFactory
     @Tag("thorough")
-    Stream<DynamicTest> aNodeIsCutOffFromTheController() {
-        return walk(
+    Stream<DynamicTest> recoversWhenNodeIsPartitionedFromController() {
+        return createTests(
                 "disruption.partitions",
                 1,
                 "controller",
                 node -> node.exec(
                                 "ip route replace blackhole $(ip route | sed -n 's/^default via \\([^ ]*\\).*/\\1/p')")
-                        .require("cut " + node.name() + " off"),
-                FleetNode::heal,
+                        .requireSuccess("cut " + node.name() + " off"),
+                FleetNode::healPartition,
                 6);
     }
 
     @TestFactory
-    Stream<DynamicTest> aNodeIsCutOffFromTheOtherMembers() {
-        return walk(
+    Stream<DynamicTest> recoversWhenNodeIsPartitionedFromOtherMembers() {
+        return createTests(
                 "disruption.partitions",
                 1,
                 "members",
                 node -> node.partitionFrom(members().fleet().nodes().stream()
                         .filter(other -> other != node)
                         .toList()),
-                FleetNode::heal,
+                FleetNode::healPartition,
                 6);
     }
 
     @TestFactory
-    Stream<DynamicTest> sshdRestartsAndDropsAllSessions() {
-        return walk(
+    Stream<DynamicTest> recoversWhenSshdRestartsAndDropsAllSessions() {
+        return createTests(
                 "disruption.sshd",
                 0,
                 "sshd",
                 node -> node.exec("systemctl restart ssh; pkill -9 -f '^sshd(-session)?: '")
-                        .require("restart sshd"),
+                        .requireSuccess("restart sshd"),
                 _ -> {},
                 0);
     }
 
-    private Stream<DynamicTest> walk(
+    private Stream<DynamicTest> createTests(
             String property,
-            int usual,
-            String what,
+            int defaultCount,
+            String label,
             Consumer<FleetNode> disrupt,
             Consumer<FleetNode> repair,
             int seconds) {
-        var points = CrashPoint.wanted(proof.points(), property, usual);
+        var points = CrashPoint.selectByProperty(harness.points(), property, defaultCount);
         var nodes = members().fleet().nodes();
         return points.stream().map(point -> {
-            // A different node for each point.
+            // Use a different node for each crash point.
             var node = nodes.get(points.indexOf(point) % nodes.size());
-            return DynamicTest.dynamicTest(what + " of " + node.name() + " after " + point, () -> {
-                var mending = new CompletableFuture<Void>();
+            return DynamicTest.dynamicTest(label + " of " + node.name() + " after " + point, () -> {
+                var repaired = new CompletableFuture<Void>();
                 var later = CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS);
-                var end = proof.disrupted(
+                var outcome = harness.runWithDisruption(
                         point,
                         () -> {
                             disrupt.accept(node);
                             later.execute(() -> {
                                 try {
                                     repair.accept(node);
-                                    mending.complete(null);
+                                    repaired.complete(null);
                                 } catch (RuntimeException e) {
-                                    mending.completeExceptionally(e);
+                                    repaired.completeExceptionally(e);
                                 }
                             });
                         },
-                        () -> mending.orTimeout(1, TimeUnit.MINUTES).join(),
-                        folder.resolve(what + "-" + point.number()));
-                System.out.println("disruption: " + what + " of " + node.name() + " after " + point + ": " + end);
+                        () -> repaired.orTimeout(1, TimeUnit.MINUTES).join(),
+                        directory.resolve(label + "-" + point.number()));
+                System.out.println("disruption: " + label + " of " + node.name() + " after " + point + ": " + outcome);
             });
         });
     }
 
-    /** The other nodes roll back without it, the output lists what is left, and the node rolls back when it returns. */
+    /**
+     * The other nodes roll back without the lost node, and the output lists the remaining work. The lost node rolls
+     * back when it returns.
+     */
     @Test
     @Tag("thorough")
-    void anAbsentNodeRollsBackWhenItReturns() {
+    void rollsBackLostNodeWhenItReturns() {
         var node = members().fleet().nodes().get(1);
-        var point = proof.points().stream()
+        var point = harness.points().stream()
                 .filter(each -> each.kind().equals("step-began") && each.step() == startStep())
                 .findFirst()
                 .orElseThrow();
-        var end = proof.disrupted(point, node::kill, node::start, folder.resolve("away"), "--lost-node-timeout", "10");
-        assertThat(end).isEqualTo(ExitCode.STUCK);
+        var outcome = harness.runWithDisruption(
+                point, node::kill, node::start, directory.resolve("away"), "--lost-node-timeout", "10");
+        assertThat(outcome).isEqualTo(ExitCode.STUCK);
     }
 
-    /** Long before the commit, with every member stopped. */
+    /** Returns the number of a step well before the commit, at which every member is stopped. */
     private int startStep() {
-        return proof.points().stream()
+        return harness.points().stream()
                         .filter(point -> point.kind().equals("commit-began"))
                         .findFirst()
                         .orElseThrow()
@@ -160,71 +164,79 @@ class DisruptionExternalTest {
                 - 2;
     }
 
-    /** By the date command of a node: refused, but if the operator allows it, no part of the restore depends on it. */
+    /**
+     * Simulates clock skew by replacing the date command on a node. If the operator allows the skew, the restore must
+     * succeed, because nothing in it depends on the clock.
+     */
     @Test
     @Tag("thorough")
-    void aClockThatIsTenMinutesOffIsRefusedUnlessAllowed() {
+    void rejectsTenMinuteClockSkewUnlessAllowed() {
         members().awaitSettled();
         var before = ControlPlaneState.of(members());
         var node = members().fleet().nodes().getLast();
         node.exec("printf '%s\\n' '#!/bin/sh' 'exec /usr/bin/date -d \"+10 minutes\" \"$@\"' >/usr/local/bin/date;"
                         + " chmod 755 /usr/local/bin/date")
-                .require("set the clock of " + node.name());
+                .requireSuccess("set the clock of " + node.name());
         try {
-            var call = proof.restore(folder.resolve("clock"));
-            var refused = new Program(folder.resolve("late")).run(call).expect(ExitCode.PREFLIGHT);
+            var call = harness.restoreArguments(directory.resolve("clock"));
+            var refused = new CliRunner(directory.resolve("late")).run(call).expect(ExitCode.PREFLIGHT);
             assertThat(refused.stdout() + refused.stderr()).contains("clock-skew", node.name());
             before.assertUnchanged(members());
 
             var allowed = new ArrayList<>(call);
             allowed.addAll(List.of("-e", "allow=[\"clock-skew\"]"));
-            new Program(folder.resolve("late")).run(allowed).expect(ExitCode.DONE);
-            proof.assertRestored(before.clusterIds().values());
+            new CliRunner(directory.resolve("late")).run(allowed).expect(ExitCode.DONE);
+            harness.assertRestored(before.clusterIds().values());
         } finally {
-            node.exec("rm /usr/local/bin/date").require("set the clock back");
+            node.exec("rm /usr/local/bin/date").requireSuccess("set the clock back");
         }
     }
 
     @Test
     @Tag("thorough")
-    void ofTwoControllersAtOnceExactlyOneRuns() {
+    void runsExactlyOneOfTwoConcurrentControllers() {
         members().awaitSettled();
         var clusters = members().clusterIds().values();
         var both = List.of(
-                new Program(folder.resolve("one")).start(proof.restore(folder.resolve("a"))),
-                new Program(folder.resolve("two")).start(proof.restore(folder.resolve("b"))));
-        var ended = both.stream().map(running -> running.end(Program.LIMIT)).toList();
-        assertThat(ended.stream().map(ProgramResult::exitCode))
-                .as("%s", ended)
+                new CliRunner(directory.resolve("one")).start(harness.restoreArguments(directory.resolve("a"))),
+                new CliRunner(directory.resolve("two")).start(harness.restoreArguments(directory.resolve("b"))));
+        var finished = both.stream()
+                .map(running -> running.awaitResult(CliRunner.TIMEOUT))
+                .toList();
+        assertThat(finished.stream().map(CliResult::exitCode))
+                .as("%s", finished)
                 .containsExactlyInAnyOrder(ExitCode.DONE.number(), ExitCode.PREFLIGHT.number());
-        proof.assertRestored(clusters);
+        harness.assertRestored(clusters);
     }
 
-    /** The controller is paused, another one takes the run over and rolls it back, and then the first one resumes. */
+    /**
+     * The first controller is paused, a second controller takes over the run and rolls it back, and then the first
+     * controller continues.
+     */
     @Test
-    void aPausedControllerThatResumesChangesNothing() {
+    void pausedControllerChangesNothingAfterTakeover() {
         members().awaitSettled();
         var before = ControlPlaneState.of(members());
-        var point = proof.points().stream()
+        var point = harness.points().stream()
                 .filter(each -> each.step() == startStep() && each.kind().equals("step-began"))
                 .findFirst()
                 .orElseThrow();
-        var paused = new Program(folder.resolve("paused"))
-                .heldAfter(point.number(), proof.restore(folder.resolve("c")))
+        var paused = new CliRunner(directory.resolve("paused"))
+                .startAndPauseAfter(point.number(), harness.restoreArguments(directory.resolve("c")))
                 .signal("STOP");
-        var run = paused.run();
+        var run = paused.runId();
         var takeover = members()
-                .onRun(
+                .argumentsForRun(
                         "rollback",
                         run,
                         "--from-node",
                         "etcd2",
                         "--file",
-                        proof.snapshot().toString());
-        new Program(folder.resolve("takeover")).run(takeover).expect(ExitCode.DONE);
+                        harness.snapshot().toString());
+        new CliRunner(directory.resolve("takeover")).run(takeover).expect(ExitCode.DONE);
         before.assertUnchanged(members());
 
-        var resumed = paused.signal("CONT").proceed().end(Program.LIMIT);
+        var resumed = paused.signal("CONT").proceed().awaitResult(CliRunner.TIMEOUT);
 
         resumed.expect(ExitCode.INTERRUPTED);
         assertThat(resumed.stdout() + resumed.stderr())
@@ -232,21 +244,24 @@ class DisruptionExternalTest {
         before.assertUnchanged(members());
     }
 
-    /** On one machine, with one journal: the second is told who has the run, and gets it once that one has stopped. */
+    /**
+     * Two controllers share one machine and one journal. The second controller reports which process owns the run, and
+     * takes over once that process has stopped.
+     */
     @Test
     @Tag("thorough")
-    void aRunHasOneControllerOnAMachine() {
+    void allowsOnlyOneControllerPerRunOnSameMachine() {
         members().awaitSettled();
         var clusters = members().clusterIds().values();
-        var point = proof.points().stream()
+        var point = harness.points().stream()
                 .filter(each -> each.step() == startStep() && each.kind().equals("step-began"))
                 .findFirst()
                 .orElseThrow();
-        var program = new Program(folder.resolve("shared"));
-        var first = program.heldAfter(point.number(), proof.restore(folder.resolve("e")));
-        var run = first.run();
+        var program = new CliRunner(directory.resolve("shared"));
+        var first = program.startAndPauseAfter(point.number(), harness.restoreArguments(directory.resolve("e")));
+        var run = first.runId();
         for (var command : List.of("resume", "rollback")) {
-            var refused = program.run(members().onRun(command, run)).expect(ExitCode.PREFLIGHT);
+            var refused = program.run(members().argumentsForRun(command, run)).expect(ExitCode.PREFLIGHT);
             assertThat(refused.stderr())
                     .contains(
                             "run-is-active",
@@ -257,61 +272,64 @@ class DisruptionExternalTest {
         }
         assertThat(program.run("runs").stdout()).contains("being carried out by", "at step " + point.step());
 
-        var second = program.start(members().onRun("resume", run, "--take-over"));
-        second.awaitLine(Program.LIMIT, "Waiting up to");
-        first.awaitLine(Program.LIMIT, "takes this run over").proceed();
-        var stopped = first.end(Program.LIMIT).expect(ExitCode.INTERRUPTED);
+        var second = program.start(members().argumentsForRun("resume", run, "--take-over"));
+        second.awaitLine(CliRunner.TIMEOUT, "Waiting up to");
+        first.awaitLine(CliRunner.TIMEOUT, "takes this run over").proceed();
+        var stopped = first.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.INTERRUPTED);
         assertThat(stopped.stderr())
                 .contains("Taken over.", "which takes the run over")
                 .doesNotContain("or: runbook");
-        second.end(Program.LIMIT).expect(ExitCode.DONE);
-        proof.assertRestored(clusters);
+        second.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.DONE);
+        harness.assertRestored(clusters);
         assertThat(program.run("runs", "show", run).expect(ExitCode.DONE).stdout())
                 .contains("succeeded");
     }
 
-    /** The lock of the machine does not help where each has a state folder of its own; the nodes fence the first one. */
+    /**
+     * The local lock does not help when each controller has its own state directory, so the nodes must fence the first
+     * controller.
+     */
     @Test
     @Tag("thorough")
-    void aControllerThatIsFencedWhileItWaitsStopsAtOnce() {
+    void stopsWaitingControllerImmediatelyWhenFenced() {
         members().awaitSettled();
         var before = ControlPlaneState.of(members());
-        var slow = new Program(folder.resolve("waits"))
+        var slow = new CliRunner(directory.resolve("waits"))
                 .start(members()
-                        .apply(
+                        .applyArguments(
                                 RunbookText.shipped(members().restoreRunbook())
-                                        .before("Stop every member", """
+                                        .insertBefore("Stop every member", """
                                             - name: Wait long
                                               timeout: 90s
                                               wait-for: {path: /nowhere}
                                             """)
-                                        .writeTo(folder.resolve("w")),
+                                        .writeTo(directory.resolve("w")),
                                 Login.ROOT,
-                                "snapshot=" + proof.snapshot(),
+                                "snapshot=" + harness.snapshot(),
                                 "--json"))
                 .awaitStep("wait-for");
-        var takeover = members().onRun("rollback", slow.run(), "--from-node", "etcd1");
-        new Program(folder.resolve("rolls-back")).run(takeover).expect(ExitCode.DONE);
-        var ended = slow.end(Duration.ofSeconds(60)).expect(ExitCode.INTERRUPTED);
-        assertThat(ended.stderr()).contains("Taken over.", "taken over by").doesNotContain("waited 90 s");
+        var takeover = members().argumentsForRun("rollback", slow.runId(), "--from-node", "etcd1");
+        new CliRunner(directory.resolve("rolls-back")).run(takeover).expect(ExitCode.DONE);
+        var finished = slow.awaitResult(Duration.ofSeconds(60)).expect(ExitCode.INTERRUPTED);
+        assertThat(finished.stderr()).contains("Taken over.", "taken over by").doesNotContain("waited 90 s");
         before.assertUnchanged(members());
     }
 
-    /** kill, and a terminal that is closed together with its pipes. */
+    /** Covers SIGTERM from kill, and SIGHUP from a terminal that closes together with its pipes. */
     @Test
     @Tag("thorough")
     void rollsBackWhenTerminatedOrItsTerminalCloses() throws InterruptedException {
         for (var signal : List.of("TERM", "HUP")) {
             members().awaitSettled();
             var before = ControlPlaneState.of(members());
-            var running = new Program(folder.resolve(signal))
-                    .start(proof.restore(folder.resolve("d-" + signal)))
+            var running = new CliRunner(directory.resolve(signal))
+                    .start(harness.restoreArguments(directory.resolve("d-" + signal)))
                     .awaitStep("stop-etcd");
             if (signal.equals("HUP")) {
                 running.closeOutput();
             }
             running.signal(signal);
-            assertThat(running.exitCode(Program.LIMIT)).isEqualTo(ExitCode.ROLLED_BACK.number());
+            assertThat(running.awaitExitCode(CliRunner.TIMEOUT)).isEqualTo(ExitCode.ROLLED_BACK.number());
             before.assertUnchanged(members());
         }
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Restores on a kubeadm cluster while kubelets, nodes and sessions misbehave, and with unusual settings. */
+/** Tests restores on a kubeadm cluster with unusual settings, and with failures of kubelets, nodes and sessions. */
 @Tag("thorough")
 @Tag("fleet")
 @Tag("kubernetes")
@@ -25,11 +25,11 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class DisruptionsStackedTest {
     private static final String MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
 
-    private FaultProof proof;
+    private FaultTestHarness harness;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
-        proof = FaultProof.on(ControlPlanes.stacked(), folder);
+    void start(@TempDir Path directory) {
+        harness = FaultTestHarness.create(ControlPlanes.stacked(), directory);
     }
 
     private static InjectedFault failureBeforeVerification() {
@@ -42,23 +42,26 @@ class DisruptionsStackedTest {
                 "status:  3");
     }
 
-    /** A kubelet that starts while no API server answers removes no pod, so the run must not wait for the kubelet. */
+    /**
+     * A kubelet that starts while no API server is reachable does not remove pods, so the run must not wait for the
+     * kubelet.
+     */
     @Test
-    void rollsBackWhenKubeletsAreKeptAndOneIsRestarted(@TempDir Path folder) {
-        var restart = InjectedFault.injection("cp2", "systemctl restart kubelet; sleep 2");
-        proof.failsAndRollsBack(
+    void rollsBackWhenKubeletRestartsWithKeepKubeletEnabled(@TempDir Path directory) {
+        var restart = InjectedFault.injectionStep("cp2", "systemctl restart kubelet; sleep 2");
+        harness.assertFailsAndRollsBack(
                 failureBeforeVerification()
                         .withRunbook(
                                 text -> text.replace("      grace: 1s\n", "      grace: 1s\n      keep_kubelet: true\n")
-                                        .before(FaultsStackedTest.STOP, restart)),
-                folder);
+                                        .insertBefore(FaultsStackedTest.STOP, restart)),
+                directory);
     }
 
-    /** The node boots with its member's manifest in place and no API server anywhere. */
+    /** The node boots with its etcd manifest in place while no API server is running. */
     @Test
-    void rollsBackWhenANodeLosesPower(@TempDir Path folder) {
-        var node = proof.controlPlane().fleet().node("cp1");
-        proof.rollsBack(failureBeforeVerification().runbook().apply(proof.runbook()), folder, running -> {
+    void rollsBackWhenANodeLosesPower(@TempDir Path directory) {
+        var node = harness.controlPlane().fleet().node("cp1");
+        harness.assertRollsBack(failureBeforeVerification().runbook().apply(harness.runbook()), directory, running -> {
             running.awaitStep("start-etcd");
             node.kill();
             node.start();
@@ -66,16 +69,16 @@ class DisruptionsStackedTest {
     }
 
     @Test
-    void completesAlthoughAKubeletHangs(@TempDir Path folder) {
-        var hang = InjectedFault.injection("cp2", "pkill -STOP -x kubelet");
-        proof.completes(proof.runbook().before(FaultsStackedTest.STOP_API, hang), folder, _ -> {});
+    void completesWhenKubeletHangs(@TempDir Path directory) {
+        var hang = InjectedFault.injectionStep("cp2", "pkill -STOP -x kubelet");
+        harness.assertCompletes(harness.runbook().insertBefore(FaultsStackedTest.STOP_API, hang), directory, _ -> {});
     }
 
-    /** etcd refuses a setting that is both a flag and a variable, so the run must edit the variables. */
+    /** etcd rejects a setting that is both a flag and an environment variable, so the run must edit the variables. */
     @Test
-    void restoresPodsThatAreConfiguredByVariables(@TempDir Path folder) {
-        var cluster = proof.controlPlane();
-        cluster.onEach(node -> node.exec("""
+    void restoresPodsConfiguredByEnvironmentVariables(@TempDir Path directory) {
+        var cluster = harness.controlPlane();
+        cluster.mapNodes(node -> node.exec("""
             cp -p %1$s /root/etcd.yaml.flags
             awk '
                 /^    - --/ {
@@ -87,14 +90,14 @@ class DisruptionsStackedTest {
                 }
                 /^    image:/ { print "    env:"; printf env }
                 { print }' %1$s >/root/etcd.yaml.variables
-            """.formatted(MANIFEST)).require("write the flags as variables"));
+            """.formatted(MANIFEST)).requireSuccess("write the flags as variables"));
         try {
             replaceManifests("/root/etcd.yaml.variables");
 
-            proof.completes(RunbookText.shipped("restore.yml"), folder, _ -> {});
+            harness.assertCompletes(RunbookText.shipped("restore.yml"), directory, _ -> {});
 
-            assertThat(cluster.onEach(node -> node.exec("grep -A 1 'name: ETCD_INITIAL_CLUSTER$' " + MANIFEST)
-                                    .require("read the variable"))
+            assertThat(cluster.mapNodes(node -> node.exec("grep -A 1 'name: ETCD_INITIAL_CLUSTER$' " + MANIFEST)
+                                    .requireSuccess("read the variable"))
                             .values())
                     .allSatisfy(variable -> assertThat(variable).contains("cp1=https", "cp2=https", "cp3=https"));
         } finally {
@@ -102,14 +105,17 @@ class DisruptionsStackedTest {
         }
     }
 
-    /** Stops every member first, because a member that has not restarted yet would pass the health check. */
+    /**
+     * Replaces the etcd manifest on every node. All members are stopped first, because a member that has not restarted
+     * yet would pass the health check.
+     */
     private void replaceManifests(String source) {
-        var cluster = proof.controlPlane();
-        cluster.onEach(node -> node.exec("rm " + MANIFEST + "; while pgrep -x etcd >/dev/null; do sleep 0.2; done")
-                .require("stop etcd"));
-        cluster.onEach(
+        var cluster = harness.controlPlane();
+        cluster.mapNodes(node -> node.exec("rm " + MANIFEST + "; while pgrep -x etcd >/dev/null; do sleep 0.2; done")
+                .requireSuccess("stop etcd"));
+        cluster.mapNodes(
                 node -> node.exec("cp -p " + source + " /root/etcd.yaml.new && mv /root/etcd.yaml.new " + MANIFEST)
-                        .require("replace the manifest"));
+                        .requireSuccess("replace the manifest"));
         cluster.awaitSettled();
     }
 }

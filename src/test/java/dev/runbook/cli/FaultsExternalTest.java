@@ -3,11 +3,11 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.NodeFiles;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.Login;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Faults of a restore of members under systemd, and interference from outside. */
+/** Tests restores of systemd-managed members with injected faults and external interference. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.SECOND_EXTERNAL_FLEET)
@@ -33,21 +33,21 @@ public class FaultsExternalTest {
     private static final String EDIT = "Write the full member list into every member's configuration";
     private static final String STOP_API = "Stop every API server, controller-manager and scheduler";
     private static final String START = "Start every member";
-    private static final String PROVE = "Verify the restored cluster";
+    private static final String VERIFY = "Verify the restored cluster";
     private static final String DATABASE = "/var/lib/etcd/default/member/snap/db";
 
-    private FaultProof proof;
+    private FaultTestHarness harness;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
-        proof = FaultProof.on(ControlPlanes.secondExternal(), folder);
+    void start(@TempDir Path directory) {
+        harness = FaultTestHarness.create(ControlPlanes.secondExternal(), directory);
     }
 
     public static Stream<InjectedFault> everyFault() {
-        return Stream.concat(Stream.of(damagedDatabase()), moreFaults());
+        return Stream.concat(Stream.of(corruptDatabaseFault()), moreFaults());
     }
 
-    private static InjectedFault damagedDatabase() {
+    private static InjectedFault corruptDatabaseFault() {
         return InjectedFault.inStep(
                         "a restored database is damaged",
                         "etcd3",
@@ -55,10 +55,10 @@ public class FaultsExternalTest {
                         "dd if=/dev/urandom of=" + DATABASE + " bs=4096 count=8 conv=notrunc",
                         START,
                         "wait until etcd.service is active")
-                .limited(START, "20s");
+                .withTimeout(START, "20s");
     }
 
-    /** Other ways to the same rollbacks. */
+    /** Returns additional faults that lead to the same rollback paths. */
     private static Stream<InjectedFault> moreFaults() {
         return Stream.of(
                 InjectedFault.inStep(
@@ -70,7 +70,7 @@ public class FaultsExternalTest {
                                 "halfway",
                                 "etcdutl",
                                 "status:  9")
-                        .preparedBy("""
+                        .withSetupScript("""
                             mv /usr/bin/etcdutl /usr/bin/etcdutl.real
                             cat >/usr/bin/etcdutl <<'E'
                             #!/bin/sh
@@ -81,7 +81,7 @@ public class FaultsExternalTest {
                             E
                             chmod 755 /usr/bin/etcdutl\
                             """)
-                        .repairedBy("mv /usr/bin/etcdutl.real /usr/bin/etcdutl"),
+                        .withRepairScript("mv /usr/bin/etcdutl.real /usr/bin/etcdutl"),
                 InjectedFault.inStep(
                                 "an operator edits the configuration",
                                 "etcd1",
@@ -89,71 +89,80 @@ public class FaultsExternalTest {
                                 "cp -p /etc/default/etcd /root/ && echo '# mine' >>/etc/default/etcd",
                                 EDIT,
                                 "is not the file that the plan was made for")
-                        .repairedBy(
+                        .withRepairScript(
                                 "tail -n 1 /etc/default/etcd | grep -qx '# mine'; cp -p /root/etcd /etc/default/etcd"),
                 InjectedFault.inStep(
                                 "a byte of a restored value is wrong",
-                                // Which also compares all members, so that no other host can report it first.
+                                // This host also compares all members, so no other host can report the mismatch first.
                                 "etcd1",
                                 START,
                                 "LC_ALL=C sed -i 's/\"right\"/\"wrong\"/' " + DATABASE,
-                                PROVE,
+                                VERIFY,
                                 "HashKV")
-                        .limited(PROVE, "12s"));
+                        .withTimeout(VERIFY, "12s"));
     }
 
     @Test
-    void rollsBackWhenAMemberDoesNotStart(@TempDir Path folder) {
-        proof.failsAndRollsBack(damagedDatabase(), folder);
+    void rollsBackWhenAMemberDoesNotStart(@TempDir Path directory) {
+        harness.assertFailsAndRollsBack(corruptDatabaseFault(), directory);
     }
 
     @ParameterizedTest
     @MethodSource("moreFaults")
     @Tag("thorough")
-    void rollsBackOnMore(InjectedFault fault, @TempDir Path folder) {
-        proof.failsAndRollsBack(fault, folder);
+    void rollsBackAfterInjectedFault(InjectedFault fault, @TempDir Path directory) {
+        harness.assertFailsAndRollsBack(fault, directory);
     }
 
-    /** The same node twice: refused by the pre-flight checks, and if the operator allows it, rolled back after the real failure. */
+    /**
+     * The pre-flight checks reject the full disk. If the operator overrides the check, the run fails on the same node
+     * and rolls back.
+     */
     @Test
     @Tag("thorough")
-    void rollsBackWhenTheDiskIsFull(@TempDir Path folder) {
-        var node = proof.controlPlane().fleet().node("etcd2");
-        proof.controlPlane().awaitSettled();
-        node.exec(onSmallDisk()).require("move the data to a small disk");
+    void rollsBackWhenTheDiskIsFull(@TempDir Path directory) {
+        var node = harness.controlPlane().fleet().node("etcd2");
+        harness.controlPlane().awaitSettled();
+        node.exec(moveToSmallDiskScript()).requireSuccess("move the data to a small disk");
         try {
-            proof.controlPlane().awaitHealthy();
-            var tree = NodeFiles.of(proof.controlPlane());
-            var refused = new Program(folder.resolve("refused"))
-                    .run(proof.controlPlane()
-                            .apply(Program.shipped("restore-external.yml"), Login.ROOT, "snapshot=" + proof.snapshot()))
+            harness.controlPlane().awaitHealthy();
+            var tree = NodeFiles.of(harness.controlPlane());
+            var refused = new CliRunner(directory.resolve("refused"))
+                    .run(harness.controlPlane()
+                            .applyArguments(
+                                    CliRunner.shippedRunbook("restore-external.yml"),
+                                    Login.ROOT,
+                                    "snapshot=" + harness.snapshot()))
                     .expect(ExitCode.PREFLIGHT);
             assertThat(refused.stderr())
                     .contains("etcd2", "[no-space]", "MiB free")
                     .doesNotContain("etcd1: error", "etcd3: error");
-            tree.assertUnchanged(proof.controlPlane());
+            tree.assertUnchanged(harness.controlPlane());
 
-            proof.failsAndRollsBack(onFullDisk(), folder);
+            harness.assertFailsAndRollsBack(noSpaceFault(), directory);
         } finally {
-            node.exec(backOnLargeDisk()).require("move the data back");
+            node.exec(moveToOriginalDiskScript()).requireSuccess("move the data back");
         }
-        proof.controlPlane().awaitHealthy();
+        harness.controlPlane().awaitHealthy();
     }
 
-    private static InjectedFault onFullDisk() {
+    private static InjectedFault noSpaceFault() {
         return InjectedFault.inStep("the disk is full", "etcd2", PREPARE, "true", PREPARE, "o space left on device")
                 .withRunbook(text -> text.replace(
                         "snapshot: ${{ inputs.snapshot }}\n      allow: ${{ inputs.allow }}",
                         "snapshot: ${{ inputs.snapshot }}\n      allow: [no-space]"));
     }
 
-    /** With a small disk before, and the original one afterwards. */
+    /** Returns a fault that moves the data to a small disk before the run, and back to the original disk afterwards. */
     public static InjectedFault diskFull() {
-        return onFullDisk().preparedBy(onSmallDisk()).repairedBy(backOnLargeDisk());
+        return noSpaceFault().withSetupScript(moveToSmallDiskScript()).withRepairScript(moveToOriginalDiskScript());
     }
 
-    /** Space for the data, but not for a copy of it: etcd preallocates 64 MB of its log. */
-    private static String onSmallDisk() {
+    /**
+     * Returns a script that moves the data to a disk with no room for a second copy. etcd preallocates 64 MB for its
+     * WAL.
+     */
+    private static String moveToSmallDiskScript() {
         return """
             set -eu
             systemctl stop etcd
@@ -167,7 +176,7 @@ public class FaultsExternalTest {
             """;
     }
 
-    private static String backOnLargeDisk() {
+    private static String moveToOriginalDiskScript() {
         return """
             set -eu
             systemctl stop etcd
@@ -179,43 +188,52 @@ public class FaultsExternalTest {
             """;
     }
 
-    /** The sessions die, and sshd is down for some seconds: the restore continues without manual intervention. */
+    /**
+     * The SSH sessions are killed and sshd is down for several seconds. The restore must continue without manual
+     * intervention.
+     */
     @Test
     @Tag("thorough")
-    void continuesWhenSshIsDownForAWhile(@TempDir Path folder) {
-        var node = proof.controlPlane().fleet().node("etcd3");
-        proof.completes(proof.runbook(), folder, running -> {
+    void continuesAfterTemporarySshOutage(@TempDir Path directory) {
+        var node = harness.controlPlane().fleet().node("etcd3");
+        harness.assertCompletes(harness.runbook(), directory, running -> {
             running.awaitStep("stop-etcd");
             node.exec("systemctl stop ssh; pkill -9 -f '^sshd(-session)?: '; systemd-run -q --on-active=8"
                             + " systemctl start ssh")
-                    .require("stop sshd");
+                    .requireSuccess("stop sshd");
         });
     }
 
-    /** A node that loses power with its member stopped returns with it stopped, and is rolled back from there. */
+    /**
+     * A node that loses power while its member is stopped reboots with the member still stopped, and is rolled back
+     * from that state.
+     */
     @Test
     @Tag("thorough")
-    void rollsBackWhenANodeLosesPower(@TempDir Path folder) {
-        var node = proof.controlPlane().fleet().node("etcd2");
-        proof.rollsBack(proof.runbook(), folder, running -> {
+    void rollsBackWhenANodeLosesPower(@TempDir Path directory) {
+        var node = harness.controlPlane().fleet().node("etcd2");
+        harness.assertRollsBack(harness.runbook(), directory, running -> {
             running.awaitStep("start-etcd");
             node.kill();
             node.start();
         });
     }
 
-    /** While one run is active a second one is refused; the first is then interrupted and rolled back. */
+    /** A second run is rejected while the first run is active. The first run is then interrupted and rolled back. */
     @Test
-    void refusesASecondRunAndRollsBackWhenInterrupted(@TempDir Path folder) {
-        var slow = proof.runbook().before(STOP_API, """
+    void refusesASecondRunAndRollsBackWhenInterrupted(@TempDir Path directory) {
+        var slow = harness.runbook().insertBefore(STOP_API, """
             - name: Take long
               command: {argv: [sleep, "30"], read_only: true}
             """);
-        proof.rollsBack(slow, folder, running -> {
+        harness.assertRollsBack(slow, directory, running -> {
             running.awaitStep("command");
-            var second = new Program(folder.resolve("second"))
-                    .run(proof.controlPlane()
-                            .apply(Program.shipped("backup.yml"), Login.ROOT, "to=" + folder.resolve("second.db")))
+            var second = new CliRunner(directory.resolve("second"))
+                    .run(harness.controlPlane()
+                            .applyArguments(
+                                    CliRunner.shippedRunbook("backup.yml"),
+                                    Login.ROOT,
+                                    "to=" + directory.resolve("second.db")))
                     .expect(ExitCode.PREFLIGHT);
             assertThat(second.stdout())
                     .contains("Not begun.", "etcd1", "etcd2", "etcd3", "has it since", "runbook rollback ");
@@ -224,12 +242,12 @@ public class FaultsExternalTest {
     }
 
     @Test
-    void stopsAtOnceWhenInterruptedTwiceAndIsRolledBackLater(@TempDir Path folder) {
-        proof.controlPlane().awaitSettled();
-        var before = ControlPlaneState.of(proof.controlPlane());
+    void stopsImmediatelyOnSecondInterruptAndRollsBackLater(@TempDir Path directory) {
+        harness.controlPlane().awaitSettled();
+        var before = ControlPlaneState.of(harness.controlPlane());
 
-        var stopped = proof.disrupted(
-                proof.runbook(),
+        var stopped = harness.runWithInterference(
+                harness.runbook(),
                 running -> {
                     running.awaitStep("stop-etcd")
                             .interrupt()
@@ -237,24 +255,24 @@ public class FaultsExternalTest {
                     running.interrupt();
                 },
                 ExitCode.INTERRUPTED,
-                folder);
+                directory);
 
-        assertThat(stopped.stderr()).contains("runbook rollback " + stopped.run());
-        assertThat(ControlPlaneState.locks(proof.controlPlane()).values())
-                .allMatch(holder -> holder.contains(stopped.run()));
-        var rolledBack = new Program(folder.resolve("state"))
+        assertThat(stopped.stderr()).contains("runbook rollback " + stopped.runId());
+        assertThat(ControlPlaneState.readLocks(harness.controlPlane()).values())
+                .allMatch(holder -> holder.contains(stopped.runId()));
+        var rolledBack = new CliRunner(directory.resolve("state"))
                 .run(
                         "rollback",
-                        stopped.run(),
+                        stopped.runId(),
                         "-y",
                         "--known-hosts",
-                        proof.controlPlane()
+                        harness.controlPlane()
                                 .fleet()
                                 .directory()
                                 .resolve("known_hosts")
                                 .toString())
                 .expect(ExitCode.DONE);
         assertThat(rolledBack.stdout()).contains("Every host is as it was");
-        before.assertUnchanged(proof.controlPlane());
+        before.assertUnchanged(harness.controlPlane());
     }
 }

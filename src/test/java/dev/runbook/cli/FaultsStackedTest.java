@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.Login;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -19,7 +19,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A failure in each step of a restore's outage on a kubeadm cluster. {@link RestoreStackedTest} has the failed verification. */
+/**
+ * Tests a failure in each restore step during the API downtime of a kubeadm cluster. {@link RestoreStackedTest} covers
+ * a failed verification.
+ */
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
@@ -36,11 +39,11 @@ public class FaultsStackedTest {
     private static final String PARKED = "/etc/kubernetes/runbook-${{ run.id }}/manifests/etcd.yaml";
     private static final String MANIFESTS = "/etc/kubernetes/manifests/";
 
-    private FaultProof proof;
+    private FaultTestHarness harness;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
-        proof = FaultProof.on(ControlPlanes.stacked(), folder);
+    void start(@TempDir Path directory) {
+        harness = FaultTestHarness.create(ControlPlanes.stacked(), directory);
     }
 
     public static Stream<InjectedFault> faults() {
@@ -54,7 +57,7 @@ public class FaultsStackedTest {
                                 "cp -p " + PARKED + " /root/etcd.yaml && echo '# mine' >>" + PARKED,
                                 EDIT,
                                 "is not the file that the plan was made for")
-                        .repairedBy("f=" + MANIFESTS
+                        .withRepairScript("f=" + MANIFESTS
                                 + "etcd.yaml; tail -n 1 $f | grep -qx '# mine'; cp -p /root/etcd.yaml $f"),
                 InjectedFault.inStep(
                         "the path for the old data is taken",
@@ -70,10 +73,10 @@ public class FaultsStackedTest {
                                 "printf '\\t[' >>" + PARKED,
                                 START,
                                 "wait until container etcd runs")
-                        .limited(START, "20s"));
+                        .withTimeout(START, "20s"));
     }
 
-    /** A mount point cannot be renamed. */
+    /** Returns a fault that bind-mounts a manifest onto itself, because a mount point cannot be renamed. */
     private static InjectedFault immovableManifest(String host, String step, String manifest) {
         var path = MANIFESTS + manifest;
         return InjectedFault.inStep(
@@ -83,31 +86,37 @@ public class FaultsStackedTest {
                         "mount --bind " + path + " " + path,
                         step,
                         "are on different file systems or mounts")
-                .repairedBy("umount " + path);
+                .withRepairScript("umount " + path);
     }
 
     @ParameterizedTest
     @MethodSource("faults")
-    void rollsBackEveryNode(InjectedFault fault, @TempDir Path folder) {
-        proof.failsAndRollsBack(fault, folder);
+    void rollsBackEveryNode(InjectedFault fault, @TempDir Path directory) {
+        harness.assertFailsAndRollsBack(fault, directory);
     }
 
-    /** The kubelets restart meanwhile. Without an API server, they start pods and remove none. */
+    /**
+     * The kubelets restart before the run is resumed. Without an API server, kubelets start pods but do not remove any.
+     */
     @Test
-    void resumesAfterTheControllerIsKilledInTheOutage(@TempDir Path folder) throws InterruptedException {
-        var cluster = proof.controlPlane();
+    void resumesAfterControllerIsKilledDuringDowntime(@TempDir Path directory) throws InterruptedException {
+        var cluster = harness.controlPlane();
         cluster.awaitSettled();
-        var program = new Program(folder.resolve("state"));
-        var running = program.start(cluster.apply(
-                        Program.shipped("restore-external.yml"), Login.ROOT, "snapshot=" + proof.snapshot(), "--json"))
+        var program = new CliRunner(directory.resolve("state"));
+        var running = program.start(cluster.applyArguments(
+                        CliRunner.shippedRunbook("restore-external.yml"),
+                        Login.ROOT,
+                        "snapshot=" + harness.snapshot(),
+                        "--json"))
                 .awaitStep("stop-etcd");
-        var run = running.run();
-        running.signal("KILL").exitCode(Program.LIMIT);
+        var run = running.runId();
+        running.signal("KILL").awaitExitCode(CliRunner.TIMEOUT);
         assertThat(cluster.readiness()).doesNotContainValue("ok");
-        cluster.onEach(node -> node.exec("systemctl restart kubelet").require("restart the kubelet of " + node.name()));
+        cluster.mapNodes(
+                node -> node.exec("systemctl restart kubelet").requireSuccess("restart the kubelet of " + node.name()));
 
-        program.run(cluster.onRun("resume", run)).expect(ExitCode.DONE);
+        program.run(cluster.argumentsForRun("resume", run)).expect(ExitCode.DONE);
 
-        proof.assertRestored();
+        harness.assertRestored();
     }
 }

@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,15 +18,15 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Arguments that name files, in a directory that is not a checkout. */
+/** Tests file arguments when the working directory is not a source checkout. */
 @Tag("slow")
 @ResourceLock(ControlPlanes.NO_FLEET)
 class FileArgumentsTest {
     @TempDir
     private Path directory;
 
-    private ProgramResult run(String... arguments) {
-        return new Program(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
+    private CliResult run(String... arguments) {
+        return new CliRunner(directory.resolve("state")).run(directory, Map.of(), List.of(arguments));
     }
 
     @ParameterizedTest
@@ -47,13 +47,13 @@ class FileArgumentsTest {
     }
 
     @Test
-    void selectsShippedRunbookByNameDespiteDirectoryOfThatNameAndReadsValuesFromFile() throws IOException {
+    void prefersShippedRunbookOverSameNamedDirectoryAndReadsVarsFile() throws IOException {
         Files.createDirectory(directory.resolve("backup"));
         Files.writeString(directory.resolve("vars.yml"), "to: from-the-file.db\n");
         assertThat(run("plan", "backup", "-i", "simulated", "-e", "@vars.yml")
                         .expect(ExitCode.DONE)
                         .stdout())
-                .contains("Using the shipped runbook " + Program.shipped("backup.yml"), "from-the-file.db");
+                .contains("Using the shipped runbook " + CliRunner.shippedRunbook("backup.yml"), "from-the-file.db");
     }
 
     @Test

@@ -2,13 +2,13 @@ package dev.runbook.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.SourceTexts;
 import dev.runbook.lint.Rule;
 import dev.runbook.schema.InventorySchema;
 import dev.runbook.schema.RunbookSchema;
-import dev.runbook.schema.SchemaText;
+import dev.runbook.schema.SchemaFormatter;
 import dev.runbook.steps.StepTypes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,22 +29,24 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import picocli.CommandLine;
 
 /**
- * Our own advice names what is there: each command, option, field, input and problem code of a message or of
- * docs/operations.md exists. Whether the advice works is in docs/hints.md.
+ * Checks that every command, option, field, input and problem code mentioned in a message or in docs/operations.md
+ * exists. docs/hints.md records whether each hint works.
  */
 @ResourceLock(ControlPlanes.NO_FLEET)
 class HintsTest {
-    private static final Path OPERATIONS = Program.home().resolve("docs/operations.md");
+    private static final Path OPERATIONS = CliRunner.home().resolve("docs/operations.md");
 
-    private static final CommandLine PROGRAM = Main.program();
+    private static final CommandLine CLI = Main.buildCommandLine();
 
-    /** In a code span, or as a next step at the end of a run. */
-    private static final Pattern CALL = Pattern.compile("(?:`|next: |or: |[Tt]ry:? |then: )runbook ([^`;]*)");
+    /** Matches a runbook command in a code span or in the next steps printed at the end of a run. */
+    private static final Pattern INVOCATION = Pattern.compile("(?:`|next: |or: |[Tt]ry:? |then: )runbook ([^`;]*)");
 
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z-]+|-[a-zA-Z](?![\\w-]))");
 
-    /** Options of other programs: etcd and its tools, Kubernetes, kubectl, k3s, crictl, sops and the shell's. */
-    private static final Set<String> FOREIGN = Set.of(
+    /**
+     * The options of other tools: etcd and its utilities, Kubernetes, kubectl, k3s, crictl, sops and shell commands.
+     */
+    private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
             "--prefix",
             "--add-age",
             "--patches",
@@ -122,16 +124,16 @@ class HintsTest {
 
     private static Set<String> allOptions() {
         var options = new LinkedHashSet<String>();
-        collect(PROGRAM, options);
+        collectOptions(CLI, options);
         return options;
     }
 
-    private static void collect(CommandLine command, Set<String> options) {
+    private static void collectOptions(CommandLine command, Set<String> options) {
         command.getCommandSpec().options().forEach(option -> options.addAll(Arrays.asList(option.names())));
-        command.getSubcommands().values().forEach(each -> collect(each, options));
+        command.getSubcommands().values().forEach(each -> collectOptions(each, options));
     }
 
-    private static List<SourceTexts.Text> everything() throws IOException {
+    private static List<SourceTexts.Text> allTexts() throws IOException {
         var texts = new ArrayList<>(SourceTexts.messages());
         for (var line : Files.readAllLines(OPERATIONS)) {
             texts.add(new SourceTexts.Text("docs/operations.md", line));
@@ -140,29 +142,29 @@ class HintsTest {
     }
 
     @Test
-    void everyCallThatAHintNamesCanBeParsed() throws IOException {
-        var wrong = new ArrayList<String>();
+    void hintsMentionOnlyValidCommands() throws IOException {
+        var errors = new ArrayList<String>();
         int calls = 0;
-        for (var text : everything()) {
-            var matcher = CALL.matcher(text.text());
+        for (var text : allTexts()) {
+            var matcher = INVOCATION.matcher(text.text());
             while (matcher.find()) {
                 calls++;
-                wrongIn(matcher.group(1)).forEach(why -> wrong.add(text + ": " + why));
+                findInvocationErrors(matcher.group(1)).forEach(reason -> errors.add(text + ": " + reason));
             }
         }
-        assertThat(wrong).isEmpty();
+        assertThat(errors).isEmpty();
         assertThat(calls).isGreaterThan(50);
     }
 
-    private static List<String> wrongIn(String call) {
-        CommandLine command = PROGRAM;
-        var wrong = new ArrayList<String>();
+    private static List<String> findInvocationErrors(String call) {
+        CommandLine command = CLI;
+        var errors = new ArrayList<String>();
         var words = call.strip().split("\\s+", -1);
         int index = 0;
-        // `runbook plan|apply ...` names two.
+        // `runbook plan|apply ...` names two commands.
         for (var first : words[0].split("\\|", -1)) {
-            if (!PROGRAM.getSubcommands().containsKey(first) && !first.startsWith("-")) {
-                wrong.add("no command " + first);
+            if (!CLI.getSubcommands().containsKey(first) && !first.startsWith("-")) {
+                errors.add("no command " + first);
             }
         }
         while (index < words.length
@@ -174,38 +176,42 @@ class HintsTest {
         var options = OPTION.matcher(String.join(" ", List.of(words).subList(index, words.length)));
         while (options.find()) {
             if (command.getCommandSpec().findOption(options.group(1)) == null) {
-                wrong.add(command.getCommandSpec().qualifiedName() + " has no option " + options.group(1));
+                errors.add(command.getCommandSpec().qualifiedName() + " has no option " + options.group(1));
             }
         }
-        return wrong;
+        return errors;
     }
 
     @Test
-    void everyOptionOfAMessageExists() throws IOException {
+    void messagesMentionOnlyExistingOptions() throws IOException {
         var known = allOptions();
-        var wrong = new ArrayList<String>();
-        for (var text : everything()) {
-            var spans = text.file().endsWith(".md") ? spans(text.text()) : List.of(text.text());
+        var errors = new ArrayList<String>();
+        for (var text : allTexts()) {
+            var spans = text.file().endsWith(".md") ? findCodeSpans(text.text()) : List.of(text.text());
             for (var span : spans) {
                 var matcher = Pattern.compile("(?<![\\w-])--[a-z][a-z-]+").matcher(span);
                 while (matcher.find()) {
-                    if (!known.contains(matcher.group()) && !FOREIGN.contains(matcher.group())) {
-                        wrong.add(text + ": " + matcher.group());
+                    if (!known.contains(matcher.group()) && !THIRD_PARTY_OPTIONS.contains(matcher.group())) {
+                        errors.add(text + ": " + matcher.group());
                     }
                 }
             }
         }
-        assertThat(wrong).isEmpty();
+        assertThat(errors).isEmpty();
     }
 
-    /** Names with an underscore: fields of steps, inputs of shipped runbooks, variables of inventories, metrics. */
+    /**
+     * Checks names that contain an underscore: step fields, inputs of shipped runbooks, inventory variables and
+     * metrics.
+     */
     @Test
-    void everyFieldOfAMessageExists() throws IOException {
-        var known = SchemaText.of(RunbookSchema.of(StepTypes.ALL)) + SchemaText.of(InventorySchema.of());
+    void messagesMentionOnlyExistingFields() throws IOException {
+        var known = SchemaFormatter.format(RunbookSchema.build(StepTypes.ALL))
+                + SchemaFormatter.format(InventorySchema.build());
         for (var runbook : List.of("restore.yml", "restore-external.yml", "backup.yml", "make-room.yml")) {
-            known += Files.readString(Program.shipped(runbook));
+            known += Files.readString(CliRunner.shippedRunbook(runbook));
         }
-        known += Files.readString(Program.home().resolve("engine/core/src/test/resources/backup/metrics.prom"));
+        known += Files.readString(CliRunner.home().resolve("engine/core/src/test/resources/backup/metrics.prom"));
         var others = Set.of(
                 "known_hosts",
                 "authorized_keys",
@@ -214,7 +220,7 @@ class HintsTest {
                 "start_time",
                 "stop_time",
                 "sshd_config",
-                // Ansible's variables that the inventory's schema does not have.
+                // Ansible variables that are not in the inventory schema.
                 "ansible_become_exe",
                 "ansible_become_flags",
                 "ansible_ssh_executable",
@@ -225,69 +231,69 @@ class HintsTest {
                 "etcd_data_dir",
                 "etcd_member",
                 "etcd_version",
-                // The group of workers, and a variable of kube-vip.
+                // The group of worker nodes, and a kube-vip variable.
                 "kube_node",
                 "vip_interface",
                 // An option in the URL of an S3 store.
                 "kms_key");
-        var wrong = new ArrayList<String>();
-        for (var text : everything()) {
-            // What begins with rb_ is a name in the scripts for nodes.
+        var errors = new ArrayList<String>();
+        for (var text : allTexts()) {
+            // Names that start with rb_ belong to the shell scripts that run on nodes.
             var matcher = Pattern.compile("(?<![\\w/$.])(?!rb_)[a-z]+(?:_[a-z]+)+(?![\\w(])")
                     .matcher(text.text());
             while (matcher.find()) {
                 if (!known.contains(matcher.group()) && !others.contains(matcher.group())) {
-                    wrong.add(text + ": " + matcher.group());
+                    errors.add(text + ": " + matcher.group());
                 }
             }
         }
-        assertThat(wrong).isEmpty();
+        assertThat(errors).isEmpty();
     }
 
     @Test
-    void everyCodeInTheOperationsPageIsOneOfTheProgram() throws IOException {
+    void operationsGuideListsOnlyExistingProblemCodes() throws IOException {
         var sources = String.join("\n", SourceTexts.sources());
         var rules = Arrays.stream(Rule.values()).map(Rule::code).toList();
-        var wrong = new ArrayList<String>();
+        var errors = new ArrayList<String>();
         var page = Files.readString(OPERATIONS);
         var table = page.substring(page.indexOf("## The run did not begin"), page.indexOf("## Exit 1"));
         for (var line : table.lines().filter(each -> each.startsWith("| `")).toList()) {
-            for (var code : spans(line.split("\\|", -1)[1])) {
+            for (var code : findCodeSpans(line.split("\\|", -1)[1])) {
                 if (code.matches("[a-z]+(-[a-z]+)*") && !rules.contains(code) && !sources.contains('"' + code + '"')) {
-                    wrong.add(code);
+                    errors.add(code);
                 }
             }
         }
-        assertThat(wrong).isEmpty();
+        assertThat(errors).isEmpty();
         assertThat(table).contains("`run-is-active`", "`unreadable-journal`");
     }
 
-    /** In a call that makes a problem, or alone on a line of one, or a constant for it. */
-    private static final Pattern CODE =
+    /** Matches a problem code in a call that creates a problem, on its own line in such a call, or in a constant. */
+    private static final Pattern PROBLEM_CODE =
             Pattern.compile("(?:Problem\\.(?:at|on|ofCall)|[. (](?:problem|refuse|unreadable|wrong)|"
                     + "new Refused|new Problem)\\(\\s*(?:[^\"();]|\\([^()]*\\)){0,90}?\"([a-z]+(?:-[a-z0-9]+)*)\"\\s*,"
                     + "|(?m:^)\\s*\"([a-z]+(?:-[a-z]+)+)\",\n"
                     + "|(?:CODE|MISSING|OPAQUE|NOT_KEPT) = \"([a-z-]+)\"");
 
-    /** Matches of the pattern that are step types, programs, groups and attributes of HTML. */
-    private static final Set<String> NO_CODES = Set.of("""
+    /** False positives of the problem code pattern: step types, binaries, groups and HTML attributes. */
+    private static final Set<String> FALSE_POSITIVES = Set.of("""
         action-failed aria-hidden aria-label aria-labelledby control-plane cri-dockerd data-name
         docker-compose dumb-init kube-master lxc-execute lxc-start no-store same-origin systemd-nspawn
         """.split("\\s"));
 
-    /** docs/hints.md has a row for each code. */
+    /** Checks that docs/hints.md has a row for each problem code. */
     @Test
-    void everyProblemCodeHasARowInTheTableOfHints() throws IOException {
-        var table = Files.readString(Program.home().resolve("docs/hints.md"));
+    void documentsEveryProblemCode() throws IOException {
+        var table = Files.readString(CliRunner.home().resolve("docs/hints.md"));
         var steps = StepTypes.ALL.names();
         var missing = new TreeSet<String>();
         int codes = 0;
         for (var source : SourceTexts.sources()) {
-            var matcher = CODE.matcher(source);
+            var matcher = PROBLEM_CODE.matcher(source);
             while (matcher.find()) {
                 for (int group = 1; group <= matcher.groupCount(); group++) {
                     var code = matcher.group(group);
-                    if (code != null && !NO_CODES.contains(code) && !steps.contains(code)) {
+                    if (code != null && !FALSE_POSITIVES.contains(code) && !steps.contains(code)) {
                         codes++;
                         if (!table.contains("`" + code + "`")) {
                             missing.add(code);
@@ -300,7 +306,7 @@ class HintsTest {
         assertThat(codes).isGreaterThan(150);
     }
 
-    /** A command of this program, or of another program in backticks. */
+    /** Matches a runbook command, or another tool's command in backticks. */
     private static final Pattern NAMED_COMMAND =
             Pattern.compile("(?:`|: |\\b[Tt]ry |^ *)runbook ((?:apply|plan|runs|backups|snapshot|inventory|schedule)"
                 + " [a-z][a-z-]*|[a-z]+)|`(etcdctl|etcdutl|systemctl|journalctl|kubectl|kubeadm|crictl|docker|ssh|ssh-keygen|ssh-keyscan|ssh-add|ansible-inventory|age-keygen|chattr|chmod|rm)["
@@ -309,7 +315,7 @@ class HintsTest {
     private static final Pattern BUILT_COMMAND =
             Pattern.compile("SuggestedCommands\\.(?:apply\\([^\"]*\"([a-z-]+)\"|removeMember\\()");
 
-    /** Returns the commands that the messages name, by the class that has the message. */
+    /** Returns the commands that messages mention, grouped by the class that contains the message. */
     private static Map<String, Set<String>> commandsByClass() throws IOException {
         var found = new TreeMap<String, Set<String>>();
         BiConsumer<SourceTexts.Text, String> add = (text, command) -> found.computeIfAbsent(
@@ -319,7 +325,7 @@ class HintsTest {
             for (var match : NAMED_COMMAND.matcher(text.text()).results().toList()) {
                 if (match.group(2) != null) {
                     add.accept(text, match.group(2));
-                } else if (PROGRAM.getSubcommands().containsKey(match.group(1).split(" ", 2)[0])) {
+                } else if (CLI.getSubcommands().containsKey(match.group(1).split(" ", 2)[0])) {
                     add.accept(text, "runbook " + match.group(1));
                 }
             }
@@ -336,7 +342,7 @@ class HintsTest {
 
     @Test
     void documentsEveryHintThatNamesCommand() throws IOException {
-        var page = Files.readString(Program.home().resolve("docs/hints.md"));
+        var page = Files.readString(CliRunner.home().resolve("docs/hints.md"));
         var rows = page.substring(page.indexOf("## Hints that name a command"), page.indexOf("## Runbook files"))
                 .lines()
                 .filter(line -> line.startsWith("| `"))
@@ -346,31 +352,34 @@ class HintsTest {
         var missing = new ArrayList<String>();
         commands.forEach((source, named) -> named.stream()
                 .filter(command -> rows.stream()
-                        .filter(row -> spans(row.get(1)).contains(source))
-                        .flatMap(row -> spans(row.get(2)).stream())
+                        .filter(row -> findCodeSpans(row.get(1)).contains(source))
+                        .flatMap(row -> findCodeSpans(row.get(2)).stream())
                         .noneMatch(listed -> (listed + " ").startsWith(command + " ")))
                 .forEach(command -> missing.add(source + ": " + command)));
         assertThat(missing).as("hints without a row").isEmpty();
-        assertThat(rows.stream().flatMap(row -> spans(row.get(1)).stream()))
+        assertThat(rows.stream().flatMap(row -> findCodeSpans(row.get(1)).stream()))
                 .as("classes in the table")
                 .isSubsetOf(commands.keySet());
         assertThat(rows).allSatisfy(row -> assertThat(row.subList(1, 6)).noneMatch(String::isBlank));
     }
 
-    /** Commands that change a host, a cluster or a file, without the name of their program. */
-    private static final Pattern CHANGING =
+    /** Matches commands that change a host, a cluster or a file, and captures the command without the binary name. */
+    private static final Pattern MUTATING_COMMAND =
             Pattern.compile("(?:systemctl|etcdctl|kubectl|kubeadm|ssh-keygen|runbook) ((?:start|stop|restart)"
                     + " [a-z]+|(?:member|alarm|auth|user|downgrade) (?!list)[a-z-]+|delete [a-z]+|certs renew|init"
                     + " phase|-R|unlock|rollback|revert)|\\b(kill -9|ansible-inventory|chattr -i)\\b");
 
-    /** What if it is followed on the wrong state? docs/hints.md says it for each command that changes something. */
+    /**
+     * For each command that changes state, docs/hints.md must describe what happens if the hint is followed in the
+     * wrong situation.
+     */
     @Test
-    void everyCommandThatChangesSomethingHasTheWrongStateThatItCouldMeet() throws IOException {
-        var page = Files.readString(Program.home().resolve("docs/hints.md"));
+    void documentsRiskOfEveryMutatingCommand() throws IOException {
+        var page = Files.readString(CliRunner.home().resolve("docs/hints.md"));
         var table = page.substring(page.indexOf("## Followed on the wrong state"));
         var missing = new TreeSet<String>();
         for (var text : SourceTexts.messages()) {
-            var matcher = CHANGING.matcher(text.text());
+            var matcher = MUTATING_COMMAND.matcher(text.text());
             while (matcher.find()) {
                 var command = Objects.requireNonNullElse(matcher.group(1), matcher.group(2));
                 if (!table.contains(command)) {
@@ -381,13 +390,13 @@ class HintsTest {
         assertThat(missing).isEmpty();
     }
 
-    /** A path works only in a checkout. The bare name works in every directory. */
+    /** A path to a shipped runbook works only in a checkout, whereas the bare name works in every directory. */
     @Test
-    void namesShippedRunbooksByBareName() throws IOException {
-        var texts = everything();
-        var files = new ArrayList<>(List.of(Program.home().resolve("README.md")));
+    void refersToShippedRunbooksByBareName() throws IOException {
+        var texts = allTexts();
+        var files = new ArrayList<>(List.of(CliRunner.home().resolve("README.md")));
         for (var directory : List.of("runbooks", "inventory")) {
-            try (var found = Files.list(Program.home().resolve(directory))) {
+            try (var found = Files.list(CliRunner.home().resolve(directory))) {
                 found.filter(Files::isRegularFile).forEach(files::add);
             }
         }
@@ -397,36 +406,36 @@ class HintsTest {
         var path = Pattern.compile("(?<!\\]\\()runbooks/[a-z-]+\\.yml(?!\\]\\()|-i inventory/simulated");
         var name =
                 Pattern.compile("(?:`|/|try: |^#? *)runbook (?:apply|plan|validate|prove) +([a-z][a-z-]*)(?=[ `]|$)");
-        var wrong = new ArrayList<String>();
+        var errors = new ArrayList<String>();
         for (var text : texts) {
             if (path.matcher(text.text()).find()) {
-                wrong.add(text.toString());
+                errors.add(text.toString());
             }
             name.matcher(text.text())
                     .results()
                     .map(match -> match.group(1))
-                    .filter(each -> !each.equals("show") && !Files.exists(Program.shipped(each + ".yml")))
-                    .forEach(each -> wrong.add(text + ": no shipped runbook " + each));
+                    .filter(each -> !each.equals("show") && !Files.exists(CliRunner.shippedRunbook(each + ".yml")))
+                    .forEach(each -> errors.add(text + ": no shipped runbook " + each));
         }
-        assertThat(wrong).isEmpty();
+        assertThat(errors).isEmpty();
     }
 
-    /** Every user of the machine reads command lines in ps. */
+    /** Every user on the machine can read command lines with ps. */
     @Test
-    void noHintPutsASecretOnACommandLine() throws IOException {
+    void hintsNeverPutSecretsOnCommandLine() throws IOException {
         var secret = Pattern.compile(
                 "-e\\s*'?\"?\\{?\"?[\\w.]*(password|passphrase|secret|token)\\w*\"?\\s*[=:]|--password[ =]|sshpass",
                 Pattern.CASE_INSENSITIVE);
-        var wrong = new ArrayList<String>();
-        for (var text : everything()) {
+        var errors = new ArrayList<String>();
+        for (var text : allTexts()) {
             if (secret.matcher(text.text()).find()) {
-                wrong.add(text.toString());
+                errors.add(text.toString());
             }
         }
-        assertThat(wrong).isEmpty();
+        assertThat(errors).isEmpty();
     }
 
-    private static List<String> spans(String markdown) {
+    private static List<String> findCodeSpans(String markdown) {
         var spans = new ArrayList<String>();
         var matcher = Pattern.compile("`([^`]+)`").matcher(markdown);
         while (matcher.find()) {

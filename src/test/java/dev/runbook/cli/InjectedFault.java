@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A real fault of a restore, on one host.
+ * A real fault that a test injects on one host during a restore.
  *
- * @param title the fault in words
- * @param runbook the change of the shipped runbook: short limits, or a step that injects the fault
- * @param prepare changes the host before the run
- * @param repair repairs on the host afterwards what is outside the scope of the run
- * @param step the step that fails
- * @param reported words that the last lines have
+ * @param title a description of the fault
+ * @param runbook modifies the shipped runbook, for example to shorten a timeout or add a step that injects the fault
+ * @param prepare modifies the host before the run
+ * @param repair reverts changes on the host that the run is not responsible for rolling back
+ * @param step the step that is expected to fail
+ * @param expectedOutput the strings that the final output must contain
  */
 public record InjectedFault(
         String title,
@@ -23,52 +23,52 @@ public record InjectedFault(
         Consumer<FleetNode> prepare,
         Consumer<FleetNode> repair,
         String step,
-        List<String> reported) {
+        List<String> expectedOutput) {
 
-    /** A fault that a step of the runbook injects, which claims to be read-only. */
+    /** Creates a fault that is injected by an extra runbook step, which is declared read-only. */
     public static InjectedFault inStep(
-            String title, String host, String before, String sh, String step, String... reported) {
+            String title, String host, String beforeStep, String script, String step, String... expectedOutput) {
         return new InjectedFault(
                 title,
-                text -> text.before(before, injection(host, sh)),
+                text -> text.insertBefore(beforeStep, injectionStep(host, script)),
                 host,
                 _ -> {},
                 _ -> {},
                 step,
-                List.of(reported));
+                List.of(expectedOutput));
     }
 
-    public InjectedFault limited(String limitedStep, String limit) {
-        return withRunbook(text -> text.timeout(limitedStep, limit));
+    public InjectedFault withTimeout(String limitedStep, String limit) {
+        return withRunbook(text -> text.withTimeout(limitedStep, limit));
     }
 
     public InjectedFault withRunbook(UnaryOperator<RunbookText> change) {
         return new InjectedFault(
-                title, text -> change.apply(runbook.apply(text)), host, prepare, repair, step, reported);
+                title, text -> change.apply(runbook.apply(text)), host, prepare, repair, step, expectedOutput);
     }
 
-    public InjectedFault preparedBy(String sh) {
-        return new InjectedFault(title, runbook, host, running(sh), repair, step, reported);
+    public InjectedFault withSetupScript(String script) {
+        return new InjectedFault(title, runbook, host, scriptRunner(script), repair, step, expectedOutput);
     }
 
-    public InjectedFault repairedBy(String sh) {
-        return new InjectedFault(title, runbook, host, prepare, running(sh), step, reported);
+    public InjectedFault withRepairScript(String script) {
+        return new InjectedFault(title, runbook, host, prepare, scriptRunner(script), step, expectedOutput);
     }
 
-    private static Consumer<FleetNode> running(String sh) {
-        return node -> node.exec("set -eu; " + sh).require("'" + sh + "' on " + node.name());
+    private static Consumer<FleetNode> scriptRunner(String script) {
+        return node -> node.exec("set -eu; " + script).requireSuccess("'" + script + "' on " + node.name());
     }
 
     public static final String INJECTION = "Inject a fault";
 
-    static String injection(String host, String sh) {
+    static String injectionStep(String host, String script) {
         return """
             - name: %s
               command:
                 argv: [sh, -c, "%s"]
                 read_only: true
               when: host.name == "%s"
-            """.formatted(INJECTION, sh.replace("\\", "\\\\").replace("\"", "\\\""), host);
+            """.formatted(INJECTION, script.replace("\\", "\\\\").replace("\"", "\\\""), host);
     }
 
     @Override

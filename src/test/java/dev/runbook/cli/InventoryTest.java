@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,14 +18,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Inventories as people have them, through the whole program: without hosts, with settings that are not used, with a vault. */
+/**
+ * End-to-end tests with realistic inventories: without hosts, with unsupported settings, and with Ansible Vault values.
+ */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class InventoryTest {
     private static final String SIMULATED =
-            Program.home().resolve("inventory/simulated.yml").toString();
+            CliRunner.home().resolve("inventory/simulated.yml").toString();
 
-    /** As kubespray's own sample. */
+    /** An inventory without hosts, like kubespray's sample inventory. */
     private static final String EMPTY = """
         [kube_control_plane]
         # node1 ansible_host=192.0.2.1
@@ -35,23 +37,23 @@ class InventoryTest {
         """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void nothingDoneIsNoSuccess() throws IOException {
+    void failsWhenInventoryHasNoHosts() throws IOException {
         var inventory = write("inventory.ini", EMPTY).toString();
-        var backup = folder.resolve("new.db");
+        var backup = directory.resolve("new.db");
         for (var command : List.of(
-                List.of("validate", shipped("restore.yml")),
-                List.of("plan", shipped("restore.yml"), "-e", "snapshot=any.db"),
-                List.of("plan", shipped("restore.yml"), "-e", "snapshot=any.db", "--simulate"),
-                List.of("apply", shipped("restore.yml"), "-e", "snapshot=any.db", "-y"),
-                List.of("prove", shipped("restore.yml"), "-e", "snapshot=any.db"))) {
+                List.of("validate", shippedRunbook("restore.yml")),
+                List.of("plan", shippedRunbook("restore.yml"), "-e", "snapshot=any.db"),
+                List.of("plan", shippedRunbook("restore.yml"), "-e", "snapshot=any.db", "--simulate"),
+                List.of("apply", shippedRunbook("restore.yml"), "-e", "snapshot=any.db", "-y"),
+                List.of("prove", shippedRunbook("restore.yml"), "-e", "snapshot=any.db"))) {
             assertThat(run(command, "-i", inventory).expect(ExitCode.BAD_INPUT).stderr())
                     .contains("error[no-hosts]: the runbook's hosts \"kube_control_plane\" select no host:"
                             + " the group kube_control_plane has no hosts");
         }
-        assertThat(run(List.of("apply", shipped("backup.yml"), "-e", "to=" + backup, "-y"), "-i", inventory)
+        assertThat(run(List.of("apply", shippedRunbook("backup.yml"), "-e", "to=" + backup, "-y"), "-i", inventory)
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
                 .contains("error[no-hosts]: the runbook's hosts \"etcd\" select no host: the group etcd has no hosts")
@@ -68,11 +70,11 @@ class InventoryTest {
     }
 
     @Test
-    void aLimitThatLeavesNoHostIsNoSuccess() {
-        var backup = folder.resolve("new.db");
+    void failsWhenLimitExcludesAllHosts() {
+        var backup = directory.resolve("new.db");
         for (var limit : List.of("--limit", "-l")) {
             assertThat(run(
-                                    List.of("apply", shipped("backup.yml"), "-e", "to=" + backup, "-y"),
+                                    List.of("apply", shippedRunbook("backup.yml"), "-e", "to=" + backup, "-y"),
                                     "-i",
                                     SIMULATED,
                                     limit,
@@ -84,21 +86,21 @@ class InventoryTest {
         assertThat(backup).doesNotExist();
     }
 
-    /** The plan says where a step does not run; the group without hosts says that there are no API servers. */
+    /** The plan shows which steps run on no host. An empty control-plane group means that there are no API servers. */
     @Test
-    void stepsWithoutHostsAreSaid() throws IOException {
+    void reportsStepsThatRunOnNoHost() throws IOException {
         var inventory = write("etcd-alone.yml", """
             etcd:
               vars: {ansible_connection: simulated}
               hosts: {e1: {ip: 192.0.2.1}, e2: {ip: 192.0.2.2}, e3: {ip: 192.0.2.3}}
             kube_control_plane: {hosts: {}}
             """).toString();
-        var backup = folder.resolve("alone.db");
-        run(List.of("apply", shipped("backup.yml"), "-e", "to=" + backup, "-y"), "-i", inventory)
+        var backup = directory.resolve("alone.db");
+        run(List.of("apply", shippedRunbook("backup.yml"), "-e", "to=" + backup, "-y"), "-i", inventory)
                 .expect(ExitCode.DONE);
 
         var applied = run(
-                        List.of("apply", shipped("restore-external.yml"), "-e", "snapshot=" + backup, "-y"),
+                        List.of("apply", shippedRunbook("restore-external.yml"), "-e", "snapshot=" + backup, "-y"),
                         "-i",
                         inventory)
                 .expect(ExitCode.DONE);
@@ -109,9 +111,9 @@ class InventoryTest {
                 .contains("Verify the API servers  (runs on no host)");
     }
 
-    /** What is not used of the settings may be why a host does not answer. Port 1 of this machine refuses. */
+    /** An ignored setting may be the reason why a host is unreachable. Port 1 on localhost refuses connections. */
     @Test
-    void unreachableHostsComeWithTheWarnings() throws IOException {
+    void printsInventoryWarningsWithUnreachableHosts() throws IOException {
         write("ansible.cfg", "[defaults]\nremote_user = ops\n");
         var inventory = write("hosts.ini", """
             [etcd]
@@ -120,7 +122,7 @@ class InventoryTest {
             ansible_password=x
             """).toString();
         for (var command : List.of(
-                List.of("apply", shipped("backup.yml"), "-e", "to=" + folder.resolve("x.db"), "-y"),
+                List.of("apply", shippedRunbook("backup.yml"), "-e", "to=" + directory.resolve("x.db"), "-y"),
                 List.of("facts"))) {
             assertThat(run(command, "-i", inventory).expect(ExitCode.PREFLIGHT).stderr())
                     .contains("n1: error[unreachable]: no SSH connection to 127.0.0.1 port 1")
@@ -129,9 +131,9 @@ class InventoryTest {
         }
     }
 
-    /** Exit code 5 shows that the connection was tried, and so that the password was taken. */
+    /** Exit code 5 shows that a connection was attempted, which means that the password was accepted. */
     @Test
-    void thePasswordOfTheCallCountsForHostsWithAVaultedOne() throws IOException {
+    void usesProvidedPasswordInsteadOfVaultedPassword() throws IOException {
         var inventory = write("hosts.ini", "[etcd]\nm1 ansible_host=127.0.0.1 ansible_port=1 ansible_become=yes\n")
                 .toString();
         write("group_vars/etcd.yml", """
@@ -141,9 +143,9 @@ class InventoryTest {
               6162
             """);
         var password = write("password", "s3cret-7\n").toString();
-        var backup = List.of("apply", shipped("backup.yml"), "-e", "to=" + folder.resolve("x.db"), "-y");
+        var backup = List.of("apply", shippedRunbook("backup.yml"), "-e", "to=" + directory.resolve("x.db"), "-y");
 
-        assertThat(run(List.of("validate", shipped("backup.yml")), "-i", inventory)
+        assertThat(run(List.of("validate", shippedRunbook("backup.yml")), "-i", inventory)
                         .expect(ExitCode.DONE)
                         .stderr())
                 .contains("warning[opaque-variable]", "-K, --become-password-file FILE or RUNBOOK_BECOME_PASSWORD");
@@ -157,10 +159,10 @@ class InventoryTest {
                 .doesNotContain("opaque-variable", "s3cret-7");
         var arguments = new ArrayList<>(backup);
         arguments.addAll(List.of("-i", inventory));
-        new Program(folder.resolve("state"))
-                .run(folder, Map.of("RUNBOOK_BECOME_PASSWORD", "s3cret-7"), arguments)
+        new CliRunner(directory.resolve("state"))
+                .run(directory, Map.of("RUNBOOK_BECOME_PASSWORD", "s3cret-7"), arguments)
                 .expect(ExitCode.PREFLIGHT);
-        // Commands without a runbook refuse in the same way, and do not fail by themselves.
+        // Commands without a runbook reject the variable in the same way, instead of failing with an internal error.
         assertThat(run(List.of("unlock", "-y"), "-i", inventory)
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
@@ -168,7 +170,7 @@ class InventoryTest {
     }
 
     @Test
-    void whereAConnectionsSettingsComeFrom() throws IOException {
+    void showsSourceOfEachConnectionSetting() throws IOException {
         write("ansible.cfg", "[defaults]\nremote_user = ops\nremote_port = 23\n");
         var ssh = write("ssh", "Host m1\n  HostName 192.0.2.7\n  ForwardAgent yes\nHost m2\n  Port 24\n");
         write(
@@ -190,9 +192,9 @@ class InventoryTest {
                 .doesNotContain("s3cret", "forwardagent", "= 24", "= 23");
     }
 
-    /** With a sudo that asks as the real one does, and notes who called it. */
+    /** Uses a fake sudo that prompts like the real binary and logs its arguments. */
     @Test
-    void aCommandGivesTheSudoPassword() throws IOException {
+    void readsSudoPasswordFromCommand() throws IOException {
         var sudo = write("sudo", """
             #!/bin/bash
             echo "$*" >>%s/calls
@@ -203,7 +205,7 @@ class InventoryTest {
             [ "$password" = "s3cret 7" ] && exec "$@"
             echo "sudo: 1 incorrect password attempt" >&2
             exit 1
-            """.formatted(folder));
+            """.formatted(directory));
         assertThat(sudo.toFile().setExecutable(true)).isTrue();
         var inventory = write("hosts.yml", """
             all:
@@ -212,64 +214,64 @@ class InventoryTest {
             """.formatted(sudo)).toString();
         var command = "echo ran >>ran; echo \"s3cret 7\"; echo not the first line";
         var facts = List.of(
-                "facts", "-i", inventory, "-o", folder.resolve("facts.json").toString());
+                "facts", "-i", inventory, "-o", directory.resolve("facts.json").toString());
 
-        var given = new ArrayList<>(facts);
-        given.addAll(List.of("--become-password-command", command));
-        run(Map.of(), given).expect(ExitCode.DONE);
-        assertThat(folder.resolve("ran")).hasContent("ran");
+        var arguments = new ArrayList<>(facts);
+        arguments.addAll(List.of("--become-password-command", command));
+        run(Map.of(), arguments).expect(ExitCode.DONE);
+        assertThat(directory.resolve("ran")).hasContent("ran");
         run(Map.of("RUNBOOK_BECOME_PASSWORD_COMMAND", command), facts).expect(ExitCode.DONE);
-        assertThat(folder.resolve("calls")).content().contains("-u root").doesNotContain("s3cret");
+        assertThat(directory.resolve("calls")).content().contains("-u root").doesNotContain("s3cret");
 
-        Files.delete(folder.resolve("calls"));
-        given.set(given.size() - 1, "set -x; echo \"s3cret 7\"; echo the store is locked >&2; exit 3");
-        assertThat(run(Map.of(), given).expect(ExitCode.BAD_INPUT).stderr())
+        Files.delete(directory.resolve("calls"));
+        arguments.set(arguments.size() - 1, "set -x; echo \"s3cret 7\"; echo the store is locked >&2; exit 3");
+        assertThat(run(Map.of(), arguments).expect(ExitCode.BAD_INPUT).stderr())
                 .contains("--become-password-command ended with status 3", "the store is locked")
                 .doesNotContain("s3cret");
-        given.set(given.size() - 1, "true");
-        assertThat(run(Map.of(), given).expect(ExitCode.BAD_INPUT).stderr()).contains("printed no password");
-        assertThat(folder.resolve("calls")).doesNotExist();
+        arguments.set(arguments.size() - 1, "true");
+        assertThat(run(Map.of(), arguments).expect(ExitCode.BAD_INPUT).stderr()).contains("printed no password");
+        assertThat(directory.resolve("calls")).doesNotExist();
     }
 
-    private ProgramResult run(Map<String, String> environment, List<String> arguments) {
-        return new Program(folder.resolve("state")).run(folder, environment, arguments);
+    private CliResult run(Map<String, String> environment, List<String> arguments) {
+        return new CliRunner(directory.resolve("state")).run(directory, environment, arguments);
     }
 
-    /** A list of hosts stands in the journal and in a saved plan as it was given. */
+    /** A comma-separated host list is stored unchanged in the journal and in a saved plan. */
     @Test
-    void hostsOnTheCommandLine() throws IOException {
+    void acceptsHostListOnCommandLine() throws IOException {
         var groups = write("groups.yml", """
             all: {vars: {ansible_connection: simulated}}
             etcd: {hosts: {192.0.2.1: , 192.0.2.2: , 192.0.2.3: }}
             """).toString();
-        var backup = folder.resolve("x.db");
-        var plan = folder.resolve("plan");
+        var backup = directory.resolve("x.db");
+        var plan = directory.resolve("plan");
         run(
-                        List.of("plan", shipped("backup.yml"), "-e", "to=" + backup, "-o", plan.toString()),
+                        List.of("plan", shippedRunbook("backup.yml"), "-e", "to=" + backup, "-o", plan.toString()),
                         "-i",
                         "192.0.2.1,192.0.2.2,192.0.2.3",
                         "-i",
                         groups)
                 .expect(ExitCode.DONE);
-        new Program(folder.resolve("state"))
-                .run(folder, Map.of(), List.of("apply", plan.toString(), "-y"))
+        new CliRunner(directory.resolve("state"))
+                .run(directory, Map.of(), List.of("apply", plan.toString(), "-y"))
                 .expect(ExitCode.DONE);
         assertThat(backup).isNotEmptyFile();
     }
 
     private Path write(String name, String content) throws IOException {
-        var file = folder.resolve(name);
+        var file = directory.resolve(name);
         Files.createDirectories(Objects.requireNonNull(file.getParent()));
         return Files.writeString(file, content);
     }
 
-    private ProgramResult run(List<String> command, String... more) {
+    private CliResult run(List<String> command, String... extraArguments) {
         var arguments = new ArrayList<>(command);
-        arguments.addAll(List.of(more));
-        return new Program(folder.resolve("state")).run(arguments);
+        arguments.addAll(List.of(extraArguments));
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 
-    private static String shipped(String runbook) {
-        return Program.shipped(runbook).toString();
+    private static String shippedRunbook(String runbook) {
+        return CliRunner.shippedRunbook(runbook).toString();
     }
 }

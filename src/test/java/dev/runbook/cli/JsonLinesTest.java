@@ -6,8 +6,8 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,19 +18,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** With --json every command prints only lines of the documented schema on standard output. */
+/** Tests that with --json, every command prints only lines that match the documented schema to standard output. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class JsonLinesTest {
-    private static final Schema SCHEMA = schema();
+    private static final Schema SCHEMA = loadSchema();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private static Schema schema() {
+    private static Schema loadSchema() {
         try {
             return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
-                    .getSchema(Files.readString(Program.home().resolve("docs/schema/events.json")));
+                    .getSchema(Files.readString(CliRunner.home().resolve("docs/schema/events.json")));
         } catch (IOException e) {
             throw new java.io.UncheckedIOException("the schema docs/schema/events.json cannot be read", e);
         }
@@ -38,44 +38,46 @@ class JsonLinesTest {
 
     @Test
     void everyCommandFollowsTheSchema() throws IOException {
-        var inventory = Program.home().resolve("inventory/simulated.yml").toString();
-        var restore = Program.shipped("restore.yml").toString();
-        var backup = Program.shipped("backup.yml").toString();
-        var snapshot = folder.resolve("snapshot.db").toString();
-        var broken = Files.writeString(folder.resolve("broken.yml"), "hosts: etcd\nsteps: [{stopp-etcd: {}}]\n")
+        var inventory = CliRunner.home().resolve("inventory/simulated.yml").toString();
+        var restore = CliRunner.shippedRunbook("restore.yml").toString();
+        var backup = CliRunner.shippedRunbook("backup.yml").toString();
+        var snapshot = directory.resolve("snapshot.db").toString();
+        var broken = Files.writeString(directory.resolve("broken.yml"), "hosts: etcd\nsteps: [{stopp-etcd: {}}]\n")
                 .toString();
-        var plan = folder.resolve("plan.json").toString();
+        var plan = directory.resolve("plan.json").toString();
 
         assertTypes("run-began", "run-planned", "step-began", "action-ended", "outcome")
-                .of("apply", backup, "-i", inventory, "-e", "to=" + snapshot, "-y");
-        assertTypes("snapshot-status").of("snapshot", "status", snapshot);
-        assertTypes("snapshot-object").of("snapshot", "ls", snapshot);
-        assertTypes("snapshot-sum").of("snapshot", "ls", snapshot, "--summary");
-        assertTypes("snapshot-age").of("snapshot", "diff", snapshot, snapshot);
-        assertTypes("plan", "written").of("plan", restore, "-i", inventory, "-e", "snapshot=" + snapshot, "-o", plan);
-        assertTypes("plan").of("plan", "show", plan);
-        assertTypes("plan", "committed", "outcome").of("apply", plan, "-y");
-        assertTypes("problem", "refused").of("apply", plan, "-y");
-        assertTypes("run").of("runs");
-        assertTypes("validated").of("validate", restore, "-i", inventory);
-        assertTypes("problem", "validated").of("validate", broken);
-        assertTypes("lint-rule").of("validate", "--explain");
-        assertTypes("step-type").of("steps");
-        assertTypes("proved").of("prove", backup, "-i", inventory, "-e", "to=" + folder.resolve("other.db"));
-        assertTypes("refused").of("plan", restore);
-        assertTypes("facts").of("facts", "-i", inventory);
+                .arePrintedBy("apply", backup, "-i", inventory, "-e", "to=" + snapshot, "-y");
+        assertTypes("snapshot-status").arePrintedBy("snapshot", "status", snapshot);
+        assertTypes("snapshot-object").arePrintedBy("snapshot", "ls", snapshot);
+        assertTypes("snapshot-sum").arePrintedBy("snapshot", "ls", snapshot, "--summary");
+        assertTypes("snapshot-age").arePrintedBy("snapshot", "diff", snapshot, snapshot);
+        assertTypes("plan", "written")
+                .arePrintedBy("plan", restore, "-i", inventory, "-e", "snapshot=" + snapshot, "-o", plan);
+        assertTypes("plan").arePrintedBy("plan", "show", plan);
+        assertTypes("plan", "committed", "outcome").arePrintedBy("apply", plan, "-y");
+        assertTypes("problem", "refused").arePrintedBy("apply", plan, "-y");
+        assertTypes("run").arePrintedBy("runs");
+        assertTypes("validated").arePrintedBy("validate", restore, "-i", inventory);
+        assertTypes("problem", "validated").arePrintedBy("validate", broken);
+        assertTypes("lint-rule").arePrintedBy("validate", "--explain");
+        assertTypes("step-type").arePrintedBy("steps");
+        assertTypes("proved")
+                .arePrintedBy("prove", backup, "-i", inventory, "-e", "to=" + directory.resolve("other.db"));
+        assertTypes("refused").arePrintedBy("plan", restore);
+        assertTypes("facts").arePrintedBy("facts", "-i", inventory);
     }
 
-    private Call assertTypes(String... types) {
-        return new Call(new Program(folder.resolve("state")), List.of(types));
+    private OutputAssertion assertTypes(String... types) {
+        return new OutputAssertion(new CliRunner(directory.resolve("state")), List.of(types));
     }
 
-    private record Call(Program program, List<String> types) {
-        void of(String... arguments) {
+    private record OutputAssertion(CliRunner program, List<String> types) {
+        void arePrintedBy(String... arguments) {
             var all = new ArrayList<>(List.of(arguments));
             all.add("--json");
-            var ended = program.run(all);
-            var lines = ended.stdout().lines().toList();
+            var result = program.run(all);
+            var lines = result.stdout().lines().toList();
             for (var line : lines) {
                 assertThat(SCHEMA.validate(line, InputFormat.JSON))
                         .as("%s of %s", line, all)
@@ -83,7 +85,7 @@ class JsonLinesTest {
             }
             for (var type : types) {
                 assertThat(lines)
-                        .as("%s of %s", type, ended)
+                        .as("%s of %s", type, result)
                         .anySatisfy(line -> assertThat(line).startsWith("{\"type\":\"" + type + "\""));
             }
         }

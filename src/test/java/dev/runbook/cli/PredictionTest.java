@@ -3,13 +3,13 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.KeyDump;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.RestoredStore;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.fleet.DebianSuite;
@@ -30,58 +30,64 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The predictions from a snapshot file before a restore match the members after it: hashes, and lost objects. */
+/** Tests that the hashes and lost objects predicted from a snapshot match the members' state after the restore. */
 @Tag("fleet")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class PredictionTest {
     @Test
-    void aRestoreMatchesThePrediction(@TempDir Path folder) throws BadSnapshot {
-        matches(DebianSuite.TRIXIE, "none", true, folder);
+    void restoreMatchesPrediction(@TempDir Path directory) throws InvalidSnapshotException {
+        assertRestoreMatchesPrediction(DebianSuite.TRIXIE, "none", true, directory);
     }
 
     @ParameterizedTest
     @CsvSource({"TRIXIE, 1000", "BOOKWORM, none"})
-    void soDoesOneOfAnotherVersionOrRevision(DebianSuite suite, String bump, @TempDir Path folder) throws BadSnapshot {
-        matches(suite, bump, false, folder);
+    void restoreMatchesPredictionWithOlderVersionOrRevisionBump(DebianSuite suite, String bump, @TempDir Path directory)
+            throws InvalidSnapshotException {
+        assertRestoreMatchesPrediction(suite, bump, false, directory);
     }
 
-    private static void matches(DebianSuite suite, String bump, boolean compacted, Path folder) throws BadSnapshot {
+    private static void assertRestoreMatchesPrediction(
+            DebianSuite suite, String bump, boolean compacted, Path directory) throws InvalidSnapshotException {
         var members = ControlPlanes.external(suite);
-        var program = new Program(folder.resolve("state"));
-        var home = "/registry/%s/ns-" + Long.toHexString(System.nanoTime()) + "/%s";
-        var pods = List.of(home.formatted("pods", "a"), home.formatted("pods", "b"), home.formatted("pods", "c"));
-        var own = home.formatted("example.com/widgets", "w");
-        var secret = home.formatted("secrets", "s");
+        var program = new CliRunner(directory.resolve("state"));
+        var keyTemplate = "/registry/%s/ns-" + Long.toHexString(System.nanoTime()) + "/%s";
+        var pods = List.of(
+                keyTemplate.formatted("pods", "a"),
+                keyTemplate.formatted("pods", "b"),
+                keyTemplate.formatted("pods", "c"));
+        var customResource = keyTemplate.formatted("example.com/widgets", "w");
+        var secret = keyTemplate.formatted("secrets", "s");
         pods.forEach(key -> write(members, key, "first"));
         pods.forEach(key -> write(members, key, "second"));
-        write(members, own, "first");
+        write(members, customResource, "first");
         delete(members, pods.get(2));
         write(members, pods.get(2), "created again");
         if (compacted) {
             compact(members);
         }
-        var snapshot = members.backUp(program, folder.resolve("predicted.db"), Login.ROOT);
+        var snapshot = members.backUp(program, directory.resolve("predicted.db"), Login.ROOT);
 
         write(members, pods.getFirst(), "third");
         delete(members, pods.get(1));
         delete(members, pods.get(2));
         write(members, pods.get(2), "another one of this name");
-        delete(members, own);
+        delete(members, customResource);
         write(members, secret, "only now");
         if (compacted) {
             compact(members);
         }
 
-        var predicted = predicted(members, program, snapshot);
+        var predicted = predictEffects(members, program, snapshot);
         var now = KeyDump.of(members);
         var runbook = RunbookText.shipped("restore-external.yml")
                 .replace(
                         "      share: ${{ inputs.share }}\n",
                         "      share: ${{ inputs.share }}\n      bump: " + bump + "\n")
-                .writeTo(folder);
-        program.run(members.apply(runbook, Login.ROOT, "snapshot=" + snapshot)).expect(ExitCode.DONE);
+                .writeTo(directory);
+        program.run(members.applyArguments(runbook, Login.ROOT, "snapshot=" + snapshot))
+                .expect(ExitCode.DONE);
 
         assertThat(predicted)
                 .containsAllEntriesOf(Map.of(
@@ -91,7 +97,7 @@ class PredictionTest {
                         "restored",
                         pods.get(2),
                         "reverted",
-                        own,
+                        customResource,
                         "restored",
                         secret,
                         "deleted"))
@@ -100,15 +106,16 @@ class PredictionTest {
             var prediction = RestoredStore.predict(
                     file, bump.equals("none") ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(bump)));
             assertThat(members.revision()).isEqualTo(prediction.revision());
-            // At the current revision, because members before 3.5.10 refuse a compacted one by its number.
-            assertThat(members.hashes(0)).isEqualTo(members.all(Long.toString(prediction.hash())));
+            // Query the hash at the current revision, because members before 3.5.10 reject an explicit revision that is
+            // compacted.
+            assertThat(members.hashes(0)).isEqualTo(members.sameForAllNodes(Long.toString(prediction.hash())));
         }
     }
 
-    /** The effects that {@code snapshot diff --live} lists, by key. */
-    private static Map<String, String> predicted(ControlPlane members, Program program, Path snapshot) {
+    /** Returns the effects that {@code snapshot diff --live} lists, by key. */
+    private static Map<String, String> predictEffects(ControlPlane members, CliRunner program, Path snapshot) {
         var call = new ArrayList<>(List.of("snapshot", "diff", snapshot.toString(), "--live", "--json"));
-        call.addAll(members.target(Login.ROOT));
+        call.addAll(members.connectionArguments(Login.ROOT));
         Map<String, String> effects = new TreeMap<>();
         program.run(call)
                 .expect(ExitCode.DONE)
@@ -142,6 +149,8 @@ class PredictionTest {
     }
 
     private static void etcdctl(ControlPlane members, String... arguments) {
-        members.fleet().etcdctl(members.fleet().nodes().getFirst(), arguments).require(String.join(" ", arguments));
+        members.fleet()
+                .etcdctl(members.fleet().nodes().getFirst(), arguments)
+                .requireSuccess(String.join(" ", arguments));
     }
 }

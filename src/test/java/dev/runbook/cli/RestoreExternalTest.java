@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Login;
 import java.nio.file.Path;
@@ -17,68 +17,68 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Backup, restore, and the rollback of a restore, on members under systemd: of the oldest release and of the newest. Most other
- * tests restore the one between them.
+ * Tests backup, restore and revert on systemd-managed members with the oldest and newest etcd versions. Most other
+ * tests use the version in between.
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class RestoreExternalTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     @Tag("smoke")
-    void theOldestRelease() {
-        restoresABackupAndRollsBack(DebianSuite.BOOKWORM, Login.SRE);
+    void restoresAndRevertsOldestEtcdVersion() {
+        assertRestoresAndReverts(DebianSuite.BOOKWORM, Login.SRE);
     }
 
     @Test
     @Tag("thorough")
-    void theNewestRelease() {
-        restoresABackupAndRollsBack(DebianSuite.FORKY, Login.OPS);
+    void restoresAndRevertsNewestEtcdVersion() {
+        assertRestoresAndReverts(DebianSuite.FORKY, Login.OPS);
     }
 
-    private void restoresABackupAndRollsBack(DebianSuite suite, Login login) {
+    private void assertRestoresAndReverts(DebianSuite suite, Login login) {
         var members = ControlPlanes.external(suite);
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
-        var before = members.writeNew("before");
-        var snapshot = members.backUp(program, folder.resolve("backup.db"), login);
-        var after = members.writeNew("after");
+        var before = members.writeUniqueObject("before");
+        var snapshot = members.backUp(program, directory.resolve("backup.db"), login);
+        var after = members.writeUniqueObject("after");
 
-        long began = Instant.now().getEpochSecond();
-        var restored = program.run(members.apply(
-                        Program.shipped("restore-external.yml"), login, "snapshot=" + snapshot, "--timings"))
+        long startTime = Instant.now().getEpochSecond();
+        var restored = program.run(members.applyArguments(
+                        CliRunner.shippedRunbook("restore-external.yml"), login, "snapshot=" + snapshot, "--timings"))
                 .expect(ExitCode.DONE);
 
-        assertThat(members.have(before)).isEqualTo(members.all(true));
-        assertThat(members.have(after)).isEqualTo(members.all(false));
-        RestoreProof.predictedIn(restored.stdout()).holdsOn(members);
-        // No leader hands over to a member that is stopping too, for which it would wait up to 7 s.
-        assertThat(members.onEach(node -> node.exec("journalctl -u etcd -o cat --no-pager --since @" + began)
-                        .require("log of " + node.name())))
+        assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
+        assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
+        ExpectedRestoreState.parse(restored.stdout()).assertMatches(members);
+        // The leader must not transfer leadership to a member that is also stopping, because it would wait up to 7 s.
+        assertThat(members.mapNodes(node -> node.exec("journalctl -u etcd -o cat --no-pager --since @" + startTime)
+                        .requireSuccess("log of " + node.name())))
                 .allSatisfy((_, log) -> assertThat(log).doesNotContainPattern("transfer starting|starts leadership"));
         assertThat(program.run("runs").expect(ExitCode.DONE).stdout().lines())
-                .anyMatch(line -> line.startsWith(restored.run()) && line.contains("succeeded"));
-        assertThat(program.run("runs", "show", restored.run())
+                .anyMatch(line -> line.startsWith(restored.runId()) && line.contains("succeeded"));
+        assertThat(program.run("runs", "show", restored.runId())
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("Switch every member to the restored data", "done", "etcd3");
 
         var rolledBack = program.run(
                         "revert",
-                        restored.run(),
+                        restored.runId(),
                         "-y",
                         "--known-hosts",
                         members.fleet().directory().resolve("known_hosts").toString())
                 .expect(ExitCode.DONE);
 
         assertThat(rolledBack.stdout()).contains("everything written since then is lost");
-        assertThat(members.have(after)).isEqualTo(members.all(true));
-        RestoreProof.predictedIn(rolledBack.stdout()).holdsOn(members);
+        assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(true));
+        ExpectedRestoreState.parse(rolledBack.stdout()).assertMatches(members);
 
-        // Both runs have ended: their artifacts are removed, except for the data that a member uses.
+        // Both runs have finished, so their artifacts are removed, except for the data that a member is using.
         var cleaned = program.run(
                         "runs",
                         "clean",
@@ -88,16 +88,16 @@ class RestoreExternalTest {
                         "--known-hosts",
                         members.fleet().directory().resolve("known_hosts").toString())
                 .expect(ExitCode.DONE);
-        assertThat(cleaned.stdout()).contains("/var/lib/etcd", "Cleaned run " + restored.run() + ".");
+        assertThat(cleaned.stdout()).contains("/var/lib/etcd", "Cleaned run " + restored.runId() + ".");
         for (var node : members.fleet().nodes()) {
             assertThat(node.exec(
                                     "for run in %s %s; do find / -xdev -path \"*runbook-$run*\" ! -name '*.conf'; done; ls /var/lib/runbook/runs | grep -e %1$s -e %2$s || :"
-                                            .formatted(restored.run(), rolledBack.run()))
-                            .require("list leftovers")
+                                            .formatted(restored.runId(), rolledBack.runId()))
+                            .requireSuccess("list leftovers")
                             .strip())
                     .isEmpty();
         }
         members.awaitHealthy();
-        assertThat(members.have(after)).isEqualTo(members.all(true));
+        assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(true));
     }
 }

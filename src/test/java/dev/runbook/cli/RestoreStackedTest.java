@@ -3,11 +3,11 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.MemberExits;
-import dev.runbook.cli.testing.Program;
+import dev.runbook.cli.testing.MemberExitRecorder;
 import dev.runbook.cli.testing.WatchedNamespace;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.Login;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** One restore and one rollback on a kubeadm cluster, as clients and workloads see them. */
+/** Tests one restore and one rollback on a kubeadm cluster from the perspective of clients and workloads. */
 @Tag("smoke")
 @Tag("fleet")
 @Tag("kubernetes")
@@ -31,42 +31,42 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class RestoreStackedTest {
     /** The worker's kubelet waits up to a minute between its attempts to reach an API server. */
-    private static final Duration POD_LIMIT = Duration.ofMinutes(3);
+    private static final Duration POD_TIMEOUT = Duration.ofMinutes(3);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void clientsAndTheWorkerEndWithTheRestoredState() throws IOException, GeneralSecurityException {
+    void clientsAndWorkerConvergeToRestoredState() throws IOException, GeneralSecurityException {
         var cluster = ControlPlanes.stacked();
         var fleet = cluster.fleet();
         cluster.awaitSettled();
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         try (var namespace = WatchedNamespace.create(fleet)) {
             var oldContainer = runPod(namespace, "before-backup");
-            var snapshot = cluster.backUp(program, folder.resolve("backup.db"), Login.OPS);
+            var snapshot = cluster.backUp(program, directory.resolve("backup.db"), Login.OPS);
             namespace.change();
             runPod(namespace, "after-backup");
-            var exits = MemberExits.from(cluster);
+            var exits = MemberExitRecorder.startRecording(cluster);
 
-            var restored = program.run(
-                    cluster.apply(Program.shipped("restore.yml"), Login.SRE, "snapshot=" + snapshot, "--timings"));
+            var restored = program.run(cluster.applyArguments(
+                    CliRunner.shippedRunbook("restore.yml"), Login.SRE, "snapshot=" + snapshot, "--timings"));
 
-            var exitStatuses = exits.end();
+            var exitStatuses = exits.stopRecording();
             restored.expect(ExitCode.DONE);
             System.out.println(restored.stdout().substring(restored.stdout().indexOf("     wall")));
-            RestoreProof.predictedIn(restored.stdout()).holdsOn(cluster);
+            ExpectedRestoreState.parse(restored.stdout()).assertMatches(cluster);
             assertThat(exitStatuses.values())
-                    .allSatisfy(status -> assertThat(status).hasSize(1).doesNotContain(MemberExits.KILLED));
+                    .allSatisfy(status -> assertThat(status).hasSize(1).doesNotContain(MemberExitRecorder.KILLED));
             namespace.watcher().awaitContent(WatchedNamespace.AT_BACKUP, WatchedNamespace.WATCH_LIMIT);
             Polling.until(
                     "removal of the pod after-backup from the worker",
-                    POD_LIMIT,
-                    () -> container(fleet, "after-backup"));
-            assertThat(container(fleet, "before-backup")).isEqualTo(oldContainer);
+                    POD_TIMEOUT,
+                    () -> findContainerId(fleet, "after-backup"));
+            assertThat(findContainerId(fleet, "before-backup")).isEqualTo(oldContainer);
             runPod(namespace, "after-restore");
             fleet.kubectl("delete", "namespace", namespace.name(), "--wait=false")
-                    .require("delete the namespace");
+                    .requireSuccess("delete the namespace");
         }
     }
 
@@ -80,16 +80,16 @@ class RestoreStackedTest {
                                 .formatted(ControlPlane.VALUE, ControlPlane.VALUE.toUpperCase(Locale.ROOT)),
                         FaultsStackedTest.VERIFY,
                         "HashKV")
-                .limited(FaultsStackedTest.VERIFY, "20s");
+                .withTimeout(FaultsStackedTest.VERIFY, "20s");
 
-        FaultProof.on(ControlPlanes.stacked(), folder).failsAndRollsBack(fault, folder);
+        FaultTestHarness.create(ControlPlanes.stacked(), directory).assertFailsAndRollsBack(fault, directory);
     }
 
-    /** Runs a pod, which the scheduler can place only on the worker, and returns the ID of its container. */
+    /** Runs a pod that can only be scheduled on the worker, and returns its container ID. */
     private static String runPod(WatchedNamespace namespace, String pod) {
         var fleet = namespace.fleet();
         var image =
-                fleet.worker().exec("ctr -n k8s.io images ls -q | grep /pause:").require("find the pause image");
+                fleet.worker().exec("ctr -n k8s.io images ls -q | grep /pause:").requireSuccess("find the pause image");
         fleet.kubectl(
                         "-n",
                         namespace.name(),
@@ -99,14 +99,15 @@ class RestoreStackedTest {
                         image.strip(),
                         "--overrides",
                         "{\"spec\":{\"serviceAccountName\":\"watcher\"}}")
-                .require("create the pod " + pod);
-        Polling.until("the pod " + pod, POD_LIMIT, () -> container(fleet, pod).isEmpty() ? "it does not run" : "");
-        return container(fleet, pod);
+                .requireSuccess("create the pod " + pod);
+        Polling.until(
+                "the pod " + pod, POD_TIMEOUT, () -> findContainerId(fleet, pod).isEmpty() ? "it does not run" : "");
+        return findContainerId(fleet, pod);
     }
 
-    private static String container(Fleet fleet, String pod) {
+    private static String findContainerId(Fleet fleet, String pod) {
         return fleet.worker()
                 .exec("crictl --timeout 20s ps -q --label io.kubernetes.container.name=" + pod)
-                .require("list the worker's containers");
+                .requireSuccess("list the worker's containers");
     }
 }

@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
@@ -20,13 +20,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A change of flags on a kubeadm cluster keeps the API available. */
+/** Tests that the API stays available while etcd flags are changed on a kubeadm cluster. */
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class RollingRestartStackedTest {
-    /** Polls every API server five times a second, for ten minutes at most, and logs the time of each success. */
+    /**
+     * A script that polls every API server five times per second for up to ten minutes, and logs the time of each
+     * success.
+     */
     private static final String POLLER = """
         for address in "$@"; do
             curl -sk -m 2 --rate 5/s -w '%{stderr}%{http_code}\\n' "https://$address:6443/readyz?[1-3000]" 2>&1 >/dev/null |
@@ -35,9 +38,9 @@ class RollingRestartStackedTest {
         wait
         """;
 
-    /** With kubeadm, a restart of a member also restarts the API server on its host. */
+    /** With kubeadm, restarting a member also restarts the API server on the same host. */
     @Test
-    void anApiServerIsAlwaysReadyWhileEtcdFlagsChange(@TempDir Path directory) throws IOException {
+    void keepsApiAvailableWhileEtcdFlagsChange(@TempDir Path directory) throws IOException {
         var cluster = ControlPlanes.stacked();
         var runbook = Files.writeString(directory.resolve("flags.yml"), """
             name: Change a flag
@@ -53,16 +56,16 @@ class RollingRestartStackedTest {
 
         startPoller(cluster.fleet());
         try {
-            new Program(directory.resolve("state"))
-                    .run(cluster.apply(runbook, Login.ROOT, "count=6"))
+            new CliRunner(directory.resolve("state"))
+                    .run(cluster.applyArguments(runbook, Login.ROOT, "count=6"))
                     .expect(ExitCode.DONE);
         } finally {
             worker.exec("systemctl stop readyz-poller; date +%s.%N >>/run/readyz.log")
-                    .require("stop the poller");
+                    .requireSuccess("stop the poller");
         }
 
         var times = worker.exec("cat /run/readyz.log")
-                .require("read the poller's log")
+                .requireSuccess("read the poller's log")
                 .lines()
                 .mapToDouble(Double::parseDouble)
                 .sorted()
@@ -73,7 +76,7 @@ class RollingRestartStackedTest {
                         .orElseThrow())
                 .as("longest time without a ready API server, in seconds")
                 .isLessThanOrEqualTo(2.0);
-        assertThat(cluster.onEach(node -> node.exec("pgrep -ax etcd").require("find etcd")))
+        assertThat(cluster.mapNodes(node -> node.exec("pgrep -ax etcd").requireSuccess("find etcd")))
                 .allSatisfy((_, commandLine) -> assertThat(commandLine).contains("--max-wals=6"));
     }
 
@@ -85,6 +88,6 @@ class RollingRestartStackedTest {
                         + "systemd-run --collect --unit=readyz-poller -p RuntimeMaxSec=600 bash /run/poller "
                         + addresses + "\n"
                         + "timeout 30 sh -c 'until [ -s /run/readyz.log ]; do sleep 0.2; done'")
-                .require("start the poller");
+                .requireSuccess("start the poller");
     }
 }

@@ -3,8 +3,8 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,34 +17,34 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The runs of one machine: one controller a run, whatever is left of a journal, and the runs of other inventories. */
+/** Tests the runs stored on one machine: one controller per run, corrupt journals, and runs from other inventories. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class RunLockTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private List<String> backup(String file, String... more) {
+    private List<String> backupArguments(String file, String... extraArguments) {
         var arguments = new ArrayList<>(List.of(
                 "apply",
-                Program.shipped("backup.yml").toString(),
+                CliRunner.shippedRunbook("backup.yml").toString(),
                 "-i",
-                Program.home().resolve("inventory/simulated.yml").toString(),
+                CliRunner.home().resolve("inventory/simulated.yml").toString(),
                 "-e",
-                "to=" + folder.resolve(file),
+                "to=" + directory.resolve(file),
                 "-y"));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         return arguments;
     }
 
-    private Program program() {
-        return new Program(folder);
+    private CliRunner program() {
+        return new CliRunner(directory);
     }
 
     @Test
-    void aLiveControllerIsNamedAndStopsWhenAskedTo() {
-        var first = program().heldAfter(3, backup("one.db", "--json"));
-        var run = first.run() + "-sim";
+    void reportsActiveControllerAndStopsItOnTakeover() {
+        var first = program().startAndPauseAfter(3, backupArguments("one.db", "--json"));
+        var run = first.runId() + "-sim";
         for (var command : List.of("resume", "rollback")) {
             assertThat(program()
                             .run(command, run, "-y")
@@ -60,38 +60,47 @@ class RunLockTest {
                         .stderr())
                 .contains("is being carried out by");
 
-        var second =
-                program().start(List.of("resume", run, "--take-over", "-y")).awaitLine(Program.LIMIT, "Waiting up to");
-        first.awaitLine(Program.LIMIT, "takes this run over").proceed();
-        assertThat(first.end(Program.LIMIT).expect(ExitCode.INTERRUPTED).stderr())
+        var second = program()
+                .start(List.of("resume", run, "--take-over", "-y"))
+                .awaitLine(CliRunner.TIMEOUT, "Waiting up to");
+        first.awaitLine(CliRunner.TIMEOUT, "takes this run over").proceed();
+        assertThat(first.awaitResult(CliRunner.TIMEOUT)
+                        .expect(ExitCode.INTERRUPTED)
+                        .stderr())
                 .contains("Taken over.", "which takes the run over")
                 .doesNotContain("or: runbook rollback");
-        // Simulated nodes ended with their process, so the second one ends there.
-        assertThat(second.end(Program.LIMIT).expect(ExitCode.BAD_INPUT).stderr())
+        // The simulated nodes disappeared with the first process, so the second controller stops at this point.
+        assertThat(second.awaitResult(CliRunner.TIMEOUT)
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
                 .contains("was simulated");
         assertThat(program().run("runs").stdout()).doesNotContain("being carried out by");
     }
 
     @Test
-    void aControllerThatWasKilledHoldsNothing() {
-        var run = program().killedAfter(3, backup("two.db", "--json")).run() + "-sim";
+    void killedControllerHoldsNoLock() {
+        var run = program()
+                        .runAndKillAfter(3, backupArguments("two.db", "--json"))
+                        .runId() + "-sim";
         assertThat(program().run("resume", run, "-y").stderr())
                 .contains("was simulated")
                 .doesNotContain("run-is-active");
     }
 
     @Test
-    void aDamagedJournalIsNamedWithWhatIsLeftOfItAndHidesNothing() throws IOException {
-        var whole = program().run(backup("three.db")).expect(ExitCode.DONE).run() + "-sim";
+    void reportsCorruptJournalAndStillListsOtherRuns() throws IOException {
+        var intactRun =
+                program().run(backupArguments("three.db")).expect(ExitCode.DONE).runId() + "-sim";
         var damaged = "20260101-000000-abcd";
-        var journal = folder.resolve("runs").resolve(damaged).resolve("journal.jsonl");
+        var journal = directory.resolve("runs").resolve(damaged).resolve("journal.jsonl");
         Files.createDirectories(journal.getParent());
-        var lines = Files.readAllLines(folder.resolve("runs").resolve(whole).resolve("journal.jsonl"));
+        var lines =
+                Files.readAllLines(directory.resolve("runs").resolve(intactRun).resolve("journal.jsonl"));
         lines.set(3, "00000000" + lines.get(3).substring(8));
         Files.write(journal, lines, StandardOpenOption.CREATE);
 
         var runs = program().run("runs").expect(ExitCode.DONE);
-        assertThat(runs.stdout()).contains(whole);
+        assertThat(runs.stdout()).contains(intactRun);
         assertThat(runs.stderr())
                 .contains("unreadable-journal", damaged, "journal.jsonl:4", "checksum does not match")
                 .contains("runbook resume " + damaged + " --from-node cp1 -i ", "with one of cp1, cp2, cp3");
@@ -106,28 +115,29 @@ class RunLockTest {
     }
 
     @Test
-    void simulatedRunsAreCleanedWithoutHostsAndRunsOfOtherInventoriesArePassedOver() throws IOException {
-        var run = program().run(backup("five.db")).expect(ExitCode.DONE).run() + "-sim";
+    void cleansSimulatedRunsAndSkipsRunsFromOtherInventories() throws IOException {
+        var run =
+                program().run(backupArguments("five.db")).expect(ExitCode.DONE).runId() + "-sim";
         var restore = program()
                 .run(
                         "apply",
-                        Program.shipped("restore.yml").toString(),
+                        CliRunner.shippedRunbook("restore.yml").toString(),
                         "-i",
-                        Program.home().resolve("inventory/simulated.yml").toString(),
+                        CliRunner.home().resolve("inventory/simulated.yml").toString(),
                         "-e",
-                        "snapshot=" + folder.resolve("five.db"),
+                        "snapshot=" + directory.resolve("five.db"),
                         "-y")
                 .expect(ExitCode.DONE)
-                .run();
-        var real = asOfRealHosts(run);
-        var restored = asOfRealHosts(restore + "-sim");
-        var other = Files.writeString(folder.resolve("other.ini"), "[etcd]\nn1 ansible_host=192.0.2.1\n");
+                .runId();
+        var real = copyAsRealRun(run);
+        var restored = copyAsRealRun(restore + "-sim");
+        var other = Files.writeString(directory.resolve("other.ini"), "[etcd]\nn1 ansible_host=192.0.2.1\n");
 
         var cleaned = program()
                 .run("runs", "clean", "--keep", "0", "-i", other.toString(), "-y")
                 .expect(ExitCode.DONE);
         assertThat(cleaned.stdout()).contains("Cleaned run " + run);
-        // A backup makes no folder on its hosts, so that run needs none either.
+        // A backup creates no directory on its hosts, so cleaning that run does not need the hosts either.
         assertThat(cleaned.stdout())
                 .contains("Cleaned run " + real + ".")
                 .doesNotContain("Cleaned run " + restored + ".");
@@ -139,23 +149,26 @@ class RunLockTest {
         assertThat(named.stderr()).contains("1 run is passed over", restored);
     }
 
-    /** The journal of a simulated run as one of real hosts, which no inventory here has. */
-    private String asOfRealHosts(String simulated) throws IOException {
+    /**
+     * Copies the journal of a simulated run so that it looks like a run on real hosts that are not in the test's
+     * inventory.
+     */
+    private String copyAsRealRun(String simulated) throws IOException {
         var real = simulated.replace("-sim", "");
-        var journal = folder.resolve("runs").resolve(real).resolve("journal.jsonl");
+        var journal = directory.resolve("runs").resolve(real).resolve("journal.jsonl");
         Files.createDirectories(journal.getParent());
-        Files.copy(folder.resolve("runs").resolve(simulated).resolve("journal.jsonl"), journal);
+        Files.copy(directory.resolve("runs").resolve(simulated).resolve("journal.jsonl"), journal);
         return real;
     }
 
     @Test
-    void aSnapshotThatCannotBeReadIsToldBeforeAnyConnection() throws IOException {
+    void reportsUnreadableSnapshotBeforeConnecting() throws IOException {
         var inventory = Files.writeString(
-                folder.resolve("away.ini"), "[etcd]\nm1 ansible_host=192.0.2.1\n[kube_control_plane]\nm1\n");
+                directory.resolve("away.ini"), "[etcd]\nm1 ansible_host=192.0.2.1\n[kube_control_plane]\nm1\n");
         var refused = program()
                 .run(
                         "plan",
-                        Program.shipped("restore.yml").toString(),
+                        CliRunner.shippedRunbook("restore.yml").toString(),
                         "-i",
                         inventory.toString(),
                         "-e",
@@ -166,30 +179,30 @@ class RunLockTest {
                         "60")
                 .expect(ExitCode.BAD_INPUT);
         assertThat(refused.stderr()).contains("bad-snapshot", "/nowhere/backup.db", "unknown-input");
-        assertThat(refused.took()).isLessThan(Duration.ofSeconds(50));
+        assertThat(refused.elapsed()).isLessThan(Duration.ofSeconds(50));
     }
 
     @Test
-    void aHostThatCannotBeReachedIsNamedOnceWithExitCodeFive() throws IOException {
+    void reportsUnreachableHostOnceWithExitCodeFive() throws IOException {
         var inventory = Files.writeString(
-                folder.resolve("closed.ini"), "[etcd]\nnode2 ansible_host=127.0.0.1 ansible_port=1\n");
+                directory.resolve("closed.ini"), "[etcd]\nnode2 ansible_host=127.0.0.1 ansible_port=1\n");
         for (var call : List.of(
                 List.of("resume", "20260101-000000-abcd", "--from-node", "node2"),
                 List.of("rollback", "20260101-000000-abcd", "--from-node", "node2"),
                 List.of("runs", "--from-node", "node2"))) {
             var arguments = new ArrayList<>(call);
             arguments.addAll(List.of("-i", inventory.toString()));
-            var ended = program().run(arguments).expect(ExitCode.PREFLIGHT);
-            assertThat(ended.stderr()).contains("unreachable", "node2").doesNotContain("node2: node2");
+            var result = program().run(arguments).expect(ExitCode.PREFLIGHT);
+            assertThat(result.stderr()).contains("unreachable", "node2").doesNotContain("node2: node2");
         }
         var unlock = program().run("unlock", "-i", inventory.toString()).expect(ExitCode.PREFLIGHT);
         assertThat(unlock.stdout()).contains("Not known whether any host is locked, because none answered: node2.");
     }
 
     @Test
-    void aRunInTheBackgroundOfAScriptSaysHowItIsStopped() {
+    void explainsHowToStopRunWhenSigintIsIgnored() {
         var script = "trap '' INT; exec \"$@\"";
-        var ended = program().runUnder(List.of("sh", "-c", script, "sh"), backup("six.db"));
-        assertThat(ended.expect(ExitCode.DONE).stderr()).contains("SIGINT has no effect on this run", "kill -TERM ");
+        var result = program().runUnder(List.of("sh", "-c", script, "sh"), backupArguments("six.db"));
+        assertThat(result.expect(ExitCode.DONE).stderr()).contains("SIGINT has no effect on this run", "kill -TERM ");
     }
 }

@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.cli.testing.SimulatedBackup;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,28 +19,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A saved plan through the whole program, on simulated nodes: applied once, and only as it was confirmed. */
+/** End-to-end tests on simulated nodes that a saved plan is applied only once, and only as it was confirmed. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @SuppressWarnings("NullAway.Init") // set before every test
 @Tag("slow")
 class SavedPlanCommandTest {
-    private Program program;
+    private CliRunner program;
     private Path inventory;
     private Path runbook;
     private Path snapshot;
     private Path plan;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
-    void plan() throws IOException {
-        program = new Program(folder.resolve("state"));
-        inventory = copy(Program.home().resolve("inventory/simulated.yml"), "inventory.yml");
-        runbook = copy(Program.shipped("restore.yml"), "runbook.yml");
-        snapshot = SimulatedBackup.writeTo(folder.resolve("snapshot.db"));
-        plan = folder.resolve("plan.json");
-        done(
+    void savePlan() throws IOException {
+        program = new CliRunner(directory.resolve("state"));
+        inventory = copy(CliRunner.home().resolve("inventory/simulated.yml"), "inventory.yml");
+        runbook = copy(CliRunner.shippedRunbook("restore.yml"), "runbook.yml");
+        snapshot = SimulatedBackup.writeTo(directory.resolve("snapshot.db"));
+        plan = directory.resolve("plan.json");
+        runSuccessfully(
                 "plan",
                 runbook.toString(),
                 "-i",
@@ -52,16 +52,16 @@ class SavedPlanCommandTest {
     }
 
     private Path copy(Path from, String name) throws IOException {
-        return Files.copy(from, folder.resolve(name));
+        return Files.copy(from, directory.resolve(name));
     }
 
-    private ProgramResult done(String... arguments) {
+    private CliResult runSuccessfully(String... arguments) {
         return program.run(arguments).expect(ExitCode.DONE);
     }
 
-    private ProgramResult apply(String... more) {
+    private CliResult apply(String... extraArguments) {
         var arguments = new ArrayList<>(List.of("apply", plan.toString(), "-y"));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         return program.run(arguments);
     }
 
@@ -74,20 +74,23 @@ class SavedPlanCommandTest {
     }
 
     @Test
-    void isAppliedOnce() {
-        assertThat(done("plan", "show", plan.toString()).stdout())
+    void appliesSavedPlanOnlyOnce() {
+        assertThat(runSuccessfully("plan", "show", plan.toString()).stdout())
                 .contains("Switch every member to the restored data", "Made ");
         assertThat(apply().expect(ExitCode.DONE).stdout()).contains("-sim succeeded");
         assertThat(apply().expect(ExitCode.BAD_INPUT).stderr())
                 .contains("plan-was-used", "this plan was already applied");
     }
 
-    /** The one who approves a plan sees what the restore does to objects, though a program made the plan. */
+    /**
+     * The reviewer of a plan must see the restore's effect on Kubernetes objects, even if the plan was created by
+     * automation.
+     */
     @Test
-    void containsTheEffectOnCurrentObjects() throws IOException {
+    void includesEffectOnCurrentObjects() throws IOException {
         Files.delete(plan);
-        var page = folder.resolve("plan.html");
-        var made = done(
+        var page = directory.resolve("plan.html");
+        var planned = runSuccessfully(
                 "plan",
                 runbook.toString(),
                 "-i",
@@ -99,20 +102,20 @@ class SavedPlanCommandTest {
                 "--html",
                 page.toString(),
                 "--json");
-        // A simulated member cannot be compared; the reason stands in its place.
+        // A simulated member cannot be compared with the snapshot, so the plan shows the reason instead.
         var impact = "effect of a restore on current objects is unknown: cp1";
-        assertThat(made.stderr()).doesNotContain(impact);
+        assertThat(planned.stderr()).doesNotContain(impact);
         assertThat(page).content().contains("Effect on current objects", impact);
-        assertThat(done("plan", "show", plan.toString()).stdout()).contains(impact);
+        assertThat(runSuccessfully("plan", "show", plan.toString()).stdout()).contains(impact);
         Files.delete(page);
-        done("plan", "show", plan.toString(), "--html", page.toString());
+        runSuccessfully("plan", "show", plan.toString(), "--html", page.toString());
         assertThat(page).content().contains("Effect on current objects", impact);
     }
 
     @Test
-    void isRefusedWhileAnythingIsNotAsItWas() throws IOException {
-        refusedWhileChanged(runbook, text -> text + "# mine\n", runbook + " has changed since the plan was made");
-        refusedWhileChanged(
+    void rejectsSavedPlanWhenAnyInputHasChanged() throws IOException {
+        assertRejectedAfterEdit(runbook, text -> text + "# mine\n", runbook + " has changed since the plan was made");
+        assertRejectedAfterEdit(
                 inventory,
                 text -> text.replace("192.0.2.12", "192.0.2.112"),
                 "the inventory's entry for cp2 has changed");
@@ -133,53 +136,59 @@ class SavedPlanCommandTest {
         apply().expect(ExitCode.DONE);
     }
 
-    private void refusedWhileChanged(Path file, UnaryOperator<String> change, String reason) throws IOException {
+    private void assertRejectedAfterEdit(Path file, UnaryOperator<String> change, String reason) throws IOException {
         var text = Files.readString(file);
         Files.writeString(file, change.apply(text));
         assertRefused(reason);
         Files.writeString(file, text);
     }
 
-    /** Recorded facts replace hosts, and are refused if they cannot. */
+    /** Recorded facts stand in for real hosts, and are rejected if they are incomplete or invalid. */
     @Test
-    void recordedFactsReplaceHosts() throws IOException {
-        var facts = folder.resolve("facts.json");
-        done("facts", "-i", inventory.toString(), "-o", facts.toString());
-        var stacked = Program.home().resolve("inventory/stacked.yml").toString();
+    void simulatesHostsFromRecordedFacts() throws IOException {
+        var facts = directory.resolve("facts.json");
+        runSuccessfully("facts", "-i", inventory.toString(), "-o", facts.toString());
+        var stacked = CliRunner.home().resolve("inventory/stacked.yml").toString();
         var restore = List.of(runbook.toString(), "-i", stacked, "-e", "snapshot=" + snapshot);
 
-        assertThat(onFacts("plan", restore, facts, "--simulate")
+        assertThat(runWithFacts("plan", restore, facts, "--simulate")
                         .expect(ExitCode.DONE)
                         .stderr())
                 .contains("SIMULATED: cp1, cp2, cp3");
-        assertThat(onFacts("apply", restore, facts, "--simulate", "-y")
+        assertThat(runWithFacts("apply", restore, facts, "--simulate", "-y")
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("HashKV", "-sim succeeded");
-        assertThat(onFacts("plan", restore, facts).expect(ExitCode.BAD_INPUT).stderr())
+        assertThat(runWithFacts("plan", restore, facts)
+                        .expect(ExitCode.BAD_INPUT)
+                        .stderr())
                 .contains("--simulate");
 
         var text = Files.readString(facts);
         Files.writeString(facts, text.replace("\"host\" : \"cp3\"", "\"host\" : \"cp4\""));
-        assertThat(onFacts("apply", restore, facts, "--simulate", "-y")
+        assertThat(runWithFacts("apply", restore, facts, "--simulate", "-y")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
                 .contains("has no facts of cp3");
         Files.writeString(facts, text.replace("\"identity\"", "\"identiti\""));
-        assertThat(onFacts("plan", restore, facts, "--simulate")
+        assertThat(runWithFacts("plan", restore, facts, "--simulate")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
                 .contains("is no facts file", "\"identiti\"");
     }
 
     @Test
-    void proveOnFactsReportsToProgramsAndServers() throws IOException {
-        var facts = folder.resolve("facts.json");
-        var junit = folder.resolve("prove.xml");
-        done("facts", "-i", inventory.toString(), "-o", facts.toString());
+    void proveWritesJsonAndJunitReportsFromRecordedFacts() throws IOException {
+        var facts = directory.resolve("facts.json");
+        var junit = directory.resolve("prove.xml");
+        runSuccessfully("facts", "-i", inventory.toString(), "-o", facts.toString());
         var backup = List.of(
-                Program.shipped("backup.yml").toString(), "-i", inventory.toString(), "-e", "to=" + folder + "/b.db");
-        var proved = onFacts("prove", backup, facts, "--json", "--junit", junit.toString())
+                CliRunner.shippedRunbook("backup.yml").toString(),
+                "-i",
+                inventory.toString(),
+                "-e",
+                "to=" + directory + "/b.db");
+        var proved = runWithFacts("prove", backup, facts, "--json", "--junit", junit.toString())
                 .expect(ExitCode.DONE);
         assertThat(proved.stdout().lines().toList())
                 .anySatisfy(line ->
@@ -188,11 +197,11 @@ class SavedPlanCommandTest {
         assertThat(Files.readString(junit)).contains("controller killed: ", "failures=\"0\"");
     }
 
-    private ProgramResult onFacts(String command, List<String> arguments, Path facts, String... more) {
+    private CliResult runWithFacts(String command, List<String> arguments, Path facts, String... extraArguments) {
         var all = new ArrayList<>(List.of(command));
         all.addAll(arguments);
         all.addAll(List.of("--facts", facts.toString()));
-        all.addAll(List.of(more));
+        all.addAll(List.of(extraArguments));
         return program.run(all);
     }
 }

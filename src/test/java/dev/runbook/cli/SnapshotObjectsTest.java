@@ -3,8 +3,8 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,42 +19,45 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The objects of a real snapshot, most of them in protobuf, and which commands show the values of its Secret. */
+/**
+ * Tests reading the objects of a real snapshot, most of them in protobuf, and checks which commands reveal Secret
+ * values.
+ */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class SnapshotObjectsTest {
     private static final List<String> PASSWORD = List.of("hunter2", "aHVudGVyMg");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private String snapshot = "";
-    private Program program = new Program(Path.of(""));
+    private CliRunner program = new CliRunner(Path.of(""));
 
     @BeforeEach
-    void unpack() throws IOException {
-        program = new Program(folder.resolve("state"));
-        snapshot = unpacked("namespace.db");
+    void setUp() throws IOException {
+        program = new CliRunner(directory.resolve("state"));
+        snapshot = decompressResource("namespace.db");
     }
 
-    private String unpacked(String name) throws IOException {
-        Path file = folder.resolve(name);
-        try (var packed = Objects.requireNonNull(getClass().getResourceAsStream("/snapshot/" + name + ".gz"));
-                var unpacked = new GZIPInputStream(packed)) {
-            Files.copy(unpacked, file);
+    private String decompressResource(String name) throws IOException {
+        Path file = directory.resolve(name);
+        try (var compressed = Objects.requireNonNull(getClass().getResourceAsStream("/snapshot/" + name + ".gz"));
+                var decompressed = new GZIPInputStream(compressed)) {
+            Files.copy(decompressed, file);
         }
         return file.toString();
     }
 
     @Test
-    void secretsAreShownOnRequestOnly() throws IOException {
+    void showsSecretsOnlyOnRequest() throws IOException {
         for (var call : List.of(
                 List.of("snapshot", "get", snapshot, "secret/shop/s"),
                 List.of("snapshot", "ls", snapshot),
                 List.of("snapshot", "ls", snapshot, "--json"),
                 List.of("snapshot", "diff", snapshot, snapshot))) {
-            var ended = program.run(call).expect(ExitCode.DONE);
-            assertThat(ended.stdout() + ended.stderr()).doesNotContain(PASSWORD);
+            var result = program.run(call).expect(ExitCode.DONE);
+            assertThat(result.stdout() + result.stderr()).doesNotContain(PASSWORD);
         }
         assertThat(program.run("snapshot", "get", snapshot, "secret/shop/s", "--show-secrets")
                         .stdout())
@@ -62,7 +65,7 @@ class SnapshotObjectsTest {
         assertThat(program.run("snapshot", "get", snapshot, "secret/shop/enc").stdout())
                 .isEqualTo("# encrypted at rest by provider aescbc v1 with key key1, 27 bytes\n");
 
-        var lines = folder.resolve("out.jsonl");
+        var lines = directory.resolve("out.jsonl");
         assertThat(program.run("snapshot", "export", snapshot, "-o", lines.toString())
                         .expect(ExitCode.DONE)
                         .stderr())
@@ -72,12 +75,12 @@ class SnapshotObjectsTest {
     }
 
     @Test
-    void aNamespaceIsWrittenForKubectl() throws IOException {
-        var some = folder.resolve("some");
-        var ended = program.run("snapshot", "extract", snapshot, "-n", "shop", "-o", some.toString())
+    void extractsNamespaceAsKubectlManifests() throws IOException {
+        var outputDirectory = directory.resolve("some");
+        var result = program.run("snapshot", "extract", snapshot, "-n", "shop", "-o", outputDirectory.toString())
                 .expect(ExitCode.DONE);
 
-        assertThat(names(some))
+        assertThat(listFileNames(outputDirectory))
                 .containsExactly(
                         "deployments.web.yaml",
                         "example.org%2Fwidgets.w.yaml",
@@ -87,28 +90,28 @@ class SnapshotObjectsTest {
                         "secrets.enc.partial",
                         "secrets.s.yaml",
                         "services.web.yaml");
-        assertThat(permissions(some)).isEqualTo("rwx------");
-        assertThat(permissions(some.resolve("secrets.s.yaml"))).isEqualTo("rw-------");
-        assertThat(some.resolve("secrets.s.yaml")).content().contains("password: \"aHVudGVyMg==\"");
-        assertThat(some.resolve("deployments.web.yaml"))
+        assertThat(permissions(outputDirectory)).isEqualTo("rwx------");
+        assertThat(permissions(outputDirectory.resolve("secrets.s.yaml"))).isEqualTo("rw-------");
+        assertThat(outputDirectory.resolve("secrets.s.yaml")).content().contains("password: \"aHVudGVyMg==\"");
+        assertThat(outputDirectory.resolve("deployments.web.yaml"))
                 .content()
                 .contains("replicas: 0")
                 .doesNotContain("status", "uid", "raw");
-        assertThat(ended.stderr())
+        assertThat(result.stderr())
                 .contains("7 objects written", "of the past (--all writes them): 1 events", "secrets.enc.partial")
                 .contains("`kubectl create namespace shop` first")
                 .doesNotContain(PASSWORD);
 
-        var all = folder.resolve("all");
+        var all = directory.resolve("all");
         program.run("snapshot", "extract", snapshot, "-n", "shop", "--all", "-o", all.toString())
                 .expect(ExitCode.DONE);
-        assertThat(names(all)).contains("events.e.yaml").hasSize(9);
+        assertThat(listFileNames(all)).contains("events.e.yaml").hasSize(9);
     }
 
     @Test
-    void encryptedSecretsAreReadWithTheirConfiguration() throws IOException {
-        var encrypted = unpacked("encrypted.db");
-        var configuration = Files.writeString(folder.resolve("encryption.yaml"), """
+    void decryptsSecretsWithEncryptionConfiguration() throws IOException {
+        var encrypted = decompressResource("encrypted.db");
+        var configuration = Files.writeString(directory.resolve("encryption.yaml"), """
             resources:
             - resources: [secrets]
               providers:
@@ -121,7 +124,7 @@ class SnapshotObjectsTest {
                 .toList();
         assertThat(program.run(decrypted).expect(ExitCode.DONE).stdout()).contains("token: \"aHVudGVyMg==\"");
 
-        var some = folder.resolve("some");
+        var outputDirectory = directory.resolve("some");
         program.run(
                         "snapshot",
                         "extract",
@@ -129,16 +132,16 @@ class SnapshotObjectsTest {
                         "-n",
                         "shop",
                         "-o",
-                        some.toString(),
+                        outputDirectory.toString(),
                         "--encryption-config",
                         configuration.toString())
                 .expect(ExitCode.DONE);
-        assertThat(names(some))
+        assertThat(listFileNames(outputDirectory))
                 .containsExactly("secrets.pay-aescbc.partial", "secrets.pay-secretbox.partial", "secrets.payment.yaml");
     }
 
-    private static List<String> names(Path folder) throws IOException {
-        try (var files = Files.list(folder)) {
+    private static List<String> listFileNames(Path directory) throws IOException {
+        try (var files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
         }
     }

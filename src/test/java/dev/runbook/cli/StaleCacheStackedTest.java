@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.cli.testing.WatchedNamespace;
 import dev.runbook.fleet.Login;
@@ -20,41 +20,47 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The negative control of {@link RestoreStackedTest}: its check of the watching client fails after a careless restore. */
+/**
+ * The negative control for {@link RestoreStackedTest}: the check of the watching client must fail after an unsafe
+ * restore.
+ */
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class StaleCacheStackedTest {
     @Test
-    void clientKeepsDiscardedDataWithoutRevisionBumpAndWithAnApiServerLeftRunning(@TempDir Path folder)
+    void clientCacheStaysStaleWithoutRevisionBumpOrApiServerRestart(@TempDir Path directory)
             throws IOException, GeneralSecurityException {
         var cluster = ControlPlanes.stacked();
         var fleet = cluster.fleet();
         cluster.awaitSettled();
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         try (var namespace = WatchedNamespace.create(fleet)) {
-            var snapshot = cluster.backUp(program, folder.resolve("backup.db"), Login.ROOT);
+            var snapshot = cluster.backUp(program, directory.resolve("backup.db"), Login.ROOT);
             namespace.change();
-            var later = cluster.writeNew("later");
+            var later = cluster.writeUniqueObject("later");
 
-            var restored =
-                    program.run(cluster.apply(carelessRestore().writeTo(folder), Login.ROOT, "snapshot=" + snapshot));
+            var restored = program.run(cluster.applyArguments(
+                    unsafeRestoreRunbook().writeTo(directory), Login.ROOT, "snapshot=" + snapshot));
 
-            assertThat(cluster.have(later)).as("%s", restored).isEqualTo(cluster.all(false));
+            assertThat(cluster.objectPresence(later)).as("%s", restored).isEqualTo(cluster.sameForAllNodes(false));
             assertThatThrownBy(
                             () -> namespace.watcher().awaitContent(WatchedNamespace.AT_BACKUP, Duration.ofSeconds(10)))
                     .hasMessageContaining("the cache is " + new TreeMap<>(WatchedNamespace.AFTER_BACKUP));
         } finally {
             // These processes hold resource versions that the restored cluster has not reached.
             fleet.node("cp1").exec("pkill -KILL '^kube-'");
-            fleet.worker().exec("systemctl restart kubelet").require("restart the worker's kubelet");
+            fleet.worker().exec("systemctl restart kubelet").requireSuccess("restart the worker's kubelet");
             cluster.awaitSettled();
         }
     }
 
-    /** Ends when the API servers have started, because the later checks would only wait for their time limits. */
-    private static RunbookText carelessRestore() {
+    /**
+     * Returns an unsafe restore runbook that stops once the API servers have started, because the later checks would
+     * only time out.
+     */
+    private static RunbookText unsafeRestoreRunbook() {
         return RunbookText.shipped("restore.yml")
                 .replace("    restore:\n", "    restore:\n      bump: none\n")
                 .replace("    stop-apiserver:\n", """
@@ -62,6 +68,6 @@ class StaleCacheStackedTest {
                         allow: [{rule: RB202, reason: The test shows the damage.}]
                         stop-apiserver:
                     """)
-                .upTo("Verify the API servers");
+                .truncateAt("Verify the API servers");
     }
 }

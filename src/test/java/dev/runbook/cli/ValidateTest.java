@@ -3,9 +3,9 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,27 +15,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The exit codes of {@code runbook validate}, and the refusal of a runbook that breaks a rule. */
+/** Tests the exit codes of {@code runbook validate}, and the rejection of a runbook that violates a lint rule. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class ValidateTest {
     private static final String STACKED = inventory("stacked.yml");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void shippedRunbooksHaveNoProblems() {
-        var ended = run("validate", "--strict", runbook("restore.yml"), "-i", STACKED)
+        var result = run("validate", "--strict", runbook("restore.yml"), "-i", STACKED)
                 .expect(ExitCode.DONE);
 
-        assertThat(ended.stderr())
+        assertThat(result.stderr())
                 .contains("14 steps, no problem found; inputs to give when it is run: -e snapshot=PATH");
     }
 
     @Test
-    void warningsCountOnlyWithStrict() {
-        var warned = Program.home().resolve("engine/core/src/test/resources/lint/unproven-end/fires.yml");
+    void failsOnWarningsOnlyInStrictMode() {
+        var warned = CliRunner.home().resolve("engine/core/src/test/resources/lint/unproven-end/fires.yml");
 
         assertThat(run("validate", warned.toString()).expect(ExitCode.DONE).stderr())
                 .contains("warning[RB113]", "no error found");
@@ -55,18 +55,18 @@ class ValidateTest {
     }
 
     @Test
-    void printsTheSchemasThatAreInDocs() throws IOException {
+    void printsSameSchemasAsDocumentation() throws IOException {
         for (var kind : List.of("runbook", "inventory")) {
             assertThat(run("schema", kind).expect(ExitCode.DONE).stdout())
-                    .isEqualTo(Files.readString(Program.home().resolve("docs/schema/" + kind + ".schema.json")));
+                    .isEqualTo(Files.readString(CliRunner.home().resolve("docs/schema/" + kind + ".schema.json")));
         }
         assertThat(run("schema", "runbooks").expect(ExitCode.BAD_INPUT).stderr())
                 .contains("runbooks");
     }
 
-    /** None of these hosts is reachable, so exit code 5 would show that a connection was tried. */
+    /** None of these hosts is reachable, so exit code 5 would indicate that a connection was attempted. */
     @Test
-    void aRunbookThatBreaksARuleIsRefused() {
+    void rejectsRunbookThatViolatesRule() {
         for (var command : List.of("plan", "apply")) {
             var refused = run(
                             command,
@@ -86,15 +86,15 @@ class ValidateTest {
         }
     }
 
-    private ProgramResult run(String... arguments) {
-        return new Program(folder.resolve("state")).run(arguments);
+    private CliResult run(String... arguments) {
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 
     private static String runbook(String name) {
-        return Program.shipped(name).toString();
+        return CliRunner.shippedRunbook(name).toString();
     }
 
     private static String inventory(String name) {
-        return Program.home().resolve("inventory").resolve(name).toString();
+        return CliRunner.home().resolve("inventory").resolve(name).toString();
     }
 }

@@ -1,4 +1,4 @@
-/** The program as a user runs it: a separate process, against real control planes or simulated nodes. */
+/** End-to-end tests that run the CLI as a separate process, against real control planes or simulated nodes. */
 @NullMarked
 package dev.runbook.cli;
 

@@ -51,7 +51,7 @@ final class DeletedNamespaceScenario implements Scenario {
     private static String kubectl(Terminal terminal, Fleet fleet, String... arguments) {
         var command = "kubectl " + String.join(" ", arguments);
         terminal.line("   $ " + command);
-        var output = fleet.kubectl(arguments).require(command);
+        var output = fleet.kubectl(arguments).requireSuccess(command);
         output.lines().forEach(line -> terminal.line("   " + line));
         return output;
     }

@@ -1,6 +1,6 @@
 package dev.runbook.demo;
 
-import dev.runbook.cli.apply.ApplyRun;
+import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.demo.ContainerDemo;
 import dev.runbook.cli.demo.DemoCommand;
@@ -9,7 +9,7 @@ import dev.runbook.cli.options.ShippedFiles;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.FleetException;
@@ -23,23 +23,24 @@ import java.util.function.Function;
 public final class FleetDemo implements ContainerDemo {
     @Override
     public boolean isEngineRunning() {
-        return Fleet.engineAnswers();
+        return Fleet.isEngineAvailable();
     }
 
     @Override
-    public ExitCode showEtcd(Terminal terminal) throws UsageError, IOException {
+    public ExitCode showEtcd(Terminal terminal) throws UsageException, IOException {
         heading(terminal, "1. Start three nodes", " with sshd, systemd and an etcd member that uses TLS");
-        return show(terminal, progress -> Fleet.external(DebianSuite.TRIXIE, 3, progress), new WrittenKeyScenario());
+        return show(
+                terminal, progress -> Fleet.startExternal(DebianSuite.TRIXIE, 3, progress), new WrittenKeyScenario());
     }
 
     @Override
-    public ExitCode showKubernetes(Terminal terminal) throws UsageError, IOException {
+    public ExitCode showKubernetes(Terminal terminal) throws UsageException, IOException {
         heading(terminal, "1. Start a kubeadm cluster", " with three control plane nodes and one worker");
-        return show(terminal, progress -> Fleet.stacked(3, progress), new DeletedNamespaceScenario());
+        return show(terminal, progress -> Fleet.startStacked(3, progress), new DeletedNamespaceScenario());
     }
 
     private static ExitCode show(Terminal terminal, Function<Consumer<String>, Fleet> start, Scenario scenario)
-            throws UsageError, IOException {
+            throws UsageException, IOException {
         try (var fleet = start.apply(progress -> terminal.line("   " + progress))) {
             return show(terminal, fleet, scenario);
         } catch (FleetException e) {
@@ -48,13 +49,13 @@ public final class FleetDemo implements ContainerDemo {
         }
     }
 
-    private static ExitCode show(Terminal terminal, Fleet fleet, Scenario scenario) throws UsageError, IOException {
+    private static ExitCode show(Terminal terminal, Fleet fleet, Scenario scenario) throws UsageException, IOException {
         // The journals are removed with the fleet, so `runbook runs` does not list these runs.
-        var run = new ApplyRun(
+        var run = new ApplyWorkflow(
                 ReportCollector.none(terminal, Clock.systemUTC()),
                 Clock.systemUTC(),
                 RunStore.at(fleet.directory().resolve("state")));
-        var connections = ConnectionOptions.trusting(fleet.directory().resolve("known_hosts"));
+        var connections = ConnectionOptions.withKnownHosts(fleet.directory().resolve("known_hosts"));
         var inventories = List.of(fleet.inventory());
         var snapshot = fleet.directory().resolve("snapshot.db");
         scenario.prepare(terminal, fleet);
@@ -62,9 +63,9 @@ public final class FleetDemo implements ContainerDemo {
         terminal.line("");
         heading(terminal, "2. Take a backup", ": runbook apply backup -i INVENTORY -e to=snapshot.db");
         var backup = run.apply(
-                DemoCommand.request(ShippedFiles.home(), "backup.yml", inventories, "to=" + snapshot),
+                DemoCommand.buildRequest(ShippedFiles.home(), "backup.yml", inventories, "to=" + snapshot),
                 connections,
-                new ApplyRun.Settings(true, false, false));
+                new ApplyWorkflow.Settings(true, false, false));
         if (backup != ExitCode.DONE) {
             return backup;
         }
@@ -80,10 +81,10 @@ public final class FleetDemo implements ContainerDemo {
                 ": runbook apply " + scenario.restoreRunbook().replace(".yml", "")
                         + " -i INVENTORY -e snapshot=snapshot.db");
         var restore = run.apply(
-                DemoCommand.request(
+                DemoCommand.buildRequest(
                         ShippedFiles.home(), scenario.restoreRunbook(), inventories, "snapshot=" + snapshot),
                 connections,
-                new ApplyRun.Settings(true, true, true));
+                new ApplyWorkflow.Settings(true, true, true));
         if (restore != ExitCode.DONE) {
             return restore;
         }

@@ -3,7 +3,7 @@ package dev.runbook.demo;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.fleet.Fleet;
 
-/** The steps of a demo around its backup and its restore. */
+/** The steps of a demo that run before and after its backup and its restore. */
 sealed interface Scenario permits WrittenKeyScenario, DeletedNamespaceScenario {
     /** Creates the data that the backup will contain. */
     void prepare(Terminal terminal, Fleet fleet);

@@ -1,4 +1,4 @@
-/** The demo on containers, which joins the command line and the test fleet. It is not part of the packages. */
+/** The container-based demo, which combines the CLI with the test fleet. It is not included in release packages. */
 @NullMarked
 package dev.runbook.demo;
 

@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every source file looks as one formatter makes it. A test and no Maven plugin, since a plugin would run in Maven's own
- * JVM, whose compiler need not know Java 25. {@code mvn -pl engine/etcd test -Dtest=FormatTest -Dformat=write} formats.
+ * Checks that every source file is formatted. This is a test instead of a Maven plugin because a plugin runs in Maven's
+ * own JVM, whose compiler may not support Java 25. To format the files, run {@code mvn -pl engine/etcd test
+ * -Dtest=FormatTest -Dformat=write}.
  */
 @Tag("slow")
 @Tag("smoke")
@@ -34,18 +35,18 @@ class FormatTest {
     @Test
     void everyFileIsFormatted() throws IOException, NoSuchAlgorithmException {
         var write = "write".equals(System.getProperty("format"));
-        var other = new ArrayList<Path>();
+        var unformatted = new ArrayList<Path>();
         var cached = Files.exists(CACHE) ? Set.copyOf(Files.readAllLines(CACHE)) : Set.<String>of();
         var passed = new ArrayList<String>();
-        for (var file : Sources.java()) {
-            if (cached.contains(hash(file)) || formatted(file, write)) {
+        for (var file : Sources.listJavaFiles()) {
+            if (cached.contains(hash(file)) || checkFormatting(file, write)) {
                 passed.add(hash(file));
             } else {
-                other.add(Sources.TOP.relativize(file));
+                unformatted.add(Sources.REPOSITORY_ROOT.relativize(file));
             }
         }
         Files.write(CACHE, passed);
-        assertThat(other)
+        assertThat(unformatted)
                 .as("run: mvn -pl engine/etcd test -Dtest=FormatTest -Dformat=write")
                 .isEmpty();
     }
@@ -58,7 +59,7 @@ class FormatTest {
         return HexFormat.of().formatHex(digest.digest(Files.readAllBytes(file)));
     }
 
-    private boolean formatted(Path file, boolean write) throws IOException {
+    private boolean checkFormatting(Path file, boolean write) throws IOException {
         var before = Files.readString(file);
         try {
             var after = formatter.formatSourceAndFixImports(before);

@@ -6,24 +6,29 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files of all modules, as they are in the checkout. */
+/** Lists the source files of all modules in the checkout. */
 final class Sources {
-    static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
+    static final Path REPOSITORY_ROOT = Path.of("../..").toAbsolutePath().normalize();
 
-    private static final List<String> ROOMS = List.of("engine", "fleet", "src", "demo");
+    private static final List<String> SOURCE_DIRECTORIES = List.of("engine", "fleet", "src", "demo");
 
     private Sources() {}
 
-    static List<Path> java() {
-        return ROOMS.stream().flatMap(room -> below(room, ".java").stream()).toList();
+    static List<Path> listJavaFiles() {
+        return SOURCE_DIRECTORIES.stream()
+                .flatMap(directory -> listFiles(directory, ".java").stream())
+                .toList();
     }
 
-    /** Files below a folder, or the file itself, without what builds made. */
-    static List<Path> below(String folder, String... endings) {
-        try (Stream<Path> files = Files.walk(TOP.resolve(folder))) {
+    /**
+     * Returns the files under a directory that have one of the given suffixes, excluding build output. The path may
+     * also name a single file.
+     */
+    static List<Path> listFiles(String directory, String... suffixes) {
+        try (Stream<Path> files = Files.walk(REPOSITORY_ROOT.resolve(directory))) {
             return files.filter(Files::isRegularFile)
                     .filter(file -> !file.toString().contains("/target/"))
-                    .filter(file -> Stream.of(endings).anyMatch(file.toString()::endsWith))
+                    .filter(file -> Stream.of(suffixes).anyMatch(file.toString()::endsWith))
                     .sorted()
                     .toList();
         } catch (IOException e) {

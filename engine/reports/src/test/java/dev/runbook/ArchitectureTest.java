@@ -22,15 +22,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The data flows one way. Who may know whom stands here, and in docs/architecture.md as a picture. */
+/** Enforces the one-way dependencies between packages. The diagram in docs/architecture.md shows the same rules. */
 class ArchitectureTest {
     private static final JavaClasses ENGINE = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages("dev.runbook");
 
-    /** Each package with all that it may know beside itself, its subpackages and libraries. */
-    private static final Map<String, String[]> MAY_KNOW = Map.ofEntries(
+    /** The packages that each package may depend on, in addition to itself, its subpackages and libraries. */
+    private static final Map<String, String[]> ALLOWED_DEPENDENCIES = Map.ofEntries(
             Map.entry("model", new String[] {}),
             Map.entry("json", new String[] {"model"}),
             Map.entry("etcd", new String[] {}),
@@ -67,15 +67,15 @@ class ArchitectureTest {
             }));
 
     static Iterable<String> packages() {
-        return MAY_KNOW.keySet().stream().sorted().toList();
+        return ALLOWED_DEPENDENCIES.keySet().stream().sorted().toList();
     }
 
     @ParameterizedTest
     @MethodSource("packages")
-    void knowsOnlyWhatItMay(String name) {
+    void dependsOnlyOnAllowedPackages(String name) {
         var allowed = new java.util.ArrayList<String>();
         allowed.add("dev.runbook." + name + "..");
-        for (var other : MAY_KNOW.getOrDefault(name, new String[] {})) {
+        for (var other : ALLOWED_DEPENDENCIES.getOrDefault(name, new String[] {})) {
             allowed.add("dev.runbook." + other + "..");
         }
         noClasses()
@@ -94,10 +94,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyPackageIsInTheTable() {
+    void everyPackageHasDependencyRules() {
         classes()
                 .should()
-                .resideInAnyPackage(MAY_KNOW.keySet().stream()
+                .resideInAnyPackage(ALLOWED_DEPENDENCIES.keySet().stream()
                         .map(name -> "dev.runbook." + name + "..")
                         .toArray(String[]::new))
                 .check(ENGINE);
@@ -108,8 +108,8 @@ class ArchitectureTest {
         slices().matching("dev.runbook.(*)..").should().beFreeOfCycles().check(ENGINE);
     }
 
-    /** Rooms within a package, each with the rooms that it must not know. */
-    static Map<String, List<String>> rooms() {
+    /** Returns the layering rules within packages: each key must not depend on the packages in its value. */
+    static Map<String, List<String>> forbiddenSubpackageDependencies() {
         return Map.of(
                 "model", List.of("model.action"),
                 "etcd.bbolt", List.of("etcd.store", "etcd.snapshot", "etcd.identity", "etcd.client"),
@@ -123,19 +123,21 @@ class ArchitectureTest {
     }
 
     @Test
-    void roomsKnowOnlyWhatLiesBelowThem() {
-        rooms().forEach((room, others) -> noClasses()
-                .that()
-                .resideInAPackage("dev.runbook." + room)
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        others.stream().map(other -> "dev.runbook." + other).toArray(String[]::new))
-                .check(ENGINE));
+    void subpackagesDependOnlyOnLowerLayers() {
+        forbiddenSubpackageDependencies()
+                .forEach((subpackage, others) -> noClasses()
+                        .that()
+                        .resideInAPackage("dev.runbook." + subpackage)
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAnyPackage(others.stream()
+                                .map(other -> "dev.runbook." + other)
+                                .toArray(String[]::new))
+                        .check(ENGINE));
     }
 
     @Test
-    void stepTypesDoNotKnowOneAnother() {
+    void stepTypesDoNotDependOnEachOther() {
         slices().matching("dev.runbook.steps.(*)..")
                 .should()
                 .notDependOnEachOther()
@@ -147,7 +149,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theModelKnowsTheJdkOnly() {
+    void modelDependsOnlyOnJdk() {
         classes()
                 .that()
                 .resideInAPackage("dev.runbook.model..")
@@ -167,45 +169,48 @@ class ArchitectureTest {
                                     && Set.of("exit", "halt").contains(access.getName()))));
 
     @Test
-    void theEngineNeitherPrintsNorExitsNorReadsTheEnvironment() {
+    void engineDoesNotPrintExitOrReadEnvironment() {
         NO_PROCESS_ACCESS.check(ENGINE);
     }
 
-    record Prints(Supplier<?> use) {
-        Prints() {
+    record StdoutUser(Supplier<?> use) {
+        StdoutUser() {
             this(() -> System.out);
         }
     }
 
-    record Exits(IntConsumer use) {
-        Exits() {
+    record SystemExitCaller(IntConsumer use) {
+        SystemExitCaller() {
             this(System::exit);
         }
     }
 
-    record ReadsEnvironment(Supplier<?> use) {
-        ReadsEnvironment() {
+    record EnvironmentReader(Supplier<?> use) {
+        EnvironmentReader() {
             this(() -> System.getenv());
         }
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Prints.class, Exits.class, ReadsEnvironment.class})
-    void detectsEachKindOfProcessAccessOnItsOwn(Class<?> offender) {
+    @ValueSource(classes = {StdoutUser.class, SystemExitCaller.class, EnvironmentReader.class})
+    void detectsEachKindOfProcessAccess(Class<?> offender) {
         assertThat(NO_PROCESS_ACCESS
                         .evaluate(new ClassFileImporter().importClasses(offender))
                         .hasViolation())
                 .isTrue();
     }
 
-    /** A read from a pipe keeps its carrier thread, of which there is one for each processor: all other virtual threads may starve. */
+    /**
+     * Reading from a pipe blocks the carrier thread. There is only one carrier thread per processor, so all other
+     * virtual threads could starve.
+     */
     @Test
-    void noVirtualThreadReadsFromAProgram() {
+    void virtualThreadsDoNotReadFromProcesses() {
         noClasses()
                 .should()
                 .callMethodWhere(describe(
                         "starts virtual threads", call -> call.getName().contains("Virtual")))
-                // Only the combination is prohibited.
+                // Only classes that both start virtual threads and use a process or channel are prohibited.
                 .andShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(Process.class, Channel.class)
@@ -213,7 +218,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyWhatMustTouchesTheDisk() {
+    void corePackagesDoNotAccessFileSystem() {
         noClasses()
                 .that()
                 .resideInAnyPackage(

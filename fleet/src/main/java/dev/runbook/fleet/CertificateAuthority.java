@@ -28,10 +28,10 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** A certificate authority of one fleet. */
+/** A certificate authority for a test fleet. */
 public final class CertificateAuthority {
-    /** A certificate with its private key, both as PEM. */
-    public record Issued(String certificate, String key) {}
+    /** A certificate and its private key, both PEM-encoded. */
+    public record CertificateAndKey(String certificate, String key) {}
 
     private static final Duration VALIDITY = Duration.ofDays(30);
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -42,23 +42,27 @@ public final class CertificateAuthority {
 
     public CertificateAuthority(String commonName) {
         name = new X500Name("CN=" + commonName);
-        keys = newKeys();
-        X509v3CertificateBuilder builder = builder(name, keys);
-        extend(builder, Extension.basicConstraints, new BasicConstraints(true));
-        extend(builder, Extension.keyUsage, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.digitalSignature));
+        keys = generateKeyPair();
+        X509v3CertificateBuilder builder = newCertificateBuilder(name, keys);
+        addCriticalExtension(builder, Extension.basicConstraints, new BasicConstraints(true));
+        addCriticalExtension(
+                builder, Extension.keyUsage, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.digitalSignature));
         certificate = sign(builder);
     }
 
-    public Issued own() {
-        return new Issued(PemText.of(certificate), PemText.of(keys.getPrivate()));
+    public CertificateAndKey caCertificateAndKey() {
+        return new CertificateAndKey(PemEncoder.encode(certificate), PemEncoder.encode(keys.getPrivate()));
     }
 
-    /** Issues a certificate for server and client use, as etcd's peers need it; a client needs no DNS names or addresses. */
-    public Issued issue(String subject, List<String> dnsNames, List<String> addresses) {
-        KeyPair own = newKeys();
-        X509v3CertificateBuilder builder = builder(new X500Name(subject), own);
-        extend(builder, Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature));
-        extend(builder, Extension.extendedKeyUsage, new ExtendedKeyUsage(new KeyPurposeId[] {
+    /**
+     * Issues a certificate for both server and client authentication, as etcd peers require. Client certificates need
+     * no DNS names or addresses.
+     */
+    public CertificateAndKey issue(String subject, List<String> dnsNames, List<String> addresses) {
+        KeyPair subjectKeys = generateKeyPair();
+        X509v3CertificateBuilder builder = newCertificateBuilder(new X500Name(subject), subjectKeys);
+        addCriticalExtension(builder, Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature));
+        addCriticalExtension(builder, Extension.extendedKeyUsage, new ExtendedKeyUsage(new KeyPurposeId[] {
             KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
         }));
         GeneralName[] names = Stream.concat(
@@ -66,13 +70,13 @@ public final class CertificateAuthority {
                         addresses.stream().map(address -> new GeneralName(GeneralName.iPAddress, address)))
                 .toArray(GeneralName[]::new);
         if (names.length > 0) {
-            extend(builder, Extension.subjectAlternativeName, new GeneralNames(names));
+            addCriticalExtension(builder, Extension.subjectAlternativeName, new GeneralNames(names));
         }
-        return new Issued(PemText.of(sign(builder)), PemText.of(own.getPrivate()));
+        return new CertificateAndKey(PemEncoder.encode(sign(builder)), PemEncoder.encode(subjectKeys.getPrivate()));
     }
 
-    private X509v3CertificateBuilder builder(X500Name subject, KeyPair own) {
-        // Valid since an hour ago, because a test may set a node's clock back.
+    private X509v3CertificateBuilder newCertificateBuilder(X500Name subject, KeyPair subjectKeys) {
+        // Backdate the certificate by an hour, because a test may set a node's clock back.
         Instant from = Instant.now().minus(Duration.ofHours(1));
         return new JcaX509v3CertificateBuilder(
                 name,
@@ -80,7 +84,7 @@ public final class CertificateAuthority {
                 Date.from(from),
                 Date.from(from.plus(VALIDITY)),
                 subject,
-                own.getPublic());
+                subjectKeys.getPublic());
     }
 
     private X509Certificate sign(X509v3CertificateBuilder builder) {
@@ -92,7 +96,8 @@ public final class CertificateAuthority {
         }
     }
 
-    private static void extend(X509v3CertificateBuilder builder, ASN1ObjectIdentifier kind, ASN1Encodable value) {
+    private static void addCriticalExtension(
+            X509v3CertificateBuilder builder, ASN1ObjectIdentifier kind, ASN1Encodable value) {
         try {
             builder.addExtension(kind, true, value);
         } catch (CertIOException failed) {
@@ -100,7 +105,7 @@ public final class CertificateAuthority {
         }
     }
 
-    private static KeyPair newKeys() {
+    private static KeyPair generateKeyPair() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(256);

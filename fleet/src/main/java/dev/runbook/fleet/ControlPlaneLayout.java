@@ -5,27 +5,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Turns bare nodes into a control plane, with external or stacked etcd. */
+/** Sets up a control plane with external or stacked etcd on unconfigured nodes. */
 sealed interface ControlPlaneLayout permits ExternalEtcd, StackedControlPlane {
 
-    /** Builds the node image if it is missing; returns its name. */
+    /** Builds the node image if it is missing, and returns the image name. */
     String image(Consumer<String> progress);
 
     NodeContainer.Privileges privileges();
 
-    /** Adds to each plan what its node needs before it first boots. The workers follow the members in the list. */
+    /**
+     * Adds the configuration that each node needs before its first boot. The list contains the members first, followed
+     * by the workers.
+     */
     List<NodePlan> prepare(List<NodePlan> plans, String fleetId);
 
-    /** Starts what does not start at boot, and waits until the control plane is healthy. */
+    /** Starts the components that do not start at boot, and waits until the control plane is healthy. */
     void start(List<FleetNode> nodes, List<FleetNode> workers, Consumer<String> progress);
 
-    /** Waits until every member is healthy, and every API server where there are any. */
+    /** Waits until all members and any API servers are healthy. */
     void awaitHealthy(List<FleetNode> nodes, Duration limit);
 
-    /** Runs etcdctl against the node's own member, with certificates. */
+    /** Runs etcdctl with client certificates against the member on the given node. */
     ExecResult etcdctl(FleetNode node, String... arguments);
 
-    /** Whether the nodes run API servers too. */
+    /** Returns whether the nodes also run API servers. */
     boolean hasApiServers();
 
     /** Returns the certificates and keys for clients on the controller, by file name. */

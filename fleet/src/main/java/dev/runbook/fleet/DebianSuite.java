@@ -2,11 +2,11 @@ package dev.runbook.fleet;
 
 import java.util.Locale;
 
-/** The Debian release that a node's etcd is of. */
+/** The Debian release that provides a node's etcd package. */
 public enum DebianSuite {
     BOOKWORM("3.4.23"),
     TRIXIE("3.5.16"),
-    /** The next release, whose versions still change. */
+    /** The upcoming Debian release, whose package versions may still change. */
     FORKY("3.5.30");
 
     private final String etcdVersion;

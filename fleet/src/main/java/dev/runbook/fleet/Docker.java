@@ -3,13 +3,13 @@ package dev.runbook.fleet;
 import com.github.dockerjava.api.DockerClient;
 import org.testcontainers.DockerClientFactory;
 
-/** The container engine, for what Testcontainers does not do. */
+/** Provides direct access to the container engine for operations that Testcontainers does not support. */
 final class Docker {
     private Docker() {}
 
     static DockerClient client() {
-        // Testcontainers would try to pull the image of its reaper, for minutes if no registry answers; a fleet removes
-        // its containers itself.
+        // Testcontainers would try to pull its reaper image, which takes minutes if no registry is reachable. A fleet
+        // removes its own containers.
         if (!"true".equalsIgnoreCase(System.getenv("TESTCONTAINERS_RYUK_DISABLED"))) {
             throw new FleetException("a fleet runs without Testcontainers' reaper, whose image may not be available;"
                     + " try TESTCONTAINERS_RYUK_DISABLED=true in the environment");
@@ -22,8 +22,8 @@ final class Docker {
         }
     }
 
-    /** Whether a container engine answers. */
-    static boolean answers() {
+    /** Returns whether a container engine is available. */
+    static boolean isAvailable() {
         try {
             return DockerClientFactory.instance().isDockerAvailable();
         } catch (IllegalStateException unreachable) {

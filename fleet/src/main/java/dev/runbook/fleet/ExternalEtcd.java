@@ -9,13 +9,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** External etcd under systemd, as Debian packages it: {@code etcd.service} with its flags in {@code /etc/default/etcd}. */
-record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) implements ControlPlaneLayout {
+/**
+ * An external etcd cluster that runs under systemd as Debian packages it, with {@code etcd.service} and its settings in
+ * {@code /etc/default/etcd}.
+ */
+record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdCa) implements ControlPlaneLayout {
     private static final String PKI = "/etc/etcd/pki";
 
     @Override
     public String image(Consumer<String> progress) {
-        return FleetImages.ensureExternal(suite, progress);
+        return FleetImages.ensureExternalImage(suite, progress);
     }
 
     @Override
@@ -29,31 +32,33 @@ record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) imple
                 .map(plan -> "%s=https://%s:2380".formatted(plan.name(), plan.address()))
                 .collect(Collectors.joining(","));
         return plans.stream()
-                .map(plan -> plan.with(files(plan, cluster, "etcd-" + fleetId), """
+                .map(plan -> plan.withAdditionalSetup(buildNodeFiles(plan, cluster, "etcd-" + fleetId), """
                     chown -R etcd:etcd /etc/etcd
                     systemctl enable -q etcd.service
                     """))
                 .toList();
     }
 
-    private Map<String, NodeFile> files(NodePlan plan, String cluster, String token) {
+    private Map<String, NodeFile> buildNodeFiles(NodePlan plan, String cluster, String token) {
         List<String> addresses = List.of(plan.address(), "127.0.0.1");
         Map<String, NodeFile> files = new LinkedHashMap<>();
-        files.put("/etc/default/etcd", new NodeFile(environment(plan, cluster, token), 0644));
-        files.put(PKI + "/ca.crt", new NodeFile(etcdAuthority.own().certificate(), 0644));
+        files.put("/etc/default/etcd", new NodeFile(renderEnvironmentFile(plan, cluster, token), 0644));
+        files.put(PKI + "/ca.crt", new NodeFile(etcdCa.caCertificateAndKey().certificate(), 0644));
         for (String role : List.of("server", "peer")) {
-            add(files, role, etcdAuthority.issue("CN=" + plan.name(), List.of(plan.name(), "localhost"), addresses));
+            addCertificateFiles(
+                    files, role, etcdCa.issue("CN=" + plan.name(), List.of(plan.name(), "localhost"), addresses));
         }
-        add(files, "healthcheck-client", etcdAuthority.issue("CN=healthcheck-client", List.of(), List.of()));
+        addCertificateFiles(files, "healthcheck-client", etcdCa.issue("CN=healthcheck-client", List.of(), List.of()));
         return files;
     }
 
-    private static void add(Map<String, NodeFile> files, String role, CertificateAuthority.Issued issued) {
+    private static void addCertificateFiles(
+            Map<String, NodeFile> files, String role, CertificateAuthority.CertificateAndKey issued) {
         files.put(PKI + "/" + role + ".crt", new NodeFile(issued.certificate(), 0644));
         files.put(PKI + "/" + role + ".key", new NodeFile(issued.key(), 0600));
     }
 
-    private static String environment(NodePlan plan, String cluster, String token) {
+    private static String renderEnvironmentFile(NodePlan plan, String cluster, String token) {
         return """
             ETCD_NAME=%1$s
             ETCD_DATA_DIR=/var/lib/etcd/default
@@ -87,20 +92,20 @@ record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) imple
                 "healthy etcd members",
                 limit,
                 () -> nodes.stream()
-                        .map(this::problem)
+                        .map(this::checkHealth)
                         .filter(problem -> !problem.isEmpty())
                         .findFirst()
                         .orElse(""));
     }
 
-    private String problem(FleetNode node) {
+    private String checkHealth(FleetNode node) {
         ExecResult health = etcdctl(node, "endpoint", "health");
         return health.succeeded() ? "" : node.name() + ": " + health.stdout() + health.stderr();
     }
 
     @Override
     public ExecResult etcdctl(FleetNode node, String... arguments) {
-        String command = ShellWords.quoted(Stream.concat(
+        String command = ShellQuoting.quote(Stream.concat(
                         Stream.of(
                                 "env",
                                 "ETCDCTL_API=3",
@@ -112,7 +117,7 @@ record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) imple
                                 "--command-timeout=3s"),
                         Stream.of(arguments))
                 .toList());
-        // Longer than any --command-timeout among the arguments, which replaces the one above.
+        // This timeout must exceed any --command-timeout in the arguments, which overrides the default above.
         return node.exec(Duration.ofMinutes(6), command);
     }
 
@@ -123,9 +128,9 @@ record ExternalEtcd(DebianSuite suite, CertificateAuthority etcdAuthority) imple
 
     @Override
     public Map<String, String> clientFiles(FleetNode first) {
-        CertificateAuthority.Issued client = etcdAuthority.issue("CN=runbook", List.of(), List.of());
+        CertificateAuthority.CertificateAndKey client = etcdCa.issue("CN=runbook", List.of(), List.of());
         return Map.of(
-                "etcd-ca.crt", etcdAuthority.own().certificate(),
+                "etcd-ca.crt", etcdCa.caCertificateAndKey().certificate(),
                 "etcd-client.crt", client.certificate(),
                 "etcd-client.key", client.key());
     }

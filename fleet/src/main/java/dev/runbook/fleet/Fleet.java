@@ -12,16 +12,18 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** A running control plane of several nodes; closing it removes all its containers, networks and files. */
+/**
+ * A running multi-node control plane for tests. Closing the fleet removes all of its containers, networks and files.
+ */
 public final class Fleet implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofMinutes(2);
-    private static final Duration ELECTION_LIMIT = Duration.ofSeconds(20);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
 
     private final String id;
     private final ControlPlaneLayout controlPlane;
     private final FleetDirectory directory;
     private final AtomicBoolean closed = new AtomicBoolean();
-    private final Thread hook = new Thread(this::removeAtExit, "fleet-close");
+    private final Thread shutdownHook = new Thread(this::removeAtExit, "fleet-close");
     private List<FleetNode> nodes = List.of();
     private List<FleetNode> workers = List.of();
 
@@ -31,56 +33,60 @@ public final class Fleet implements AutoCloseable {
         this.directory = FleetDirectory.create();
     }
 
-    /** Whether a container engine answers; a fleet needs one. */
-    public static boolean engineAnswers() {
-        return Docker.answers();
+    /** Returns whether a container engine is available, which a fleet requires. */
+    public static boolean isEngineAvailable() {
+        return Docker.isAvailable();
     }
 
-    /** Starts members that run under systemd; there are no API servers. */
-    public static Fleet external(DebianSuite suite, int members) {
-        return external(suite, members, line -> {});
+    /** Starts an etcd cluster whose members run under systemd, without API servers. */
+    public static Fleet startExternal(DebianSuite suite, int members) {
+        return startExternal(suite, members, line -> {});
     }
 
-    public static Fleet external(DebianSuite suite, int members, Consumer<String> progress) {
+    public static Fleet startExternal(DebianSuite suite, int members, Consumer<String> progress) {
         return start(
                 new ExternalEtcd(suite, new CertificateAuthority("etcd-ca")),
-                names("etcd", members),
+                nodeNames("etcd", members),
                 List.of(),
                 progress);
     }
 
-    /** Starts a kubeadm cluster of the default version, with that many control plane nodes and one worker. */
-    public static Fleet stacked(int members) {
-        return stacked(members, line -> {});
+    /** Starts a kubeadm cluster of the default version, with the given number of control-plane nodes and one worker. */
+    public static Fleet startStacked(int members) {
+        return startStacked(members, line -> {});
     }
 
-    public static Fleet stacked(int members, Consumer<String> progress) {
-        return stacked(KubernetesVersion.DEFAULT, DebianSuite.TRIXIE, members, progress);
+    public static Fleet startStacked(int members, Consumer<String> progress) {
+        return startStacked(KubernetesVersion.DEFAULT, DebianSuite.TRIXIE, members, progress);
     }
 
-    /** Starts a kubeadm cluster with the etcd of another Debian release. */
-    public static Fleet stacked(DebianSuite etcd, int members) {
-        return stacked(KubernetesVersion.DEFAULT, etcd, members, line -> {});
+    /** Starts a kubeadm cluster that uses etcd from the given Debian release. */
+    public static Fleet startStacked(DebianSuite etcd, int members) {
+        return startStacked(KubernetesVersion.DEFAULT, etcd, members, line -> {});
     }
 
     /** Starts a kubeadm cluster. Kubernetes 1.31 and later need etcd 3.5. */
-    public static Fleet stacked(
+    public static Fleet startStacked(
             KubernetesVersion kubernetes, DebianSuite etcd, int members, Consumer<String> progress) {
         var layout = new StackedControlPlane(kubernetes, etcd, members, JoinSecrets.generate());
-        return start(layout, names("cp", members), List.of("worker1"), progress);
+        return start(layout, nodeNames("cp", members), List.of("worker1"), progress);
     }
 
-    /** Starts nodes of another site: they have a container runtime with images, kubelet and kubeadm, and no configuration. */
-    public static Fleet bare(int hosts) {
-        return bare(KubernetesVersion.DEFAULT, DebianSuite.TRIXIE, hosts, line -> {});
+    /**
+     * Starts unconfigured nodes that represent a new site. The nodes have a container runtime with images, kubelet and
+     * kubeadm.
+     */
+    public static Fleet startUnconfigured(int hosts) {
+        return startUnconfigured(KubernetesVersion.DEFAULT, DebianSuite.TRIXIE, hosts, line -> {});
     }
 
-    public static Fleet bare(KubernetesVersion kubernetes, DebianSuite etcd, int hosts, Consumer<String> progress) {
+    public static Fleet startUnconfigured(
+            KubernetesVersion kubernetes, DebianSuite etcd, int hosts, Consumer<String> progress) {
         var layout = new StackedControlPlane(kubernetes, etcd, 0, JoinSecrets.generate());
-        return start(layout, names("new", hosts), List.of(), progress);
+        return start(layout, nodeNames("new", hosts), List.of(), progress);
     }
 
-    private static List<String> names(String prefix, int members) {
+    private static List<String> nodeNames(String prefix, int members) {
         if (members < 1 || members > 9) {
             throw new IllegalArgumentException("a fleet has 1 to 9 members, not " + members);
         }
@@ -95,10 +101,10 @@ public final class Fleet implements AutoCloseable {
             List<String> workerNames,
             Consumer<String> progress) {
         String image = controlPlane.image(progress);
-        Ownership.removeOrphans();
+        ContainerOwnership.removeOrphans();
         Fleet fleet =
                 new Fleet(HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()), controlPlane);
-        Runtime.getRuntime().addShutdownHook(fleet.hook);
+        Runtime.getRuntime().addShutdownHook(fleet.shutdownHook);
         try {
             fleet.boot(image, memberNames, workerNames, progress);
             return fleet;
@@ -113,7 +119,7 @@ public final class Fleet implements AutoCloseable {
     }
 
     private void boot(String image, List<String> memberNames, List<String> workerNames, Consumer<String> progress) {
-        Map<String, String> labels = Ownership.labels(id);
+        Map<String, String> labels = ContainerOwnership.labels(id);
         FleetNetwork network = FleetNetwork.create("runbook-" + id, labels);
         List<String> names =
                 Stream.concat(memberNames.stream(), workerNames.stream()).toList();
@@ -122,7 +128,7 @@ public final class Fleet implements AutoCloseable {
             NodeContainer container = new NodeContainer(image, plan, network, labels, controlPlane.privileges());
             container.start();
             FleetNode node = new FleetNode(plan, network, container.getContainerId());
-            node.awaitSsh(START_LIMIT);
+            node.awaitSsh(START_TIMEOUT);
             return node;
         });
         nodes = List.copyOf(booted.subList(0, memberNames.size()));
@@ -131,12 +137,15 @@ public final class Fleet implements AutoCloseable {
         directory.write(nodes, workers, controlPlane);
     }
 
-    /** A folder with inventories, known_hosts, the SSH key and client certificates; removed with the fleet. */
+    /**
+     * Returns the directory with the inventories, known_hosts, SSH key and client certificates. The directory is
+     * removed when the fleet is closed.
+     */
     public Path directory() {
         return directory.path();
     }
 
-    /** The inventory for the login as root. */
+    /** Returns the inventory that logs in as root. */
     public Path inventory() {
         return inventory(Login.ROOT);
     }
@@ -145,7 +154,7 @@ public final class Fleet implements AutoCloseable {
         return directory.path().resolve(login.inventoryFile());
     }
 
-    /** The sudo password of the user {@code sre}. */
+    /** Returns the sudo password of the user {@code sre}. */
     public String sudoPassword() {
         return directory.sudoPassword();
     }
@@ -171,30 +180,33 @@ public final class Fleet implements AutoCloseable {
                 .orElseThrow(() -> new FleetException("the fleet has no node " + name));
     }
 
-    /** Waits until every member is healthy, and every API server where there are any. */
-    public void awaitHealthy(Duration limit) {
-        controlPlane.awaitHealthy(nodes, limit);
+    /** Waits until all members and any API servers are healthy. */
+    public void awaitHealthy(Duration timeout) {
+        controlPlane.awaitHealthy(nodes, timeout);
     }
 
-    /** Stops the processor time of all nodes, which is much even when nothing happens. */
+    /** Pauses all nodes, which use significant CPU time even when idle. */
     public void pause() {
         allNodes().forEach(FleetNode::pause);
     }
 
-    /** Ends {@link #pause}, and waits until the members have a leader again. */
+    /** Resumes the nodes after {@link #pause}, and waits until the members have a leader again. */
     public void resume() {
         allNodes().forEach(FleetNode::resume);
-        awaitHealthy(START_LIMIT);
+        awaitHealthy(START_TIMEOUT);
     }
 
-    /** Runs etcdctl with certificates against the node's own member. */
+    /** Runs etcdctl with client certificates against the member on the given node. */
     public ExecResult etcdctl(FleetNode node, String... arguments) {
         return controlPlane.etcdctl(node, arguments);
     }
 
-    /** Writes a key; retries while the members elect a leader, which takes seconds after the loss of one. */
+    /**
+     * Writes a key, retrying while the members elect a leader. An election takes several seconds after the leader is
+     * lost.
+     */
     public void put(String key, String value) {
-        Polling.until("put " + key, ELECTION_LIMIT, () -> {
+        Polling.until("put " + key, ELECTION_TIMEOUT, () -> {
             ExecResult put = etcdctl(nodes.getFirst(), "put", "--", key, value);
             return put.succeeded() ? "" : put.stderr();
         });
@@ -204,18 +216,20 @@ public final class Fleet implements AutoCloseable {
         return get(nodes.getFirst(), key);
     }
 
-    /** Reads a key through one node's member; empty when the key does not exist. */
+    /** Reads a key from the member on the given node. Returns empty if the key does not exist. */
     public Optional<String> get(FleetNode node, String key) {
-        String output = etcdctl(node, "get", "--", key).require("get " + key);
+        String output = etcdctl(node, "get", "--", key).requireSuccess("get " + key);
         if (output.isEmpty()) {
             return Optional.empty();
         }
-        // etcdctl prints the key, a line end, the value and a line end.
+        // etcdctl prints the key and the value, each followed by a newline.
         return Optional.of(output.substring(key.length() + 1, output.length() - 1));
     }
 
-    /** Sends a request as the administrator to a kubeadm node's own API server. A status of 400 or higher is a failure. */
-    public ExecResult api(FleetNode node, String method, String path, String body) {
+    /**
+     * Sends a request as the administrator to a kubeadm node's own API server. A status of 400 or higher is a failure.
+     */
+    public ExecResult sendApiRequest(FleetNode node, String method, String path, String body) {
         return KubernetesClient.request(node, method, path, body);
     }
 
@@ -228,19 +242,22 @@ public final class Fleet implements AutoCloseable {
     public void close() {
         if (remove()) {
             try {
-                Runtime.getRuntime().removeShutdownHook(hook);
+                Runtime.getRuntime().removeShutdownHook(shutdownHook);
             } catch (IllegalStateException shuttingDown) {
-                // The hook runs already, or will run and find the fleet closed.
+                // The shutdown hook is either already running or will find the fleet closed.
                 return;
             }
         }
     }
 
-    /** Waits for Testcontainers' own hook, because it logs errors for containers that another hook removed. */
+    /**
+     * Removes the fleet at JVM exit. Waits for the Testcontainers shutdown hook first, because that hook logs errors
+     * for containers that were already removed.
+     */
     private void removeAtExit() {
         try {
             if (!closed.get()) {
-                Ownership.awaitRemoval(id);
+                ContainerOwnership.awaitRemoval(id);
             }
         } finally {
             remove();
@@ -252,7 +269,7 @@ public final class Fleet implements AutoCloseable {
             return false;
         }
         try {
-            Ownership.removeFleet(id);
+            ContainerOwnership.removeFleet(id);
         } finally {
             directory.delete();
         }

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** The folder on this machine with a fleet's inventories and keys, and the secrets that its nodes are created with. */
-record FleetDirectory(Path path, SshKey login, String sudoPassword) {
+/**
+ * The local directory that holds a fleet's inventories and keys, together with the credentials that its nodes are
+ * created with.
+ */
+record FleetDirectory(Path path, SshKey loginKey, String sudoPassword) {
 
     static FleetDirectory create() {
         byte[] password = new byte[12];
@@ -27,7 +30,7 @@ record FleetDirectory(Path path, SshKey login, String sudoPassword) {
         }
     }
 
-    /** Plans bare nodes that accept these logins. */
+    /** Creates plans for unconfigured nodes that accept this fleet's credentials. */
     List<NodePlan> planNodes(List<String> names, FleetNetwork network) {
         return IntStream.range(0, names.size())
                 .mapToObj(index -> planNode(names.get(index), network.address(index)))
@@ -42,7 +45,7 @@ record FleetDirectory(Path path, SshKey login, String sudoPassword) {
         StringBuilder firstBoot = new StringBuilder("echo 'sre:%s' | chpasswd\n".formatted(sudoPassword));
         for (Login user : Login.values()) {
             String authorized = user.home() + "/.ssh/authorized_keys";
-            files.put(authorized, new NodeFile(login.publicKey() + "\n", 0600));
+            files.put(authorized, new NodeFile(loginKey.publicKey() + "\n", 0600));
             firstBoot.append("chown %1$s:%1$s %2$s\n".formatted(user.user(), authorized));
         }
         return new NodePlan(name, address, hostKey, Map.copyOf(files), firstBoot.toString(), List.of());
@@ -50,13 +53,13 @@ record FleetDirectory(Path path, SshKey login, String sudoPassword) {
 
     void write(List<FleetNode> nodes, List<FleetNode> workers, ControlPlaneLayout controlPlane) {
         StringBuilder knownHosts = new StringBuilder();
-        nodes.forEach(node -> knownHosts.append(node.plan().knownHost()));
-        workers.forEach(node -> knownHosts.append(node.plan().knownHost()));
+        nodes.forEach(node -> knownHosts.append(node.plan().knownHostsEntry()));
+        workers.forEach(node -> knownHosts.append(node.plan().knownHostsEntry()));
         write("known_hosts", knownHosts.toString());
-        write("id_ed25519", login.privateKey());
+        write("id_ed25519", loginKey.privateKey());
         write("sudo-password", sudoPassword + "\n");
         for (Login user : Login.values()) {
-            write(user.inventoryFile(), FleetInventory.text(nodes, user, this, controlPlane.hasApiServers()));
+            write(user.inventoryFile(), FleetInventory.render(nodes, user, this, controlPlane.hasApiServers()));
         }
         controlPlane.clientFiles(nodes.getFirst()).forEach(this::write);
     }
@@ -73,6 +76,6 @@ record FleetDirectory(Path path, SshKey login, String sudoPassword) {
     }
 
     void delete() {
-        ImageRecipes.deleteTree(path);
+        ImageBuildScripts.deleteTree(path);
     }
 }

@@ -11,37 +11,43 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The images of nodes. Recipes build a missing image, which takes minutes; later calls take none. */
+/**
+ * Builds the container images for fleet nodes. Building a missing image takes minutes, and later calls reuse the image.
+ */
 public final class FleetImages {
-    private static final Duration LIMIT = Duration.ofMinutes(25);
-    private static final int LAST_LINES = 40;
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(25);
+    private static final int MAX_RETAINED_LINES = 40;
 
     private FleetImages() {}
 
-    /** Builds, if missing, the image of nodes that run etcd under systemd. */
-    public static String ensureExternal(DebianSuite suite, Consumer<String> progress) {
+    /** Builds the image for nodes that run etcd under systemd, unless the image already exists. */
+    public static String ensureExternalImage(DebianSuite suite, Consumer<String> progress) {
         build(progress, "light", suite.debianName());
         return "runbook-node:" + suite.debianName();
     }
 
-    /** Builds, if missing, the image of kubeadm nodes. Fails if the binaries of that version are not available. */
-    public static String ensureStacked(KubernetesVersion kubernetes, DebianSuite etcd, Consumer<String> progress) {
+    /**
+     * Builds the image for kubeadm nodes, unless the image already exists. Fails if the binaries for the requested
+     * version are unavailable.
+     */
+    public static String ensureStackedImage(KubernetesVersion kubernetes, DebianSuite etcd, Consumer<String> progress) {
         build(progress, "stacked", etcd.debianName(), kubernetes.toString());
         return "runbook-kubeadm:" + kubernetes + "-" + etcd.debianName();
     }
 
-    /** Builds the image of etcd alone, as static pods of that release have it. */
-    public static String etcd(DebianSuite suite, Consumer<String> progress) {
+    /** Builds the etcd image that static pods use, from the given Debian release. */
+    public static String ensureEtcdImage(DebianSuite suite, Consumer<String> progress) {
         build(progress, "etcd", suite.debianName());
         return "registry.k8s.io/etcd:" + suite.etcdVersion() + "-0";
     }
 
     private static void build(Consumer<String> progress, String... arguments) {
-        // First, so that the message for a missing container engine is this program's and not a script's.
+        // Check the container engine first, so that a missing engine is reported by this class rather than by the build
+        // script.
         Docker.client().pingCmd().exec();
-        try (ImageRecipes recipes = ImageRecipes.unpack()) {
+        try (ImageBuildScripts recipes = ImageBuildScripts.extract()) {
             run(
-                    recipes.folder(),
+                    recipes.directory(),
                     Stream.concat(Stream.of("sh", "build"), Stream.of(arguments))
                             .toList(),
                     progress);
@@ -50,19 +56,20 @@ public final class FleetImages {
         }
     }
 
-    private static void run(Path folder, List<String> command, Consumer<String> progress) throws IOException {
+    private static void run(Path directory, List<String> command, Consumer<String> progress) throws IOException {
         Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
         process.getOutputStream().close();
         List<String> lines = new ArrayList<>();
-        Thread reader = Thread.ofPlatform().daemon().start(() -> read(process, lines, progress));
+        Thread reader = Thread.ofPlatform().daemon().start(() -> readOutput(process, lines, progress));
         try {
-            if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(BUILD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroy);
                 process.destroy();
-                throw new FleetException("the image recipe did not end within " + LIMIT.toMinutes() + " minutes");
+                throw new FleetException(
+                        "the image recipe did not end within " + BUILD_TIMEOUT.toMinutes() + " minutes");
             }
             reader.join(Duration.ofSeconds(5));
         } catch (InterruptedException interrupted) {
@@ -78,19 +85,19 @@ public final class FleetImages {
         }
     }
 
-    private static void read(Process process, List<String> lines, Consumer<String> progress) {
+    private static void readOutput(Process process, List<String> lines, Consumer<String> progress) {
         try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 progress.accept(line);
                 synchronized (lines) {
                     lines.add(line);
-                    if (lines.size() > LAST_LINES) {
+                    if (lines.size() > MAX_RETAINED_LINES) {
                         lines.removeFirst();
                     }
                 }
             }
         } catch (IOException closed) {
-            // The process was killed at its deadline; the exit code says the rest.
+            // The process was killed when it timed out, and the caller reports the failure.
             progress.accept("the recipe's output ended: " + closed.getMessage());
         }
     }

@@ -2,11 +2,11 @@ package dev.runbook.fleet;
 
 import java.util.List;
 
-/** The inventory of a fleet in Ansible's YAML format. */
+/** Renders the inventory of a fleet in Ansible's YAML format. */
 final class FleetInventory {
     private FleetInventory() {}
 
-    static String text(List<FleetNode> nodes, Login login, FleetDirectory directory, boolean apiServers) {
+    static String render(List<FleetNode> nodes, Login login, FleetDirectory directory, boolean apiServers) {
         StringBuilder text =
                 new StringBuilder("""
                     all:
@@ -32,7 +32,7 @@ final class FleetInventory {
             text.append("    kube_control_plane:\n      hosts:\n");
             nodes.forEach(node -> text.append("        %s: {}\n".formatted(node.name())));
         } else {
-            // Runbooks name the group, so it must exist, without hosts.
+            // Runbooks refer to this group, so it must exist even if it has no hosts.
             text.append("    kube_control_plane: {hosts: {}}\n");
         }
         return text.toString();

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 
-/** Runs a fleet for manual use until Enter or SIGTERM: {@code external trixie 3}, {@code stacked 3} or {@code stacked 3 1.33.4 forky}. */
+/**
+ * Starts a fleet for manual testing and keeps it running until Enter is pressed or SIGTERM is received. Example
+ * arguments are {@code external trixie 3}, {@code stacked 3} and {@code stacked 3 1.33.4 forky}.
+ */
 public final class FleetMain {
     private FleetMain() {}
 
@@ -27,7 +30,7 @@ public final class FleetMain {
                     fleet.directory(), first.address());
             out.println("Enter or SIGTERM removes the fleet.");
             if (System.in.read() < 0) {
-                // Without a terminal only a signal removes the fleet, through its shutdown hook.
+                // Without a terminal, wait for a signal. The shutdown hook then removes the fleet.
                 new CountDownLatch(1).await();
             }
         }
@@ -35,30 +38,38 @@ public final class FleetMain {
 
     private static Fleet start(String[] arguments, PrintStream out) {
         return switch (String.join(" ", arguments).toLowerCase(Locale.ROOT).split(" ")) {
-            case String[] words
-            when words.length == 3 && words[0].equals("external") ->
-                Fleet.external(
-                        DebianSuite.valueOf(words[1].toUpperCase(Locale.ROOT)),
-                        Integer.parseInt(words[2]),
+            case String[] tokens
+            when tokens.length == 3 && tokens[0].equals("external") ->
+                Fleet.startExternal(
+                        DebianSuite.valueOf(tokens[1].toUpperCase(Locale.ROOT)),
+                        Integer.parseInt(tokens[2]),
                         out::println);
-            case String[] words
-            when words.length >= 2 && words.length <= 4 && words[0].equals("stacked") ->
-                Fleet.stacked(kubernetes(words), etcd(words), Integer.parseInt(words[1]), out::println);
-            case String[] words
-            when words.length >= 2 && words.length <= 4 && words[0].equals("bare") ->
-                Fleet.bare(kubernetes(words), etcd(words), Integer.parseInt(words[1]), out::println);
-            case String[] words ->
+            case String[] tokens
+            when tokens.length >= 2 && tokens.length <= 4 && tokens[0].equals("stacked") ->
+                Fleet.startStacked(
+                        parseKubernetesVersion(tokens),
+                        parseDebianSuite(tokens),
+                        Integer.parseInt(tokens[1]),
+                        out::println);
+            case String[] tokens
+            when tokens.length >= 2 && tokens.length <= 4 && tokens[0].equals("bare") ->
+                Fleet.startUnconfigured(
+                        parseKubernetesVersion(tokens),
+                        parseDebianSuite(tokens),
+                        Integer.parseInt(tokens[1]),
+                        out::println);
+            case String[] tokens ->
                 throw new IllegalArgumentException(
                         "usage: external SUITE MEMBERS, or stacked|bare MEMBERS [KUBERNETES-VERSION [SUITE]],"
-                                + " where SUITE is bookworm, trixie or forky; found " + Arrays.toString(words));
+                                + " where SUITE is bookworm, trixie or forky; found " + Arrays.toString(tokens));
         };
     }
 
-    private static KubernetesVersion kubernetes(String[] words) {
-        return words.length > 2 ? KubernetesVersion.parse(words[2]) : KubernetesVersion.DEFAULT;
+    private static KubernetesVersion parseKubernetesVersion(String[] tokens) {
+        return tokens.length > 2 ? KubernetesVersion.parse(tokens[2]) : KubernetesVersion.DEFAULT;
     }
 
-    private static DebianSuite etcd(String[] words) {
-        return words.length > 3 ? DebianSuite.valueOf(words[3].toUpperCase(Locale.ROOT)) : DebianSuite.TRIXIE;
+    private static DebianSuite parseDebianSuite(String[] tokens) {
+        return tokens.length > 3 ? DebianSuite.valueOf(tokens[3].toUpperCase(Locale.ROOT)) : DebianSuite.TRIXIE;
     }
 }

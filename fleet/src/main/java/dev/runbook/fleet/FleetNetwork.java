@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The network of a fleet. It has no route to the outside, and so no published ports: the controller connects to the nodes'
- * addresses through the bridge. A node keeps its address when it is stopped and started.
+ * The internal network of a fleet. The network has no external route and therefore no published ports, so the
+ * controller connects to the nodes through the bridge. A node keeps its address across restarts.
  */
 record FleetNetwork(String id, String prefix) {
-    private static final int TRIES = 30;
+    private static final int MAX_ATTEMPTS = 30;
 
     static FleetNetwork create(String name, Map<String, String> labels) {
         for (int attempt = 1; ; attempt++) {
-            // Random ranges, until the container engine accepts one that overlaps no other.
+            // Try random subnets until the container engine accepts one that does not overlap an existing network.
             String prefix = "10.213." + ThreadLocalRandom.current().nextInt(256) + ".";
             try {
                 String id = Docker.client()
@@ -26,16 +26,16 @@ record FleetNetwork(String id, String prefix) {
                         .exec()
                         .getId();
                 return new FleetNetwork(id, prefix);
-            } catch (DockerException taken) {
-                boolean overlaps = String.valueOf(taken.getMessage()).contains("overlap");
-                if (!overlaps || attempt == TRIES) {
-                    throw new FleetException("cannot create a network for the fleet: " + taken.getMessage(), taken);
+            } catch (DockerException error) {
+                boolean overlaps = String.valueOf(error.getMessage()).contains("overlap");
+                if (!overlaps || attempt == MAX_ATTEMPTS) {
+                    throw new FleetException("cannot create a network for the fleet: " + error.getMessage(), error);
                 }
             }
         }
     }
 
-    /** The address of the node with this index; .1 is the container engine's. */
+    /** Returns the address of the node with the given index. The .1 address belongs to the container engine. */
     String address(int index) {
         return prefix + (11 + index);
     }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** One node of a fleet. */
+/** A node in a test fleet. */
 public final class FleetNode {
-    private static final Duration EXEC_LIMIT = Duration.ofMinutes(1);
+    private static final Duration EXEC_TIMEOUT = Duration.ofMinutes(1);
     private static final int PAUSE_ATTEMPTS = 5;
     private static final System.Logger LOG = System.getLogger(FleetNode.class.getName());
 
@@ -32,7 +32,10 @@ public final class FleetNode {
         return plan.name();
     }
 
-    /** Returns the address at which the other nodes and the controller reach the node. It survives a power cut. */
+    /**
+     * Returns the address at which the other nodes and the controller reach this node. The address is stable across
+     * restarts.
+     */
     public String address() {
         return plan.address();
     }
@@ -45,29 +48,29 @@ public final class FleetNode {
         return plan;
     }
 
-    /** Runs a line of sh as root through the container engine, so that a test needs no working sshd. */
-    public ExecResult exec(String sh) {
-        return exec(EXEC_LIMIT, sh);
+    /** Runs a shell command as root through the container engine, so that tests do not depend on a working sshd. */
+    public ExecResult exec(String command) {
+        return exec(EXEC_TIMEOUT, command);
     }
 
     /**
-     * Runs a line of sh as root with a time limit.
+     * Runs a shell command as root with a timeout.
      *
-     * @throws FleetException when it does not end in time, or the node loses its power meanwhile
+     * @throws FleetException if the command times out or the node is killed while the command runs
      */
-    public ExecResult exec(Duration limit, String sh) {
+    public ExecResult exec(Duration timeout, String command) {
         lock.lock();
         try {
-            return shell.flatMap(open -> run(open, limit, sh))
-                    .or(() -> run(newShell(), limit, sh))
-                    .orElseThrow(() -> new FleetException(name() + " has no shell for: " + sh));
+            return shell.flatMap(activeShell -> run(activeShell, timeout, command))
+                    .or(() -> run(newShell(), timeout, command))
+                    .orElseThrow(() -> new FleetException(name() + " has no shell for: " + command));
         } finally {
             lock.unlock();
         }
     }
 
     private NodeShell newShell() {
-        forgetShell();
+        discardShell();
         try {
             var opened = new NodeShell(containerId);
             shell = Optional.of(opened);
@@ -77,21 +80,21 @@ public final class FleetNode {
         }
     }
 
-    private Optional<ExecResult> run(NodeShell open, Duration limit, String sh) {
+    private Optional<ExecResult> run(NodeShell activeShell, Duration timeout, String command) {
         try {
-            return open.run(limit, sh);
+            return activeShell.run(timeout, command);
         } catch (FleetException noResult) {
-            forgetShell();
+            discardShell();
             throw noResult;
         } catch (InterruptedException interrupted) {
-            forgetShell();
+            discardShell();
             Thread.currentThread().interrupt();
-            throw new FleetException("interrupted while this ran: " + sh, interrupted);
+            throw new FleetException("interrupted while this ran: " + command, interrupted);
         }
     }
 
-    /** What it still runs is left to itself. */
-    private void forgetShell() {
+    /** Closes the shell without stopping any command that is still running in it. */
+    private void discardShell() {
         lock.lock();
         try {
             shell.ifPresent(NodeShell::close);
@@ -102,8 +105,8 @@ public final class FleetNode {
     }
 
     /**
-     * Stops the node's processor time. The kernel cannot freeze a group in which processes start all the time, and the
-     * runtime gives up then: after some tries the node continues, which costs processor time and nothing else.
+     * Pauses all processes on the node. The runtime may fail to freeze a cgroup in which processes start continuously.
+     * After a few failed attempts the node is left running, which only wastes CPU time.
      */
     void pause() {
         for (var attempt = 1; attempt <= PAUSE_ATTEMPTS; attempt++) {
@@ -121,7 +124,7 @@ public final class FleetNode {
         }
     }
 
-    /** Ends {@link #pause}; a node that was not paused stays as it is. */
+    /** Resumes the node after {@link #pause}. Does nothing if the node is not paused. */
     void resume() {
         var paused = Docker.client()
                 .inspectContainerCmd(containerId)
@@ -133,19 +136,22 @@ public final class FleetNode {
         }
     }
 
-    /** Cuts the power: every process dies at once, files remain, memory-backed folders (/run, /tmp) are lost. */
+    /**
+     * Simulates a power failure. All processes are killed immediately, and in-memory directories (/run, /tmp) are lost,
+     * but files on disk remain.
+     */
     public void kill() {
-        forgetShell();
+        discardShell();
         Docker.client().killContainerCmd(containerId).exec();
     }
 
-    /** Restores the power and waits for sshd. */
+    /** Starts the node again and waits for sshd. */
     public void start() {
         Docker.client().startContainerCmd(containerId).exec();
         awaitSsh(Duration.ofSeconds(30));
     }
 
-    /** Pulls the network cable: neither the other nodes nor SSH reach the node. */
+    /** Disconnects the node from the network, so that it is unreachable for the other nodes and for SSH. */
     public void disconnect() {
         Docker.client()
                 .disconnectFromNetworkCmd()
@@ -154,7 +160,7 @@ public final class FleetNode {
                 .exec();
     }
 
-    /** Plugs the network cable in again, with the address that the node had. */
+    /** Reconnects the node to the network with its previous address. */
     public void connect() {
         Docker.client()
                 .connectToNetworkCmd()
@@ -165,19 +171,19 @@ public final class FleetNode {
         awaitSsh(Duration.ofSeconds(10));
     }
 
-    /** Drops packets to the given nodes, while SSH still works: a partition between members only. */
+    /** Simulates a network partition by dropping packets to the given nodes. SSH continues to work. */
     public void partitionFrom(List<FleetNode> others) {
         others.forEach(
-                other -> exec("ip route replace blackhole " + other.address()).require("partition " + name()));
+                other -> exec("ip route replace blackhole " + other.address()).requireSuccess("partition " + name()));
     }
 
-    /** Ends {@link #partitionFrom}. */
-    public void heal() {
-        exec("ip route flush type blackhole").require("heal " + name());
+    /** Removes the network partition created by {@link #partitionFrom}. */
+    public void healPartition() {
+        exec("ip route flush type blackhole").requireSuccess("heal " + name());
     }
 
-    void awaitSsh(Duration limit) {
-        Polling.until("sshd of " + name(), limit, () -> SshProbe.problem(address()));
+    void awaitSsh(Duration timeout) {
+        Polling.until("sshd of " + name(), timeout, () -> SshProbe.checkConnection(address()));
     }
 
     @Override

@@ -1,11 +1,17 @@
 package dev.runbook.fleet;
 
-/** The configuration files of a kubeadm node. They differ from the defaults only where a container requires it. */
+/**
+ * Generates the configuration files of a kubeadm node. The files differ from the defaults only where running in a
+ * container requires it.
+ */
 final class KubeadmConfiguration {
-    /** The control plane endpoint. Its name resolves to all control plane nodes, in place of a load balancer. */
+    /**
+     * The host name of the control-plane endpoint. The name resolves to all control-plane nodes, so no load balancer is
+     * needed.
+     */
     static final String ENDPOINT_NAME = "api.example";
 
-    /** The first version with kubeadm's configuration format v1beta4. */
+    /** The first Kubernetes minor version that supports kubeadm's v1beta4 configuration format. */
     private static final int V1BETA4_MINOR = 31;
 
     private static final int FIRST_POD_ADDRESS = 64;
@@ -14,7 +20,8 @@ final class KubeadmConfiguration {
     private KubeadmConfiguration() {}
 
     /** Returns the configuration for {@code kubeadm init}. */
-    static String init(NodePlan first, KubernetesVersion kubernetes, DebianSuite etcd, JoinSecrets secrets) {
+    static String renderInitConfig(
+            NodePlan first, KubernetesVersion kubernetes, DebianSuite etcd, JoinSecrets secrets) {
         return """
             apiVersion: kubeadm.k8s.io/%1$s
             kind: InitConfiguration
@@ -55,8 +62,11 @@ final class KubeadmConfiguration {
                         etcd.etcdVersion());
     }
 
-    /** Returns a node's CNI configuration. Each node has 16 addresses of the fleet's subnet for pods, so no routes are needed. */
-    static String podNetwork(NodePlan node, int index) {
+    /**
+     * Returns a node's CNI configuration. Each node gets 16 pod addresses from the fleet's subnet, so no routes are
+     * needed.
+     */
+    static String renderCniConfig(NodePlan node, int index) {
         String prefix = node.address().substring(0, node.address().lastIndexOf('.') + 1);
         return """
             {"cniVersion": "1.0.0", "name": "pods", "plugins": [{"type": "ptp",

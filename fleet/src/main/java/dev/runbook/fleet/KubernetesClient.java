@@ -4,15 +4,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sends requests to a control plane node's own API server, from that node and as the cluster's administrator. */
+/** Sends requests as the cluster administrator from a control-plane node to that node's API server. */
 final class KubernetesClient {
     private static final String ADMIN_CONF = "/etc/kubernetes/admin.conf";
 
     private KubernetesClient() {}
 
-    /** Uses curl, which takes a tenth of kubectl's processor time. A status of 400 or higher is a failure. */
+    /**
+     * Sends an API request with curl, which uses a tenth of the CPU time of kubectl. A status of 400 or higher is a
+     * failure.
+     */
     static ExecResult request(FleetNode node, String method, String path, String body) {
-        List<String> arguments = new ArrayList<>(List.of("--request", method, server(node) + path));
+        List<String> arguments = new ArrayList<>(List.of("--request", method, serverUrl(node) + path));
         if (!body.isEmpty()) {
             arguments.addAll(List.of("--header", "Content-Type: application/json", "--data-binary", body));
         }
@@ -20,17 +23,17 @@ final class KubernetesClient {
             set -e; umask 077
             sed -n 's/^ *client-.*-data: //p' %s | base64 -d >/run/fleet-admin.pem
             curl -sS --max-time 20 --fail-with-body --cacert /etc/kubernetes/pki/ca.crt --cert /run/fleet-admin.pem %s
-            """.formatted(ADMIN_CONF, ShellWords.quoted(arguments)));
+            """.formatted(ADMIN_CONF, ShellQuoting.quote(arguments)));
     }
 
     static ExecResult kubectl(FleetNode node, List<String> arguments) {
         return node.exec(
                 Duration.ofMinutes(5),
                 "kubectl --kubeconfig %s --server %s %s"
-                        .formatted(ADMIN_CONF, server(node), ShellWords.quoted(arguments)));
+                        .formatted(ADMIN_CONF, serverUrl(node), ShellQuoting.quote(arguments)));
     }
 
-    private static String server(FleetNode node) {
+    private static String serverUrl(FleetNode node) {
         return "https://" + node.address() + ":6443";
     }
 }

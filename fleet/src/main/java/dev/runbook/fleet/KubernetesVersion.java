@@ -2,7 +2,7 @@ package dev.runbook.fleet;
 
 /** A Kubernetes 1.x version. Fleets are tested with 1.29 to 1.34. */
 public record KubernetesVersion(int minor, int patch) {
-    /** The default of fleets and of the scripts in {@code fleet/images}. */
+    /** The default Kubernetes version for fleets and for the scripts in {@code fleet/images}. */
     public static final KubernetesVersion DEFAULT = new KubernetesVersion(34, 3);
 
     /**

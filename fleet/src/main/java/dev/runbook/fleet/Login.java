@@ -1,11 +1,11 @@
 package dev.runbook.fleet;
 
-/** A user on each node: root, or a user with sudo, with or without a password. */
+/** A user account that exists on every node, which is either root or a sudo user with or without a password. */
 public enum Login {
     ROOT("root", "inventory.yml"),
-    /** Sudo needs the fleet's password. */
+    /** A user who needs the fleet's password for sudo. */
     SRE("sre", "inventory-sre.yml"),
-    /** Sudo needs no password. */
+    /** A user with passwordless sudo. */
     OPS("ops", "inventory-ops.yml");
 
     private final String user;
@@ -20,7 +20,7 @@ public enum Login {
         return user;
     }
 
-    /** The name, in the fleet's directory, of the inventory that uses this login. */
+    /** Returns the name of the inventory file that uses this login, relative to the fleet's directory. */
     public String inventoryFile() {
         return inventoryFile;
     }

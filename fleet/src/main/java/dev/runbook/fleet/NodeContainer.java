@@ -12,18 +12,24 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
-/** A container that behaves like a machine, created from a node plan. */
+/** A container that emulates a host, created from a node plan. */
 final class NodeContainer extends GenericContainer<NodeContainer> {
-    /** Privileges of a container. Not {@code --privileged}, because an engine that itself lacks a capability refuses it. */
+    /**
+     * The privileges of a node container. {@code --privileged} is not used, because an engine that lacks any capability
+     * rejects it.
+     */
     enum Privileges {
-        /** Enough for systemd, and for routes that a test breaks. */
+        /** The privileges needed to run systemd and to let tests modify routes. */
         SYSTEMD,
-        /** Enough for containers within the container. */
+        /** The privileges needed to run nested containers. */
         NESTED_CONTAINERS
     }
 
-    /** By name. On a machine that lacks SYS_RESOURCE, Docker 20.10 starts no container with ALL, and Docker 26.1 refuses to drop it. */
-    private static final Capability[] NESTING = {
+    /**
+     * The capabilities for nested containers, listed individually. On a host that lacks SYS_RESOURCE, Docker 20.10
+     * cannot start a container with ALL, and Docker 26.1 refuses to drop that capability.
+     */
+    private static final Capability[] NESTED_CONTAINER_CAPABILITIES = {
         Capability.SYS_ADMIN,
         Capability.NET_ADMIN,
         Capability.SYS_PTRACE,
@@ -58,11 +64,12 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         host.withNetworkMode(network.id())
                 .withCgroupnsMode("private")
                 .withExtraHosts(plan.hosts().toArray(String[]::new))
-                // Nothing listens there, so the engine forwards no query to the outside, and unknown names fail at
-                // once.
+                // No DNS server listens on this address, so the engine forwards no external queries and unknown names
+                // fail immediately.
                 .withDns("127.0.0.1");
         if (Files.exists(Path.of("/proc/net/if_inet6"))) {
-            // As on machines: interfaces take IPv6 addresses, though the network gives them none.
+            // Enable IPv6 so that interfaces accept IPv6 addresses, as on real hosts, even though the network assigns
+            // none.
             host.withSysctls(Map.of("net.ipv6.conf.all.disable_ipv6", "0", "net.ipv6.conf.default.disable_ipv6", "0"));
         }
         switch (privileges) {
@@ -70,7 +77,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
                 host.withCapAdd(Capability.SYS_ADMIN, Capability.NET_ADMIN)
                         .withTmpFs(Map.of("/run", "", "/run/lock", "", "/tmp", "exec"));
             case NESTED_CONTAINERS ->
-                host.withCapAdd(NESTING)
+                host.withCapAdd(NESTED_CONTAINER_CAPABILITIES)
                         .withSecurityOpts(List.of("seccomp=unconfined", "apparmor=unconfined"))
                         .withDeviceCgroupRules(List.of("a *:* rwm"))
                         .withTmpFs(Map.of("/run", "exec", "/run/lock", "", "/tmp", "exec"));

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything that a node is created from.
+ * The specification from which a fleet node is created.
  *
- * @param files files on its disk before the first boot, by absolute path
- * @param firstBoot lines of sh for its first boot, before systemd starts
- * @param hosts additional entries of /etc/hosts, as NAME:ADDRESS
+ * @param files the files to write before the first boot, by absolute path
+ * @param firstBoot the shell commands to run on the first boot, before systemd starts
+ * @param hosts additional /etc/hosts entries, in the form NAME:ADDRESS
  */
 record NodePlan(
         String name,
@@ -22,7 +22,7 @@ record NodePlan(
     /** A file owned by root. */
     record NodeFile(String content, int mode) {}
 
-    NodePlan with(Map<String, NodeFile> moreFiles, String moreFirstBoot) {
+    NodePlan withAdditionalSetup(Map<String, NodeFile> moreFiles, String moreFirstBoot) {
         Map<String, NodeFile> all = new LinkedHashMap<>(files);
         all.putAll(moreFiles);
         return new NodePlan(name, address, hostKey, Map.copyOf(all), firstBoot + moreFirstBoot, hosts);
@@ -32,8 +32,8 @@ record NodePlan(
         return new NodePlan(name, address, hostKey, files, firstBoot, entries);
     }
 
-    /** The node's line of known_hosts. */
-    String knownHost() {
+    /** Returns the node's entry for known_hosts. */
+    String knownHostsEntry() {
         return "%s %s%n".formatted(address, hostKey.publicKey());
     }
 }

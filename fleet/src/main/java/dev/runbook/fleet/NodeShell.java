@@ -15,15 +15,15 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * One sh in a container that runs line after line, because the container engine needs half a second of processor time for
- * each program that it starts there. Not for several threads at once.
+ * A persistent shell in a container that runs commands one at a time. The shell is reused because the container engine
+ * needs half a second of CPU time for each process that it starts. Not thread-safe.
  */
 final class NodeShell implements AutoCloseable {
     private final Output output = new Output();
     private final OutputStream input;
 
     NodeShell(String containerId) throws IOException {
-        // Not a PipedInputStream, which breaks when the thread that wrote last has ended.
+        // A PipedInputStream is unsuitable here, because it breaks when the last writing thread exits.
         var pipe = Pipe.open();
         input = Channels.newOutputStream(pipe.sink());
         var id = Docker.client()
@@ -41,25 +41,25 @@ final class NodeShell implements AutoCloseable {
     }
 
     /**
-     * Runs a line of sh.
+     * Runs a shell command.
      *
-     * @return empty when the shell had ended already, so that the line was not begun
-     * @throws FleetException when the line does not end within the limit, or the shell ends before it
+     * @return empty if the shell had already exited, in which case the command was not started
+     * @throws FleetException if the command times out or the shell exits while the command is running
      */
-    Optional<ExecResult> run(Duration limit, String sh) throws InterruptedException {
+    Optional<ExecResult> run(Duration timeout, String command) throws InterruptedException {
         var nonce = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
         if (!output.begin(nonce)) {
             return Optional.empty();
         }
-        var line = "sh -c " + ShellWords.quoted(sh) + " </dev/null; rb=$?; echo " + nonce + " $rb; echo " + nonce
+        var line = "sh -c " + ShellQuoting.quote(command) + " </dev/null; rb=$?; echo " + nonce + " $rb; echo " + nonce
                 + " $rb >&2\n";
         try {
             input.write(line.getBytes(StandardCharsets.UTF_8));
             input.flush();
         } catch (IOException ended) {
-            throw new FleetException("the shell of a node ended before it was told: " + sh, ended);
+            throw new FleetException("the shell of a node ended before it was told: " + command, ended);
         }
-        return Optional.of(output.await(limit, sh));
+        return Optional.of(output.await(timeout, command));
     }
 
     @Override
@@ -76,13 +76,13 @@ final class NodeShell implements AutoCloseable {
         private final ByteArrayOutputStream stdout = new ByteArrayOutputStream();
         private final ByteArrayOutputStream stderr = new ByteArrayOutputStream();
         private String nonce = "";
-        private boolean ended;
+        private boolean exited;
 
         synchronized boolean begin(String next) {
             stdout.reset();
             stderr.reset();
             nonce = next;
-            return !ended;
+            return !exited;
         }
 
         @Override
@@ -93,23 +93,23 @@ final class NodeShell implements AutoCloseable {
 
         @Override
         public void onComplete() {
-            end();
+            markExited();
             super.onComplete();
         }
 
         @Override
         public void onError(Throwable failure) {
-            end();
+            markExited();
             super.onError(failure);
         }
 
-        private synchronized void end() {
-            ended = true;
+        private synchronized void markExited() {
+            exited = true;
             notifyAll();
         }
 
-        synchronized ExecResult await(Duration limit, String sh) throws InterruptedException {
-            long end = System.nanoTime() + limit.toNanos();
+        synchronized ExecResult await(Duration timeout, String command) throws InterruptedException {
+            long end = System.nanoTime() + timeout.toNanos();
             while (true) {
                 var out = stdout.toString(StandardCharsets.UTF_8);
                 var err = stderr.toString(StandardCharsets.UTF_8);
@@ -120,14 +120,14 @@ final class NodeShell implements AutoCloseable {
                             out.substring(outEnd + nonce.length()).strip());
                     return new ExecResult(code, out.substring(0, outEnd), err.substring(0, errEnd));
                 }
-                if (ended) {
-                    throw new FleetException("the shell of a node ended during: " + sh);
+                if (exited) {
+                    throw new FleetException("the shell of a node ended during: " + command);
                 }
-                long left = (end - System.nanoTime()) / 1_000_000;
-                if (left <= 0) {
-                    throw new FleetException("not ended after %d s: %s".formatted(limit.toSeconds(), sh));
+                long remainingMillis = (end - System.nanoTime()) / 1_000_000;
+                if (remainingMillis <= 0) {
+                    throw new FleetException("not ended after %d s: %s".formatted(timeout.toSeconds(), command));
                 }
-                wait(left);
+                wait(remainingMillis);
             }
         }
     }

@@ -7,7 +7,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** Runs a function on a virtual thread per item. All finish before the first failure is thrown, so none keeps running. */
+/**
+ * Applies a function to each item on its own virtual thread. All threads finish before the first failure is thrown, so
+ * none is left running.
+ */
 public final class Parallel {
     private Parallel() {}
 

@@ -10,27 +10,27 @@ public final class Polling {
     private Polling() {}
 
     /** Polls until {@code problem} returns an empty string. */
-    public static void until(String what, Duration limit, Supplier<String> problem) {
-        long end = System.nanoTime() + limit.toNanos();
+    public static void until(String description, Duration timeout, Supplier<String> problem) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             String last = problem.get();
             if (last.isEmpty()) {
                 return;
             }
-            if (System.nanoTime() > end) {
-                throw new FleetException(
-                        "%s: not done after %d s; last problem: %s".formatted(what, limit.toSeconds(), last.strip()));
+            if (System.nanoTime() > deadline) {
+                throw new FleetException("%s: not done after %d s; last problem: %s"
+                        .formatted(description, timeout.toSeconds(), last.strip()));
             }
-            pause(what);
+            pause(description);
         }
     }
 
-    private static void pause(String what) {
+    private static void pause(String description) {
         try {
             Thread.sleep(PAUSE);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new FleetException(what + ": interrupted while waiting", interrupted);
+            throw new FleetException(description + ": interrupted while waiting", interrupted);
         }
     }
 }

@@ -13,7 +13,7 @@ final class SshProbe {
     private SshProbe() {}
 
     /** Returns why an SSH client cannot connect, or an empty string if sshd sends its banner. */
-    static String problem(String address) {
+    static String checkConnection(String address) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, PORT), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -10,23 +10,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A cluster that {@code kubeadm init} and {@code kubeadm join} set up, with stacked etcd.
+ * A cluster with stacked etcd, set up by {@code kubeadm init} and {@code kubeadm join}.
  *
  * @param etcd the Debian release that provides etcd
- * @param members the number of control plane nodes; 0 leaves all nodes unconfigured
+ * @param members the number of control plane nodes, or 0 to leave all nodes unconfigured
  */
 record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int members, JoinSecrets secrets)
         implements ControlPlaneLayout {
     private static final String PKI = "/etc/kubernetes/pki";
     private static final String MANIFESTS = "/etc/kubernetes/manifests";
     private static final String INIT_CONFIGURATION = "/root/kubeadm.yaml";
-    private static final Duration KUBEADM_LIMIT = Duration.ofMinutes(8);
-    private static final Duration READY_LIMIT = Duration.ofMinutes(3);
+    private static final Duration KUBEADM_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
     private static final int NODE_WITHOUT_CRICTL = 2;
 
     @Override
     public String image(Consumer<String> progress) {
-        return FleetImages.ensureStacked(kubernetes, etcd, progress);
+        return FleetImages.ensureStackedImage(kubernetes, etcd, progress);
     }
 
     @Override
@@ -46,31 +46,36 @@ record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int m
             Map<String, NodeFile> files = new HashMap<>();
             files.put(
                     "/etc/cni/net.d/10-pods.conflist",
-                    new NodeFile(KubeadmConfiguration.podNetwork(plan, index), 0644));
+                    new NodeFile(KubeadmConfiguration.renderCniConfig(plan, index), 0644));
             if (index == 0 && members > 0) {
                 files.put(
                         INIT_CONFIGURATION,
-                        new NodeFile(KubeadmConfiguration.init(plan, kubernetes, etcd, secrets), 0600));
+                        new NodeFile(KubeadmConfiguration.renderInitConfig(plan, kubernetes, etcd, secrets), 0600));
             }
-            // The third node has only ctr, so that every test on three nodes covers both clients of the runtime.
-            prepared.add(plan.with(files, index == NODE_WITHOUT_CRICTL ? "rm /usr/bin/crictl\n" : "")
+            // The third node has only ctr, so that every three-node test covers both container runtime clients (crictl
+            // and ctr).
+            prepared.add(plan.withAdditionalSetup(files, index == NODE_WITHOUT_CRICTL ? "rm /usr/bin/crictl\n" : "")
                     .withHosts(endpoints));
         }
         return prepared;
     }
 
-    /** Skips kubeadm's preflight checks, which no container passes, and the add-ons, which have no images here. */
+    /**
+     * Starts the cluster with kubeadm. Skips the preflight checks, which always fail in a container, and the add-ons,
+     * whose images are not available.
+     */
     @Override
     public void start(List<FleetNode> nodes, List<FleetNode> workers, Consumer<String> progress) {
-        Parallel.map(nodes, node -> node.exec("systemctl start containerd").require("containerd on " + node.name()));
+        Parallel.map(
+                nodes, node -> node.exec("systemctl start containerd").requireSuccess("containerd on " + node.name()));
         if (members == 0) {
             return;
         }
         FleetNode first = nodes.getFirst();
         progress.accept("running kubeadm init on " + first.name());
-        kubeadm(first, "init --config " + INIT_CONFIGURATION + " --upload-certs --skip-phases=preflight,addon");
-        // Without the signature, kubeadm join would sleep for 5 s between its attempts.
-        Polling.until("the signature of cluster-info", READY_LIMIT, () -> {
+        runKubeadm(first, "init --config " + INIT_CONFIGURATION + " --upload-certs --skip-phases=preflight,addon");
+        // Wait until cluster-info is signed. Otherwise, kubeadm join would sleep for 5 s between attempts.
+        Polling.until("the signature of cluster-info", READY_TIMEOUT, () -> {
             ExecResult info = KubernetesClient.request(
                     first, "GET", "/api/v1/namespaces/kube-public/configmaps/cluster-info", "");
             return info.stdout().contains("jws-kubeconfig-") ? "" : "not signed yet " + info.stderr();
@@ -83,9 +88,9 @@ record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int m
             }
             return group;
         });
-        awaitHealthy(nodes, READY_LIMIT);
+        awaitHealthy(nodes, READY_TIMEOUT);
         KubernetesClient.kubectl(first, List.of("wait", "--for=condition=Ready", "nodes", "--all", "--timeout=3m"))
-                .require("wait for the nodes to be Ready");
+                .requireSuccess("wait for the nodes to be Ready");
     }
 
     private void join(FleetNode node, boolean controlPlane) {
@@ -93,11 +98,11 @@ record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int m
                 .formatted(KubeadmConfiguration.ENDPOINT_NAME, secrets.token());
         String asControlPlane = " --control-plane --certificate-key %s --apiserver-advertise-address %s"
                 .formatted(secrets.certificateKey(), node.address());
-        kubeadm(node, controlPlane ? join + asControlPlane : join);
+        runKubeadm(node, controlPlane ? join + asControlPlane : join);
     }
 
-    private static void kubeadm(FleetNode node, String arguments) {
-        node.exec(KUBEADM_LIMIT, "kubeadm " + arguments).require("kubeadm on " + node.name());
+    private static void runKubeadm(FleetNode node, String arguments) {
+        node.exec(KUBEADM_TIMEOUT, "kubeadm " + arguments).requireSuccess("kubeadm on " + node.name());
     }
 
     @Override
@@ -106,15 +111,18 @@ record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int m
                 "healthy etcd members, ready API servers, and a running container for every manifest",
                 limit,
                 () -> nodes.stream()
-                        .map(StackedControlPlane::problem)
+                        .map(StackedControlPlane::checkHealth)
                         .filter(problem -> !problem.isEmpty())
                         .findFirst()
                         .orElse(""));
     }
 
-    /** Asks all in one go, because starting a program on a node costs more than what it asks. */
-    private static String problem(FleetNode node) {
-        ExecResult asked = node.exec("""
+    /**
+     * Returns the node's first health problem, or an empty string. All checks run in one script, because starting a
+     * process on a node takes longer than the checks do.
+     */
+    private static String checkHealth(FleetNode node) {
+        ExecResult result = node.exec("""
             cd %1$s
             curl -sS --max-time 5 --fail --cacert etcd/ca.crt --cert etcd/healthcheck-client.crt \\
                 --key etcd/healthcheck-client.key https://127.0.0.1:2379/health >/dev/null || { echo 'etcd'; exit 1; }
@@ -125,13 +133,16 @@ record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int m
                 case $running in *" ${name%%.yaml} "*) ;; *) echo "no container of $name runs"; exit 1 ;; esac
             done
             """.formatted(PKI, node.address(), MANIFESTS));
-        return asked.succeeded() ? "" : node.name() + ": " + asked.stdout() + asked.stderr();
+        return result.succeeded() ? "" : node.name() + ": " + result.stdout() + result.stderr();
     }
 
-    /** Runs the etcdctl of the member's container, because the node has none; in its file system, without its runtime. */
+    /**
+     * Runs the etcdctl binary from the member's container, because the node has none. Uses chroot to bypass the
+     * container runtime.
+     */
     @Override
     public ExecResult etcdctl(FleetNode node, String... arguments) {
-        String quoted = ShellWords.quoted(Stream.concat(
+        String quoted = ShellQuoting.quote(Stream.concat(
                         Stream.of(
                                 "--endpoints=https://127.0.0.1:2379",
                                 "--cacert=" + PKI + "/etcd/ca.crt",
@@ -164,7 +175,7 @@ record StackedControlPlane(KubernetesVersion kubernetes, DebianSuite etcd, int m
     }
 
     private static String read(FleetNode node, String path) {
-        return node.exec("cat " + path).require("read " + path + " on " + node.name());
+        return node.exec("cat " + path).requireSuccess("read " + path + " on " + node.name());
     }
 
     @Override

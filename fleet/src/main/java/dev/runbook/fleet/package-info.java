@@ -1,7 +1,7 @@
 /**
- * Real control planes in containers: systemd, sshd, etcd, and for stacked ones a real kubelet.
+ * Runs real control planes in containers, with systemd, sshd, etcd and, for the stacked topology, a kubelet.
  *
- * <p>The demo and the tests run on these. None of this is used on a real cluster.
+ * <p>Only the demo and the tests use this package. It is never used on a production cluster.
  */
 @NullMarked
 package dev.runbook.fleet;

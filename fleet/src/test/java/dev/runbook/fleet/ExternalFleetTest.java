@@ -23,7 +23,7 @@ class ExternalFleetTest {
 
     @BeforeAll
     void startFleet() {
-        fleet = Fleet.external(DebianSuite.TRIXIE, 3);
+        fleet = Fleet.startExternal(DebianSuite.TRIXIE, 3);
     }
 
     @AfterAll
@@ -32,7 +32,7 @@ class ExternalFleetTest {
     }
 
     @Test
-    void everyMemberServesAWrittenKey() {
+    void readsWrittenKeyFromEveryMember() {
         fleet.put("colour", "two\nlines");
 
         for (FleetNode node : fleet.nodes()) {
@@ -57,19 +57,19 @@ class ExternalFleetTest {
     }
 
     @Test
-    void runsTheVersionOfTheDebianSuite() {
+    void runsEtcdVersionOfDebianRelease() {
         ExecResult version = fleet.nodes().getFirst().exec("etcd --version");
 
-        assertThat(version.require("version")).contains("etcd Version: " + DebianSuite.TRIXIE.etcdVersion());
+        assertThat(version.requireSuccess("version")).contains("etcd Version: " + DebianSuite.TRIXIE.etcdVersion());
     }
 
     @Test
-    void acceptsEachLoginWithCheckedHostKeys() throws IOException, InterruptedException {
+    void acceptsEachLoginWithStrictHostKeyChecking() throws IOException, InterruptedException {
         for (Login login : Login.values()) {
-            assertThat(ssh(fleet.node("etcd2"), login, "id -un")).isEqualTo(login.user() + "\n");
+            assertThat(runSsh(fleet.node("etcd2"), login, "id -un")).isEqualTo(login.user() + "\n");
         }
-        assertThat(ssh(fleet.node("etcd2"), Login.OPS, "sudo -n id -un")).isEqualTo("root\n");
-        assertThat(ssh(
+        assertThat(runSsh(fleet.node("etcd2"), Login.OPS, "sudo -n id -un")).isEqualTo("root\n");
+        assertThat(runSsh(
                         fleet.node("etcd2"),
                         Login.SRE,
                         "echo " + fleet.sudoPassword()
@@ -78,7 +78,7 @@ class ExternalFleetTest {
     }
 
     @Test
-    void keepsAddressAndDataOverAPowerCut() {
+    void keepsAddressAndDataAfterPowerFailure() {
         FleetNode node = fleet.node("etcd3");
         fleet.put("before", "the cut");
 
@@ -92,18 +92,18 @@ class ExternalFleetTest {
     }
 
     @Test
-    void recoversFromAPulledCableAndFromAPartition() {
+    void recoversFromNetworkDisconnectAndPartition() {
         FleetNode node = fleet.node("etcd3");
 
         node.disconnect();
-        assertThat(SshProbe.problem(node.address())).isNotEmpty();
+        assertThat(SshProbe.checkConnection(node.address())).isNotEmpty();
         node.connect();
         fleet.awaitHealthy(Duration.ofSeconds(30));
 
         node.partitionFrom(List.of(fleet.node("etcd1"), fleet.node("etcd2")));
-        assertThat(SshProbe.problem(node.address())).isEmpty();
+        assertThat(SshProbe.checkConnection(node.address())).isEmpty();
         assertThat(fleet.etcdctl(node, "endpoint", "health").succeeded()).isFalse();
-        node.heal();
+        node.healPartition();
         fleet.awaitHealthy(Duration.ofSeconds(30));
     }
 
@@ -111,7 +111,7 @@ class ExternalFleetTest {
     void removesContainersAndFilesOnClose() {
         Path directory;
         List<String> containers;
-        try (Fleet small = Fleet.external(DebianSuite.BOOKWORM, 1)) {
+        try (Fleet small = Fleet.startExternal(DebianSuite.BOOKWORM, 1)) {
             small.put("version", DebianSuite.BOOKWORM.etcdVersion());
             directory = small.directory();
             containers = small.nodes().stream().map(FleetNode::containerId).toList();
@@ -123,15 +123,15 @@ class ExternalFleetTest {
                 .noneMatch(container -> containers.contains(container.getId()));
     }
 
-    private String ssh(FleetNode node, Login login, String command) throws IOException, InterruptedException {
-        Path folder = fleet.directory();
-        Path output = folder.resolve("ssh-output");
+    private String runSsh(FleetNode node, Login login, String command) throws IOException, InterruptedException {
+        Path directory = fleet.directory();
+        Path output = directory.resolve("ssh-output");
         Process ssh = new ProcessBuilder(
                         "ssh",
                         "-i",
-                        folder.resolve("id_ed25519").toString(),
+                        directory.resolve("id_ed25519").toString(),
                         "-o",
-                        "UserKnownHostsFile=" + folder.resolve("known_hosts"),
+                        "UserKnownHostsFile=" + directory.resolve("known_hosts"),
                         "-o",
                         "StrictHostKeyChecking=yes",
                         "-o",

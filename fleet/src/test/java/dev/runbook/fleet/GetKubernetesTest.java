@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code get-kubernetes} against a loopback server with the layout of the official downloads. */
+/** Runs {@code get-kubernetes} against a loopback server that mimics the official Kubernetes download site. */
 @SuppressWarnings("NullAway.Init") // set before every test
 class GetKubernetesTest {
     private static final List<String> BINARIES =
@@ -57,7 +57,7 @@ class GetKubernetesTest {
         });
         server.start();
         installed = directory.resolve("cache/kubernetes-1.33.4/bin");
-        // A PATH of its own hides this machine's micromamba.
+        // Use a separate PATH to hide any locally installed micromamba.
         path = Files.createDirectory(directory.resolve("path"));
         for (String tool : TOOLS) {
             writeScript(tool, "exec /usr/bin/" + tool + " \"$@\"");
@@ -71,7 +71,7 @@ class GetKubernetesTest {
 
     @Test
     void downloadsEveryBinaryOnce() throws IOException, InterruptedException {
-        assertThat(run().require("download")).isEqualTo(installed + "\n");
+        assertThat(run().requireSuccess("download")).isEqualTo(installed + "\n");
         BINARIES.forEach(
                 binary -> assertThat(installed.resolve(binary)).isExecutable().hasContent(binary));
 
@@ -91,14 +91,14 @@ class GetKubernetesTest {
     }
 
     @Test
-    void fallsBackToTheDownloadsWhenMicromambaFails() throws IOException, InterruptedException {
+    void fallsBackToDownloadWhenMicromambaFails() throws IOException, InterruptedException {
         installFailingMicromamba();
 
-        assertThat(run().require("download")).isEqualTo(installed + "\n");
+        assertThat(run().requireSuccess("download")).isEqualTo(installed + "\n");
     }
 
     @Test
-    void namesBothProblemsWhenNoSourceDelivers() throws IOException, InterruptedException {
+    void reportsBothErrorsWhenMicromambaAndDownloadFail() throws IOException, InterruptedException {
         installFailingMicromamba();
         files.clear();
 

@@ -13,35 +13,35 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Checks the fleet itself: its pod network, its stand-in for crictl, and its removal. Run it after a change of the fleet. */
+/** Tests the fleet's pod network, crictl replacement and cleanup. Run this test after changing the fleet code. */
 @Tag("fleet")
 @Tag("kubernetes")
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before every test
 class StackedFleetTest {
-    private static final Duration SOON = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String ETCD_IMAGE = "registry.k8s.io/etcd:3.5.16-0";
 
     private Fleet fleet;
 
     @BeforeAll
     void startFleet() {
-        fleet = Fleet.stacked(3);
+        fleet = Fleet.startStacked(3);
     }
 
     @AfterAll
     void closeFleet() {
-        List<String> volumes = volumes();
+        List<String> volumes = listVolumes();
         assertThat(volumes).hasSize(6);
 
         fleet.close();
 
-        var left = Docker.client().listVolumesCmd().exec().getVolumes();
+        var remaining = Docker.client().listVolumesCmd().exec().getVolumes();
         assertThat(
-                        left == null
+                        remaining == null
                                 ? List.of()
-                                : left.stream()
+                                : remaining.stream()
                                         .map(InspectVolumeResponse::getName)
                                         .toList())
                 .doesNotContainAnyElementsOf(volumes);
@@ -62,15 +62,15 @@ class StackedFleetTest {
                         "--",
                         "/usr/local/bin/etcd",
                         "--listen-metrics-urls=http://0.0.0.0:2381")
-                .require("create the pod");
+                .requireSuccess("create the pod");
         fleet.kubectl("wait", "--for=condition=Ready", "pod/server", "--timeout=2m")
-                .require("wait for the pod");
+                .requireSuccess("wait for the pod");
         String address = fleet.kubectl("get", "pod/server", "-o", "jsonpath={.status.podIP}")
-                .require("read the address");
+                .requireSuccess("read the address");
 
         Polling.until(
                 "an answer from the pod",
-                SOON,
+                TIMEOUT,
                 () -> fleet.node("cp2")
                         .exec("curl -sS -m 3 http://" + address + ":2381/metrics")
                         .stderr());
@@ -80,19 +80,19 @@ class StackedFleetTest {
     void crictlStopsAContainerThatTheKubeletRestarts() {
         FleetNode node = fleet.node("cp2");
         String list = "crictl ps -q --label io.kubernetes.container.name=kube-scheduler";
-        String before = node.exec(list).require("list").strip();
+        String before = node.exec(list).requireSuccess("list").strip();
 
-        node.exec("crictl stop --timeout 10 " + before).require("stop");
+        node.exec("crictl stop --timeout 10 " + before).requireSuccess("stop");
 
-        fleet.awaitHealthy(SOON);
-        assertThat(node.exec(list).require("list")).hasLineCount(1).doesNotContain(before);
+        fleet.awaitHealthy(TIMEOUT);
+        assertThat(node.exec(list).requireSuccess("list")).hasLineCount(1).doesNotContain(before);
     }
 
     @Test
-    void crictlListsAllImagesWhateverTheFilterAndInspectsOne() {
+    void crictlIgnoresImageFilterAndInspectsImage() {
         FleetNode node = fleet.node("cp1");
 
-        assertThat(node.exec("crictl images -q absent").require("list")).hasLineCount(5);
+        assertThat(node.exec("crictl images -q absent").requireSuccess("list")).hasLineCount(5);
         assertThat(node.exec("crictl inspecti " + ETCD_IMAGE).succeeded()).isTrue();
         assertThat(node.exec("crictl inspecti absent").stderr()).contains("no such image");
     }
@@ -106,18 +106,18 @@ class StackedFleetTest {
     }
 
     @Test
-    void recoversFromAPowerCut() {
+    void recoversFromPowerFailure() {
         FleetNode node = fleet.node("cp3");
         fleet.put("before", "the cut");
 
         node.kill();
         node.start();
-        fleet.awaitHealthy(SOON);
+        fleet.awaitHealthy(TIMEOUT);
 
         assertThat(fleet.get(node, "before")).contains("the cut");
     }
 
-    private List<String> volumes() {
+    private List<String> listVolumes() {
         return fleet.nodes().stream()
                 .map(node ->
                         Docker.client().inspectContainerCmd(node.containerId()).exec())

@@ -10,7 +10,7 @@ import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.snapshot.FetchedBackups;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.saved.SavedPlan;
 import java.time.Clock;
 import java.util.concurrent.Callable;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook apply}. */
+/** The {@code runbook apply} command. */
 @Command(
         name = "apply",
         mixinStandardHelpOptions = true,
@@ -54,20 +54,22 @@ public final class ApplyCommand implements Callable<Integer> {
         var clock = Clock.systemUTC();
         var target = options.target();
         var reporting = ReportCollector.of(options, clock, "apply");
-        var store = RunStore.ofEnvironment();
-        var run = new ApplyRun(reporting, clock, store);
-        var settings = new ApplyRun.Settings(confirmation.yes(), timings, true, details.shown(), completeness.strict());
+        var store = RunStore.fromEnvironment();
+        var run = new ApplyWorkflow(reporting, clock, store);
+        var settings = new ApplyWorkflow.Settings(
+                confirmation.assumeYes(), timings, true, details.showDetails(), completeness.strict());
         var connections = nodes.connections();
-        var identity = NewRun.fresh(store, clock);
+        var identity = RunIdentities.create(store, clock);
         var decrypted = new DecryptedFiles(store, clock);
         try (var directory = decrypted.forRun(identity.id())) {
             var backups = new FetchedBackups(
-                    reporting.terminal(), new StoreAccess(keys, connections), directory, downloads.wanted());
+                    reporting.terminal(), new StoreAccess(keys, connections), directory, downloads.isDownloadEnabled());
             return reporting
                     .run(() -> {
-                        var saved = PlanFile.find(target.runbook());
+                        var saved = PlanFile.tryRead(target.runbook());
                         return saved.isPresent()
-                                ? run.apply(unchanged(saved.get()), target.inventories(), connections, settings)
+                                ? run.apply(
+                                        requireNoOverrides(saved.get()), target.inventories(), connections, settings)
                                 : run.apply(target.request().with(backups), identity, connections, settings);
                     })
                     .number();
@@ -76,10 +78,10 @@ public final class ApplyCommand implements Callable<Integer> {
         }
     }
 
-    /** A saved plan is applied as it was confirmed. */
-    private SavedPlan unchanged(SavedPlan saved) throws UsageError {
-        if (options.target().narrows()) {
-            throw new UsageError(
+    /** Rejects options that would alter a saved plan, which must be applied exactly as it was confirmed. */
+    private SavedPlan requireNoOverrides(SavedPlan saved) throws UsageException {
+        if (options.target().hasInputsOrFilters()) {
+            throw new UsageException(
                     "a saved plan has its inputs, hosts and steps already; try -e, --limit, --unreachable and --tags"
                             + " with `runbook plan`");
         }

@@ -1,7 +1,7 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.cli.terminal.ScratchFolder;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.ScratchDirectory;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.execute.PathRelocation;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunState;
@@ -22,13 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides how long decrypted snapshots and keys stay on the controller.
+ * Manages the lifetime of decrypted snapshots and keys on the controller.
  *
- * <p>They outlive their process in two cases: a saved plan refers to them, or an unfinished run still has to send them to a host.
- * Everything else is removed when the process exits, or by the next process if the first one was killed.
+ * <p>The files outlive their process in two cases: a saved plan refers to them, or an unfinished run still has to send
+ * them to a host. All other files are removed when the process exits, or by the next process if the first process was
+ * killed.
  */
 public final class DecryptedFiles {
-    /** How long the files of a saved plan wait for the plan to be applied. */
+    /** How long decrypted files are kept for a saved plan that has not been applied. */
     private static final Duration SAVED_PLAN_LIFETIME = Duration.ofHours(24);
 
     private static final String SAVED_PLAN_MARKER = "saved-plan";
@@ -42,31 +43,38 @@ public final class DecryptedFiles {
         this.clock = clock;
     }
 
-    /** Returns the directory for the files that a run sends to hosts. It is created when the first file is written. */
-    ScratchFolder forRun(String run) {
-        return new ScratchFolder(directoryOf(run), _ -> removeUnneeded(run));
+    /**
+     * Returns the directory for the files that a run sends to hosts. The directory is created when the first file is
+     * written.
+     */
+    ScratchDirectory forRun(String run) {
+        return new ScratchDirectory(directoryOf(run), _ -> removeUnneeded(run));
     }
 
-    /** Creates a scratch directory below any directory, and records where it is so that the next process can find it. */
-    public ScratchFolder createScratchIn(Path parent) throws IOException {
-        if (parent.toAbsolutePath().equals(ScratchFolder.systemDirectory())) {
-            return ScratchFolder.create();
+    /**
+     * Creates a scratch directory under the given parent, and records its location so that a later process can clean it
+     * up.
+     */
+    public ScratchDirectory createScratchIn(Path parent) throws IOException {
+        if (parent.toAbsolutePath().equals(ScratchDirectory.systemDirectory())) {
+            return ScratchDirectory.create();
         }
-        var path = ScratchFolder.newPathIn(parent);
-        var link = store.scratchLinks().resolve(path.getFileName());
-        var folder = new ScratchFolder(path, directory -> {
-            ScratchFolder.delete(directory);
+        var path = ScratchDirectory.newPathIn(parent);
+        var link = store.scratchLinksDirectory().resolve(path.getFileName());
+        var scratch = new ScratchDirectory(path, directory -> {
+            ScratchDirectory.delete(directory);
             Files.deleteIfExists(link);
         });
-        folder.ensureExists();
-        // A container with a read-only root file system has no state directory, and no later process either.
-        if (isWritable(store.scratchLinks())) {
+        scratch.ensureExists();
+        // A container with a read-only root file system has no state directory, and no later process that would clean
+        // up.
+        if (isWritable(store.scratchLinksDirectory())) {
             Files.createDirectories(
-                    store.scratchLinks(),
+                    store.scratchLinksDirectory(),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             Files.createSymbolicLink(link, path);
         }
-        return folder;
+        return scratch;
     }
 
     private static boolean isWritable(Path directory) {
@@ -74,74 +82,78 @@ public final class DecryptedFiles {
         return (Files.exists(directory) || parent == null) ? Files.isWritable(directory) : isWritable(parent);
     }
 
-    /** Keeps the files of a run whose plan was saved, if there are any. */
+    /** Marks the decrypted files of a run, if any, as needed by a saved plan. */
     void keepForSavedPlan(String run) throws IOException {
         if (Files.exists(directoryOf(run))) {
             Files.createFile(directoryOf(run).resolve(SAVED_PLAN_MARKER));
         }
     }
 
-    /** Removes the files that a run no longer needs, unless another part of the program still uses them. Reports the others. */
+    /** Removes the files that a run no longer needs, unless they are still in use. Reports any files that are kept. */
     public void release(String run, Consumer<String> notes) throws IOException {
-        if (Files.exists(directoryOf(run)) && !ScratchFolder.isInUse(directoryOf(run))) {
+        if (Files.exists(directoryOf(run)) && !ScratchDirectory.isInUse(directoryOf(run))) {
             removeUnneeded(run);
             describe(run).ifPresent(notes);
         }
     }
 
-    /** Removes the files of a saved plan that was not applied. Returns whether there were any. */
-    public boolean removeOfSavedPlan(String run) throws IOException {
+    /** Removes the files of a saved plan that was not applied, and returns whether there were any. */
+    public boolean removeSavedPlanFiles(String run) throws IOException {
         boolean saved =
-                run.matches("[a-z0-9-]+") && savedPlanExpiry(run).isPresent() && !Files.exists(store.journalOf(run));
+                run.matches("[a-z0-9-]+") && savedPlanExpiry(run).isPresent() && !Files.exists(store.journalPath(run));
         if (saved) {
-            ScratchFolder.delete(directoryOf(run));
+            ScratchDirectory.delete(directoryOf(run));
         }
         return saved;
     }
 
-    /** Removes what killed processes and expired plans left behind. A failure is reported and does not stop the command. */
+    /**
+     * Removes the files left by killed processes and expired plans. A failure is reported but does not stop the
+     * command.
+     */
     public void removeLeftovers(Consumer<String> notes) {
-        for (var parent : List.of(store.fetchedFolder(), store.scratchLinks(), ScratchFolder.systemDirectory())) {
+        for (var parent :
+                List.of(store.fetchedDirectory(), store.scratchLinksDirectory(), ScratchDirectory.systemDirectory())) {
             for (var path : list(parent)) {
                 try {
                     removeLeftover(path)
                             .ifPresent(removed ->
                                     notes.accept("removed temporary files of an earlier command: " + removed));
-                } catch (IOException | UsageError e) {
+                } catch (IOException | UsageException e) {
                     notes.accept("cannot remove " + path + ", which may hold decrypted files: " + e);
                 }
             }
         }
     }
 
-    private Optional<Path> removeLeftover(Path path) throws IOException, UsageError {
-        if (store.scratchLinks().equals(path.getParent())) {
+    private Optional<Path> removeLeftover(Path path) throws IOException, UsageException {
+        if (store.scratchLinksDirectory().equals(path.getParent())) {
             var target = Files.readSymbolicLink(path);
-            boolean removed = ScratchFolder.removeIfAbandoned(target);
+            boolean removed = ScratchDirectory.removeIfAbandoned(target);
             if (!Files.exists(target)) {
                 Files.deleteIfExists(path);
             }
             return Optional.of(target).filter(_ -> removed);
         }
-        var run = runOf(path);
+        var run = parseRunId(path);
         if (run.isEmpty()) {
-            return ScratchFolder.removeIfAbandoned(path) ? Optional.of(path) : Optional.empty();
+            return ScratchDirectory.removeIfAbandoned(path) ? Optional.of(path) : Optional.empty();
         }
-        // An empty directory may be one that another process is creating.
+        // Skip empty directories, because another process may have just created them.
         if (list(path).isEmpty()
-                || ScratchFolder.isInUse(path)
-                || RunLock.holder(store, run.get()).isPresent()) {
+                || ScratchDirectory.isInUse(path)
+                || RunLock.findHolder(store, run.get()).isPresent()) {
             return Optional.empty();
         }
         removeUnneeded(run.get());
         return Optional.of(path).filter(Files::notExists);
     }
 
-    /** Returns one sentence for each directory that is kept, with the reason and the way to remove it. */
+    /** Returns a message for each retained directory that explains why it is kept and how to remove it. */
     public List<String> describeAll() throws IOException {
         var sentences = new ArrayList<String>();
-        for (var path : list(store.fetchedFolder())) {
-            var run = runOf(path);
+        for (var path : list(store.fetchedDirectory())) {
+            var run = parseRunId(path);
             if (run.isPresent()) {
                 describe(run.get()).ifPresent(sentences::add);
             }
@@ -154,7 +166,7 @@ public final class DecryptedFiles {
             return Optional.empty();
         }
         var kept = "Decrypted files are kept in " + directoryOf(run);
-        if (Files.exists(store.journalOf(run))) {
+        if (Files.exists(store.journalPath(run))) {
             return Optional.of(kept + ", because `runbook resume " + run
                     + "` still has to send them. They are removed when the run ends.");
         }
@@ -166,28 +178,28 @@ public final class DecryptedFiles {
 
     private void removeUnneeded(String run) throws IOException {
         var directory = directoryOf(run);
-        if (!Files.exists(store.journalOf(run))) {
+        if (!Files.exists(store.journalPath(run))) {
             if (savedPlanExpiry(run).filter(clock.instant()::isBefore).isEmpty()) {
-                ScratchFolder.delete(directory);
+                ScratchDirectory.delete(directory);
             }
             return;
         }
-        // A run with a damaged journal can be resumed from the journals on its hosts, and may need any of its files.
-        if (store.isDamaged(run)) {
+        // A run with a corrupt journal can be resumed from the node journals, and may need any of its files.
+        if (store.isJournalCorrupt(run)) {
             return;
         }
-        var state = JournalFile.fold(JournalFile.readRun(store.journalOf(run)));
+        var state = JournalFile.replay(JournalFile.readRun(store.journalPath(run)));
         boolean canContinue = state.phase() != RunState.Phase.ENDED
                 && state.phase() != RunState.Phase.BACKWARD
-                && !NewRun.isSimulated(run);
-        var needed = PathRelocation.toBeSent(state).stream()
+                && !RunIdentities.isSimulated(run);
+        var needed = PathRelocation.findPendingTransfers(state).stream()
                 .map(TransferAction.SendFile::source)
                 .filter(source -> canContinue && source.startsWith(directory))
                 .collect(Collectors.toSet());
         if (needed.isEmpty()) {
-            ScratchFolder.delete(directory);
+            ScratchDirectory.delete(directory);
         } else {
-            ScratchFolder.deleteContents(directory, needed);
+            ScratchDirectory.deleteContents(directory, needed);
         }
     }
 
@@ -198,21 +210,25 @@ public final class DecryptedFiles {
                 : Optional.empty();
     }
 
-    /** The directory is chosen before it is known whether the hosts are simulated. */
+    /**
+     * Returns a run's directory. The name omits the simulation suffix, because the directory is chosen before the hosts
+     * are known to be simulated.
+     */
     private Path directoryOf(String run) {
-        return store.fetchedFolder().resolve(RUN_PREFIX + NewRun.withoutSimulatedMark(run));
+        return store.fetchedDirectory().resolve(RUN_PREFIX + RunIdentities.stripSimulatedSuffix(run));
     }
 
-    private Optional<String> runOf(Path path) {
+    private Optional<String> parseRunId(Path path) {
         return Optional.of(String.valueOf(path.getFileName()))
-                .filter(name -> store.fetchedFolder().equals(path.getParent()) && name.startsWith(RUN_PREFIX))
+                .filter(name -> store.fetchedDirectory().equals(path.getParent()) && name.startsWith(RUN_PREFIX))
                 .map(name -> name.substring(RUN_PREFIX.length()));
     }
 
-    /** Returns no entries for a directory that is missing or cannot be read. */
+    /** Lists a directory. Returns an empty list if the directory is missing or unreadable. */
     private static List<Path> list(Path directory) {
         var names = directory.toFile().list();
-        // Skips names that the character set of this process may not represent. Our own names are ASCII.
+        // Skip names that the process's character set may be unable to represent. The names that runbook creates are
+        // ASCII.
         return names == null
                 ? List.of()
                 : Stream.of(names)

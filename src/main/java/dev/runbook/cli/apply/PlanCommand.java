@@ -14,8 +14,8 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HtmlPage;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.load.Request;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.load.LoadRequest;
 import dev.runbook.load.SourceRunbook;
 import dev.runbook.report.line.InvocationLine;
 import dev.runbook.report.line.LineVocabulary;
@@ -33,11 +33,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook plan}. */
+/** The {@code runbook plan} command. */
 @Command(
         name = "plan",
         mixinStandardHelpOptions = true,
-        subcommands = PlanCommand.Show.class,
+        subcommands = PlanCommand.ShowPlanCommand.class,
         description = "Checks every host and shows what apply would do, flag by flag; changes nothing.")
 public final class PlanCommand implements Callable<Integer> {
     @Mixin
@@ -82,14 +82,14 @@ public final class PlanCommand implements Callable<Integer> {
         return reporting.run(() -> plan(reporting, clock)).number();
     }
 
-    private ExitCode plan(ReportCollector reporting, Clock clock) throws UsageError, IOException {
+    private ExitCode plan(ReportCollector reporting, Clock clock) throws UsageException, IOException {
         var terminal = reporting.terminal();
-        var store = RunStore.ofEnvironment();
-        var run = NewRun.fresh(store, clock);
+        var store = RunStore.fromEnvironment();
+        var run = RunIdentities.create(store, clock);
         var decrypted = new DecryptedFiles(store, clock);
         try (var directory = decrypted.forRun(run.id())) {
             var backups = new FetchedBackups(
-                    terminal, new StoreAccess(keys, nodes.connections()), directory, downloads.wanted());
+                    terminal, new StoreAccess(keys, nodes.connections()), directory, downloads.isDownloadEnabled());
             var code = plan(
                     reporting, clock, store, run, options.target().request().with(backups));
             if (file != null && (code == ExitCode.DONE || code == ExitCode.CHANGES)) {
@@ -101,37 +101,37 @@ public final class PlanCommand implements Callable<Integer> {
         }
     }
 
-    private ExitCode plan(ReportCollector reporting, Clock clock, RunStore store, RunIdentity run, Request request)
-            throws UsageError {
+    private ExitCode plan(ReportCollector reporting, Clock clock, RunStore store, RunIdentity run, LoadRequest request)
+            throws UsageException {
         var terminal = reporting.terminal();
-        return switch (new PlanPreparation(reporting, clock, HostNodes::open, completeness.strict())
+        return switch (new PlanPreparer(reporting, clock, HostNodes::open, completeness.strict())
                 .prepare(request, nodes.connections(), run)) {
-            case PlanPreparation.Result.Stopped(var code) -> code;
-            case PlanPreparation.Result.Lacking(var source, var written, var problems) ->
+            case PlanPreparer.Result.Stopped(var code) -> code;
+            case PlanPreparer.Result.MissingInput(var source, var written, var problems) ->
                 request.runbook().equals(options.runbook())
-                        ? planSource(reporting, clock, store, source, written)
-                        : PlanPreparation.refused(reporting, problems);
-            case PlanPreparation.Result.Ready ready -> {
+                        ? planPrerequisite(reporting, clock, store, source, written)
+                        : PlanPreparer.rejectInput(reporting, problems);
+            case PlanPreparer.Result.Ready ready -> {
                 try (var _ = ready.fleet()) {
                     var impact = new RestoreImpact(ready);
-                    impact.begin(terminal, html != null || file != null || reporting.writesPages());
-                    var outage = PlannedOutage.of(ready.plan(), store);
-                    terminal.plan(
+                    impact.startComparison(terminal, html != null || file != null || reporting.writesPages());
+                    var outage = DowntimeEstimate.of(ready.plan(), store);
+                    terminal.printPlan(
                             ready.plan(),
                             () -> {
                                 outage.show(terminal);
-                                impact.show(terminal, details.shown());
+                                impact.show(terminal, details.showDetails());
                             },
-                            details.shown());
+                            details.showDetails());
                     terminal.line("Nothing was changed.");
                     var context = new PlanPage.Context(
                             ready.call(),
                             outage.forecast(),
-                            impact.shown(),
+                            impact.detailLines(),
                             Optional.ofNullable(file).map(Path::toString));
-                    reporting.context(context);
+                    reporting.setPlanPageContext(context);
                     if (html != null) {
-                        HtmlPage.write(terminal, html, PlanPage.of(ready.plan(), context));
+                        HtmlPage.write(terminal, html, PlanPage.render(ready.plan(), context));
                     }
                     if (file != null) {
                         save(
@@ -141,25 +141,28 @@ public final class PlanCommand implements Callable<Integer> {
                                         ready.plan(),
                                         ready.call(),
                                         ready.inventory().get(),
-                                        impact.shown()));
+                                        impact.detailLines()));
                     }
-                    boolean pending = detailedExitCode && ready.plan().changes();
+                    boolean pending = detailedExitCode && ready.plan().hasChanges();
                     yield pending ? ExitCode.CHANGES : ExitCode.DONE;
                 }
             }
         };
     }
 
-    /** What needs the file can only be planned once it is there. */
-    private ExitCode planSource(
+    /**
+     * Plans the prerequisite runbook that creates a missing input file. The main runbook can be planned only after the
+     * file exists.
+     */
+    private ExitCode planPrerequisite(
             ReportCollector reporting, Clock clock, RunStore store, SourceRunbook source, Path target)
-            throws UsageError {
+            throws UsageException {
         var name = source.input().name();
         if (file != null) {
-            throw new UsageError("no plan to be saved without a " + name + "; try `runbook apply "
+            throw new UsageException("no plan to be saved without a " + name + "; try `runbook apply "
                     + source.request().runbook() + " -i INVENTORY -e to=FILE`, then this with -e " + name + "=FILE");
         }
-        var code = plan(reporting, clock, store, NewRun.fresh(store, clock), source.writing(target));
+        var code = plan(reporting, clock, store, RunIdentities.create(store, clock), source.requestForOutput(target));
         if (code == ExitCode.DONE || code == ExitCode.CHANGES) {
             reporting
                     .terminal()
@@ -170,16 +173,16 @@ public final class PlanCommand implements Callable<Integer> {
         return code;
     }
 
-    private static void save(Terminal terminal, Path file, SavedPlan saved) throws UsageError {
+    private static void save(Terminal terminal, Path file, SavedPlan saved) throws UsageException {
         PlanFile.write(file, saved);
         terminal.emit(new InvocationLine.Written(file.toString(), LineVocabulary.Content.PLAN));
         terminal.line("Saved as " + file + ". Keep it private, because it has the contents of files.");
         terminal.line("  next: runbook apply " + file);
     }
 
-    /** {@code runbook plan show FILE}. */
+    /** The {@code runbook plan show FILE} command. */
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows a saved plan; connects to no host.")
-    static final class Show implements Callable<Integer> {
+    static final class ShowPlanCommand implements Callable<Integer> {
         @Parameters(paramLabel = "FILE", description = "A plan that `runbook plan -o` saved.")
         Path file = Path.of("");
 
@@ -197,24 +200,24 @@ public final class PlanCommand implements Callable<Integer> {
         DetailOptions details = new DetailOptions();
 
         @Override
-        public Integer call() throws UsageError {
-            var terminal = Terminal.ofProcess(output);
+        public Integer call() throws UsageException {
+            var terminal = Terminal.forCurrentProcess(output);
             var saved = PlanFile.read(file);
-            var outage = PlannedOutage.of(saved.plan(), RunStore.ofEnvironment());
+            var outage = DowntimeEstimate.of(saved.plan(), RunStore.fromEnvironment());
             if (html != null) {
                 var context = new PlanPage.Context(
                         saved.call(), outage.forecast(), saved.impact(), Optional.of(file.toString()));
-                HtmlPage.write(terminal, html, PlanPage.of(saved.plan(), context));
+                HtmlPage.write(terminal, html, PlanPage.render(saved.plan(), context));
                 return ExitCode.DONE.number();
             }
-            terminal.problems(saved.plan().warnings());
-            terminal.plan(
+            terminal.printProblems(saved.plan().warnings());
+            terminal.printPlan(
                     saved.plan(),
                     () -> {
                         outage.show(terminal);
                         terminal.lines(saved.impact());
                     },
-                    details.shown());
+                    details.showDetails());
             terminal.line("Made " + saved.plan().run().planned() + " from "
                     + saved.call().runbookFile() + ".");
             return ExitCode.DONE.number();

@@ -1,12 +1,12 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.cli.snapshot.AftercareText;
+import dev.runbook.cli.snapshot.ConsequenceText;
 import dev.runbook.cli.snapshot.DiffView;
-import dev.runbook.cli.terminal.SoFar;
+import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.aftercare.Consequence;
 import dev.runbook.etcd.aftercare.ConsequenceFinder;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.DiffCounts;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.NodeSet;
@@ -21,55 +21,61 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What a restore would delete, restore and revert, shown before the confirmation. A failure here is shown and blocks nothing. */
+/**
+ * Shows, before confirmation, which objects a restore would delete, restore and revert. A failure to compute the impact
+ * is reported but does not block the run.
+ */
 final class RestoreImpact {
-    private final PlanPreparation.Result.Ready ready;
-    private final LongAdder read = new LongAdder();
+    private final PlanPreparer.Result.Ready ready;
+    private final LongAdder readProgress = new LongAdder();
     private Map<Consequence, List<String>> consequences = Map.of();
-    private Supplier<List<String>> reading = List::of;
+    private Supplier<List<String>> pendingComparison = List::of;
     private List<String> lines = List.of();
     private Optional<List<String>> overview = Optional.empty();
 
-    RestoreImpact(PlanPreparation.Result.Ready ready) {
+    RestoreImpact(PlanPreparer.Result.Ready ready) {
         this.ready = ready;
     }
 
-    /** Reminds of what is left to do, once the restore is done. Nothing where it was not shown before. */
-    void remind(Terminal terminal) {
+    /**
+     * Prints the remaining post-restore tasks after a restore. Prints nothing if the impact was not computed earlier.
+     */
+    void printFollowUpTasks(Terminal terminal) {
         if (!terminal.json()) {
-            terminal.lines(AftercareText.lines(consequences));
+            terminal.lines(ConsequenceText.lines(consequences));
         }
     }
 
     /**
-     * Begins to compare, which takes a member seconds for each gigabyte, while the plan is printed. Programs run {@code runbook snapshot diff --live
-     * --json} instead.
+     * Starts the comparison in the background while the plan is printed, because a member needs seconds per gigabyte.
+     * Scripts should use {@code runbook snapshot diff --live --json} instead.
      *
-     * @param written whether a page or a saved plan contains it, so that it is needed with --json, too
+     * @param includedInReport whether the result goes into an HTML page or a saved plan, and is therefore needed even
+     *     with --json
      */
-    void begin(Terminal terminal, boolean written) {
-        if (written || !terminal.json()) {
-            reading = NodeSet.begin(this::lines);
+    void startComparison(Terminal terminal, boolean includedInReport) {
+        if (includedInReport || !terminal.json()) {
+            pendingComparison = NodeSet.startAsync(this::compareWithCluster);
         }
     }
 
-    /** Shows it to the operator. */
+    /** Waits for the comparison and prints the result. */
     void show(Terminal terminal, boolean details) {
-        try (var _ = SoFar.comparing(terminal, read)) {
-            lines = reading.get();
+        try (var _ = ProgressTicker.startForComparison(terminal, readProgress)) {
+            lines = pendingComparison.get();
         }
         if (!terminal.json()) {
             terminal.lines(details ? lines : overview.orElse(lines));
         }
     }
 
-    /** With all details, for pages and saved plans. */
-    List<String> shown() {
+    /** Returns the full details of the impact, for HTML pages and saved plans. */
+    List<String> detailLines() {
         return lines;
     }
 
-    /** Empty for a runbook that restores no snapshot. */
-    private Optional<Path> sent() {
+    /** Returns the snapshot that the plan restores, or empty if the runbook restores no snapshot. */
+    private Optional<Path> findRestoredSnapshot() {
         return ready.plan().steps().stream()
                 .filter(step -> step.type().equals("restore"))
                 .flatMap(step -> step.hosts().values().stream())
@@ -79,11 +85,11 @@ final class RestoreImpact {
                 .findFirst();
     }
 
-    private List<String> lines() {
-        if (sent().isEmpty()) {
+    private List<String> compareWithCluster() {
+        if (findRestoredSnapshot().isEmpty()) {
             return List.of();
         }
-        var snapshot = sent().orElseThrow();
+        var snapshot = findRestoredSnapshot().orElseThrow();
         if (!Files.exists(snapshot)) {
             return List.of(
                     "The snapshot is not on this machine, so the effect of a restore on current objects is unknown.");
@@ -92,29 +98,29 @@ final class RestoreImpact {
         var lines = new ArrayList<String>();
         try {
             var view = ready.snapshots().keys(snapshot);
-            lines.add(DiffView.age(view, snapshot.toString()));
-            var aftercare = new ConsequenceFinder(view);
-            switch (LiveDiff.count(ready.fleet(), ready.plan().facts(), view, read, change -> {
+            lines.add(DiffView.describeAge(view, snapshot.toString()));
+            var finder = new ConsequenceFinder(view);
+            switch (LiveDiff.count(ready.fleet(), ready.plan().facts(), view, readProgress, change -> {
                 counts.accept(change);
-                aftercare.accept(change);
+                finder.accept(change);
             })) {
                 case LiveDiff.Result.Compared(var host, var revision, var mirrorPods) -> {
-                    consequences = aftercare.consequences(mirrorPods::contains);
+                    consequences = finder.consequences(mirrorPods::contains);
                     overview = Optional.of(
-                            Stream.of(lines, DiffView.overview(counts), AftercareText.overview(consequences))
+                            Stream.of(lines, DiffView.overview(counts), ConsequenceText.overview(consequences))
                                     .flatMap(List::stream)
                                     .toList());
                     lines.addAll(DiffView.lines(counts));
-                    lines.addAll(AftercareText.lines(consequences));
+                    lines.addAll(ConsequenceText.lines(consequences));
                     lines.add("Compared with " + host + " at revision " + revision + "; `runbook snapshot diff "
                             + snapshot + " --live -i INVENTORY` lists the objects.");
                 }
-                case LiveDiff.Result.NoMemberAnswers none ->
+                case LiveDiff.Result.NoReachableMember none ->
                     lines.add("No member answers, so the effect of a restore on current objects is unknown.");
-                case LiveDiff.Result.Lost(var host, var reason) ->
+                case LiveDiff.Result.ConnectionLost(var host, var reason) ->
                     lines.add("The effect of a restore on current objects is unknown: " + host + ": " + reason);
             }
-        } catch (BadSnapshot bad) {
+        } catch (InvalidSnapshotException bad) {
             lines.add("The effect of a restore on current objects is unknown: " + bad.getMessage());
         }
         return lines;

@@ -2,7 +2,7 @@ package dev.runbook.cli.apply;
 
 import dev.runbook.cli.terminal.ControllerName;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.execute.Interrupt;
 import dev.runbook.execute.RunOutcome;
 import java.io.IOException;
@@ -19,141 +19,150 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The right of one process to carry a run out from this machine: a lock of the operating system on a file in the run's
- * folder, which ends with the process. A second file says who has it, a third one asks that process to stop.
+ * A lock that lets only one process on the controller execute a run. It is an operating system lock on a file in the
+ * run's directory, so it is released when the process exits. A second file identifies the holder, and a third file asks
+ * the holder to stop.
  */
 public final class RunLock implements AutoCloseable {
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** Another process may only be looking whether the lock is free. */
-    private static final Duration GLANCE = Duration.ofSeconds(1);
+    /** How long to wait for the lock, because another process may hold it briefly just to check whether it is free. */
+    private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Closing a second channel of the same file would free the lock of the first one, so no second one is opened. */
-    private static final Set<Path> OWN = ConcurrentHashMap.newKeySet();
+    /**
+     * The run directories that this process has locked. A lock file is never opened twice, because closing the second
+     * channel would release the first channel's lock.
+     */
+    private static final Set<Path> HELD_BY_THIS_PROCESS = ConcurrentHashMap.newKeySet();
 
     private final FileChannel channel;
-    private final Path folder;
+    private final Path directory;
     private volatile boolean open = true;
-    private volatile Optional<String> askedBy = Optional.empty();
+    private volatile Optional<String> stopRequestedBy = Optional.empty();
 
-    private RunLock(FileChannel channel, Path folder) {
+    private RunLock(FileChannel channel, Path directory) {
         this.channel = channel;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
-     * Takes the lock of a run whose folder is there.
+     * Acquires the lock of a run whose directory exists.
      *
-     * @return empty when another process has it
+     * @return the lock, or empty if another process holds the lock
      */
-    public static Optional<RunLock> take(RunStore store, String run, Clock clock) throws UsageError, IOException {
-        return take(store.folderOf(run), clock, GLANCE);
+    public static Optional<RunLock> tryAcquire(RunStore store, String run, Clock clock)
+            throws UsageException, IOException {
+        return tryAcquire(store.runDirectory(run), clock, ACQUIRE_TIMEOUT);
     }
 
-    private static Optional<RunLock> take(Path folder, Clock clock, Duration patience) throws UsageError, IOException {
-        if (!OWN.add(folder)) {
+    private static Optional<RunLock> tryAcquire(Path directory, Clock clock, Duration timeout)
+            throws UsageException, IOException {
+        if (!HELD_BY_THIS_PROCESS.add(directory)) {
             return Optional.empty();
         }
-        var channel = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        var until = System.nanoTime() + patience.toNanos();
-        while (!locked(channel, folder)) {
-            if (System.nanoTime() > until) {
+        var channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        var deadline = System.nanoTime() + timeout.toNanos();
+        while (!tryLock(channel, directory)) {
+            if (System.nanoTime() > deadline) {
                 channel.close();
-                OWN.remove(folder);
+                HELD_BY_THIS_PROCESS.remove(directory);
                 return Optional.empty();
             }
             pause();
         }
-        var lock = new RunLock(channel, folder);
-        Files.deleteIfExists(folder.resolve("stop"));
-        write(folder.resolve("controller"), ControllerName.owner() + " since " + clock.instant());
+        var lock = new RunLock(channel, directory);
+        Files.deleteIfExists(directory.resolve("stop"));
+        write(directory.resolve("controller"), ControllerName.owner() + " since " + clock.instant());
         return Optional.of(lock);
     }
 
-    private static boolean locked(FileChannel channel, Path folder) throws UsageError {
+    private static boolean tryLock(FileChannel channel, Path directory) throws UsageException {
         try {
             return channel.tryLock() != null;
         } catch (IOException e) {
-            throw new UsageError("the run's folder " + folder + " cannot be locked: " + e.getMessage()
+            throw new UsageException("the run's folder " + directory + " cannot be locked: " + e.getMessage()
                     + "; set RUNBOOK_STATE to a folder on a file system with locks, such as one of a local disk");
         }
     }
 
-    /** The process that has the run's lock, and since when; empty when none has it. */
-    public static Optional<String> holder(RunStore store, String run) throws UsageError, IOException {
-        var folder = store.folderOf(run);
-        if (OWN.contains(folder)) {
-            return Optional.of(named(folder));
+    /** Returns which process holds a run's lock and since when, or empty if the lock is free. */
+    public static Optional<String> findHolder(RunStore store, String run) throws UsageException, IOException {
+        var directory = store.runDirectory(run);
+        if (HELD_BY_THIS_PROCESS.contains(directory)) {
+            return Optional.of(readHolder(directory));
         }
-        if (!Files.exists(folder.resolve("lock"))) {
+        if (!Files.exists(directory.resolve("lock"))) {
             return Optional.empty();
         }
-        try (var channel = FileChannel.open(folder.resolve("lock"), StandardOpenOption.WRITE)) {
-            return locked(channel, folder) ? Optional.empty() : Optional.of(named(folder));
+        try (var channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.WRITE)) {
+            return tryLock(channel, directory) ? Optional.empty() : Optional.of(readHolder(directory));
         }
     }
 
-    private static String named(Path folder) throws IOException {
+    private static String readHolder(Path directory) throws IOException {
         try {
-            return Files.readString(folder.resolve("controller")).strip();
+            return Files.readString(directory.resolve("controller")).strip();
         } catch (NoSuchFileException e) {
             return "another process";
         }
     }
 
     /**
-     * Asks the process that has the lock to stop where it is, and takes the lock once it has.
+     * Asks the current holder to stop immediately, and acquires the lock once the holder has stopped.
      *
-     * @return empty when it has not stopped in time
+     * @return the lock, or empty if the holder did not stop in time
      */
-    public static Optional<RunLock> takeOver(RunStore store, String run, Clock clock, Duration patience)
-            throws UsageError, IOException {
-        var folder = store.folderOf(run);
-        write(folder.resolve("stop"), ControllerName.owner());
-        return take(folder, clock, patience);
+    public static Optional<RunLock> takeOver(RunStore store, String run, Clock clock, Duration timeout)
+            throws UsageException, IOException {
+        var directory = store.runDirectory(run);
+        write(directory.resolve("stop"), ControllerName.owner());
+        return tryAcquire(directory, clock, timeout);
     }
 
-    /** Stops the run at once when another process asks for it. */
-    public void watch(Interrupt interrupt, Terminal terminal) {
+    /** Starts a thread that stops the run immediately when another process requests a takeover. */
+    public void watchForStopRequest(Interrupt interrupt, Terminal terminal) {
         Thread.ofPlatform().daemon().name("stop-requests").start(() -> {
-            while (open && askedBy.isEmpty()) {
+            while (open && stopRequestedBy.isEmpty()) {
                 try {
-                    if (Files.exists(folder.resolve("stop"))) {
-                        var by = Files.readString(folder.resolve("stop")).strip();
-                        askedBy = Optional.of(by);
-                        terminal.note("Stopping at once: " + by + " takes this run over.");
-                        interrupt.ask(Interrupt.Request.STOP_NOW);
+                    if (Files.exists(directory.resolve("stop"))) {
+                        var requester =
+                                Files.readString(directory.resolve("stop")).strip();
+                        stopRequestedBy = Optional.of(requester);
+                        terminal.note("Stopping at once: " + requester + " takes this run over.");
+                        interrupt.requestStop(Interrupt.Request.STOP_NOW);
                     }
                 } catch (IOException e) {
-                    // It may be replaced right now, and is looked for again.
-                    askedBy = Optional.empty();
+                    // The stop file may be in the middle of being replaced, so check again on the next poll.
+                    stopRequestedBy = Optional.empty();
                 }
                 pause();
             }
         });
     }
 
-    /** A run that was stopped for another process is that one's now. */
-    public RunOutcome handedOver(RunOutcome outcome) {
-        return outcome instanceof RunOutcome.Interrupted && askedBy.isPresent()
-                ? new RunOutcome.TakenOver("It was asked to stop by " + askedBy.get() + ", which takes the run over.")
+    /** Converts an interrupted outcome to a takeover if another process requested the stop. */
+    public RunOutcome adjustForTakeover(RunOutcome outcome) {
+        return outcome instanceof RunOutcome.Interrupted && stopRequestedBy.isPresent()
+                ? new RunOutcome.TakenOver(
+                        "It was asked to stop by " + stopRequestedBy.get() + ", which takes the run over.")
                 : outcome;
     }
 
-    /** Another process took the lock between two looks at it. */
-    public static UsageError held(String run) {
-        return new UsageError("another process has just begun to carry out run " + run + "; `runbook runs` names it");
+    /** Returns the error for the case that another process acquired the lock just after it was found to be free. */
+    public static UsageException alreadyHeldError(String run) {
+        return new UsageException(
+                "another process has just begun to carry out run " + run + "; `runbook runs` names it");
     }
 
     private static void write(Path file, String text) throws IOException {
-        var part = file.resolveSibling(file.getFileName() + ".part");
-        Files.writeString(part, text + "\n");
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        var tempFile = file.resolveSibling(file.getFileName() + ".part");
+        Files.writeString(tempFile, text + "\n");
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private static void pause() {
         try {
-            Thread.sleep(LOOK);
+            Thread.sleep(POLL_INTERVAL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while a run's lock was awaited", e);
@@ -163,8 +172,8 @@ public final class RunLock implements AutoCloseable {
     @Override
     public void close() throws IOException {
         open = false;
-        Files.deleteIfExists(folder.resolve("controller"));
+        Files.deleteIfExists(directory.resolve("controller"));
         channel.close();
-        OWN.remove(folder);
+        HELD_BY_THIS_PROCESS.remove(directory);
     }
 }

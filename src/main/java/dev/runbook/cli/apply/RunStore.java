@@ -1,6 +1,6 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.journal.RunState;
@@ -17,21 +17,24 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The local folder with the journal and the retained artifacts of every run. */
+/** The directory on the controller that holds the journal and the retained artifacts of every run. */
 public final class RunStore {
     private static final String SUPERSEDED = "superseded";
 
-    private final Path folder;
+    private final Path directory;
 
-    private RunStore(Path folder) {
-        this.folder = folder;
+    private RunStore(Path directory) {
+        this.directory = directory;
     }
 
-    /** The folder RUNBOOK_STATE, else the state folder of the XDG base directory specification. */
-    public static RunStore ofEnvironment() {
-        var own = System.getenv("RUNBOOK_STATE");
-        if (own != null && !own.isEmpty()) {
-            return new RunStore(Path.of(own).toAbsolutePath());
+    /**
+     * Returns the store in the RUNBOOK_STATE directory if that variable is set, and otherwise in the XDG state
+     * directory.
+     */
+    public static RunStore fromEnvironment() {
+        var configured = System.getenv("RUNBOOK_STATE");
+        if (configured != null && !configured.isEmpty()) {
+            return new RunStore(Path.of(configured).toAbsolutePath());
         }
         var xdg = System.getenv("XDG_STATE_HOME");
         var state = xdg == null || xdg.isEmpty()
@@ -40,98 +43,104 @@ public final class RunStore {
         return new RunStore(state.resolve("runbook").toAbsolutePath());
     }
 
-    /** A store in another folder. */
-    public static RunStore at(Path folder) {
-        return new RunStore(folder.toAbsolutePath());
+    /** Returns the store in the given directory. */
+    public static RunStore at(Path directory) {
+        return new RunStore(directory.toAbsolutePath());
     }
 
-    /** Where looks at Secrets are noted, and objects that a page undeleted. */
+    /** Returns the log file that records which Secrets were viewed and which objects were undeleted in the browser. */
     public Path browseLog() {
-        return folder.resolve("browse.log");
+        return directory.resolve("browse.log");
     }
 
     /** Returns the directory in which runs keep the decrypted snapshots and keys that they send to hosts. */
-    Path fetchedFolder() {
-        return folder.resolve("fetched");
+    Path fetchedDirectory() {
+        return directory.resolve("fetched");
     }
 
     /** Returns the directory with links to the scratch directories that are in use. */
-    Path scratchLinks() {
-        return folder.resolve("scratch");
+    Path scratchLinksDirectory() {
+        return directory.resolve("scratch");
     }
 
-    public Path folderOf(String run) {
-        return folder.resolve("runs").resolve(run);
+    public Path runDirectory(String run) {
+        return directory.resolve("runs").resolve(run);
     }
 
-    public Path journalOf(String run) {
-        return folderOf(run).resolve("journal.jsonl");
+    public Path journalPath(String run) {
+        return runDirectory(run).resolve("journal.jsonl");
     }
 
-    /** What {@link PlannedOutage} needs of the journal of a run that has succeeded. */
-    Path outageOf(String run) {
-        return folderOf(run).resolve("journal.outage");
+    /** Returns the file that caches a successful run's measured downtime for {@link DowntimeEstimate}. */
+    Path downtimePath(String run) {
+        return runDirectory(run).resolve("journal.outage");
     }
 
     /**
-     * Creates the run's folders, readable by this user only, because snapshots hold every secret of a cluster. A run begins
-     * once, even if two processes try at the same time.
+     * Creates a run's directories with access for the current user only, because snapshots contain every secret of a
+     * cluster. A run can start only once, even if two processes try at the same time.
      */
-    void create(RunIdentity run) throws UsageError, IOException {
-        var ours = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-        Files.createDirectories(folder.resolve("runs"), ours);
+    void create(RunIdentity run) throws UsageException, IOException {
+        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+        Files.createDirectories(directory.resolve("runs"), ownerOnly);
         try {
-            Files.createDirectory(folderOf(run.id()), ours);
+            Files.createDirectory(runDirectory(run.id()), ownerOnly);
         } catch (FileAlreadyExistsException e) {
-            throw new UsageError("run " + run.id() + " has already begun, and a plan is applied only once; plan again");
+            throw new UsageException(
+                    "run " + run.id() + " has already begun, and a plan is applied only once; plan again");
         }
-        // A saved plan may have been made with another state folder.
-        Files.createDirectories(run.artifacts(), ours);
+        // A saved plan may have been created with a different state directory.
+        Files.createDirectories(run.artifacts(), ownerOnly);
     }
 
-    /** Creates the folder of a run that began on another machine, or lost its journal here; it may already exist. */
+    /**
+     * Creates the directory for a run that started on another machine or whose local journal was lost. The directory
+     * may already exist.
+     */
     public void createForTakeover(String run) throws IOException {
         Files.createDirectories(
-                folderOf(run), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                runDirectory(run), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /** Runs with a journal, newest first. */
-    public List<String> runs() throws IOException {
-        var runs = folder.resolve("runs");
+    /** Returns the IDs of the runs that have a journal, newest first. */
+    public List<String> listRuns() throws IOException {
+        var runs = directory.resolve("runs");
         if (!Files.isDirectory(runs)) {
             return List.of();
         }
-        try (Stream<Path> folders = Files.list(runs)) {
-            return folders.map(path -> path.getFileName().toString())
-                    .filter(run -> Files.exists(journalOf(run)))
+        try (Stream<Path> directories = Files.list(runs)) {
+            return directories
+                    .map(path -> path.getFileName().toString())
+                    .filter(run -> Files.exists(journalPath(run)))
                     .sorted(java.util.Comparator.reverseOrder())
                     .toList();
         }
     }
 
     /**
-     * The journal of a run; empty when none is here.
+     * Reads the journal of a run. Returns empty if there is no local journal.
      *
-     * @throws UsageError when the journal is damaged or has another format; the message says which and what to do
+     * @throws UsageException if the journal is corrupt or has an unsupported format. The message gives the cause and a
+     *     hint.
      */
-    public Optional<List<RunEvent>> events(String run) throws UsageError {
-        if (!Files.exists(journalOf(run))) {
+    public Optional<List<RunEvent>> readEvents(String run) throws UsageException {
+        if (!Files.exists(journalPath(run))) {
             return Optional.empty();
         }
         try {
-            return Optional.of(JournalFile.readRun(journalOf(run)));
+            return Optional.of(JournalFile.readRun(journalPath(run)));
         } catch (IOException e) {
-            var next = afterDamage(run);
-            throw new UsageError("the journal of run " + run + " cannot be read: " + e.getMessage()
-                    + (next.isEmpty() ? "" : "; " + next));
+            var hint = corruptJournalHint(run);
+            throw new UsageException("the journal of run " + run + " cannot be read: " + e.getMessage()
+                    + (hint.isEmpty() ? "" : "; " + hint));
         }
     }
 
-    /** Whether a journal is here that cannot be read whole. */
-    public boolean isDamaged(String run) {
+    /** Returns whether a run has a local journal that cannot be read completely. */
+    public boolean isJournalCorrupt(String run) {
         try {
-            if (Files.exists(journalOf(run))) {
-                JournalFile.readRun(journalOf(run));
+            if (Files.exists(journalPath(run))) {
+                JournalFile.readRun(journalPath(run));
             }
             return false;
         } catch (IOException e) {
@@ -139,38 +148,45 @@ public final class RunStore {
         }
     }
 
-    /** The events of a damaged journal before its damage. */
-    public List<RunEvent> beforeDamage(String run) {
+    /** Returns the events of a corrupt journal up to the point of corruption. */
+    public List<RunEvent> readEventsBeforeCorruption(String run) {
         try {
-            var events = JournalFile.readable(journalOf(run));
-            JournalFile.fold(events);
+            var events = JournalFile.readIntactEvents(journalPath(run));
+            JournalFile.replay(events);
             return events;
         } catch (IOException | RuntimeException e) {
             return List.of();
         }
     }
 
-    /** What the operator can do with a damaged journal: the hosts have one of their own. Empty for a journal of another format. */
-    public String afterDamage(String run) {
-        return beforeDamage(run).stream()
+    /**
+     * Returns a hint for recovering a run with a corrupt journal from the node journals. Returns an empty string for a
+     * journal in an unsupported format.
+     */
+    public String corruptJournalHint(String run) {
+        return readEventsBeforeCorruption(run).stream()
                 .filter(RunEvent.RunBegan.class::isInstance)
                 .map(RunEvent.RunBegan.class::cast)
                 .findFirst()
-                .filter(_ -> !NewRun.isSimulated(run))
+                .filter(_ -> !RunIdentities.isSimulated(run))
                 .map(began -> "its hosts keep journals of their own: `runbook resume " + run + " --from-node "
-                        + began.hosts().getFirst() + inventories(began.call().inventories())
+                        + began.hosts().getFirst()
+                        + formatInventoryOptions(began.call().inventories())
                         + "`, or rollback, with one"
                         + " of " + String.join(", ", began.hosts()))
                 .orElse("");
     }
 
-    private static String inventories(List<String> files) {
+    private static String formatInventoryOptions(List<String> files) {
         return files.stream().map(file -> " -i " + file).collect(Collectors.joining());
     }
 
-    /** A marker beside the journal, which remains: nothing else of the run is left here or on its hosts. */
+    /**
+     * Returns the marker file that records that a run's artifacts were removed from the controller and the hosts. The
+     * journal itself is kept.
+     */
     private Path cleanedMarker(String run) {
-        return folderOf(run).resolve("cleaned");
+        return runDirectory(run).resolve("cleaned");
     }
 
     public boolean isCleaned(String run) {
@@ -181,31 +197,37 @@ public final class RunStore {
         Files.writeString(cleanedMarker(run), at + "\n");
     }
 
-    /** A marker beside the journal of a run that is unfinished on hosts which were down when another run succeeded. */
-    void markSuperseded(String run, String by) throws IOException {
-        Files.writeString(folderOf(run).resolve(SUPERSEDED), by + "\n");
+    /** Marks a run as superseded: the run is unfinished on hosts that were down when a later run succeeded. */
+    void markSuperseded(String run, String supersedingRun) throws IOException {
+        Files.writeString(runDirectory(run).resolve(SUPERSEDED), supersedingRun + "\n");
     }
 
-    /** The run that has replaced the data on the other hosts since; empty for most runs. */
-    public Optional<String> supersededBy(String run) throws IOException {
-        var marker = folderOf(run).resolve(SUPERSEDED);
+    /** Returns the later run that replaced the data on the remaining hosts, or empty if the run was not superseded. */
+    public Optional<String> findSupersedingRun(String run) throws IOException {
+        var marker = runDirectory(run).resolve(SUPERSEDED);
         return Files.exists(marker) ? Optional.of(Files.readString(marker).strip()) : Optional.empty();
     }
 
-    /** Whether the run of a lock has ended by its local journal, and no later controller holds the lock. */
+    /**
+     * Returns whether the local journal shows that the run holding a lock has finished, and that the lock does not
+     * belong to a later controller.
+     */
     public boolean hasEnded(Claim holder) {
         try {
-            return JournalFile.fold(eventsOf(holder)).phase() == RunState.Phase.ENDED;
-        } catch (UsageError e) {
-            // A journal that cannot be read records no end.
+            return JournalFile.replay(readEventsForClaim(holder)).phase() == RunState.Phase.ENDED;
+        } catch (UsageException e) {
+            // An unreadable journal cannot confirm that the run has finished.
             return false;
         }
     }
 
-    /** The journal of a lock's run, if it is here and has that controller; else empty. */
-    List<RunEvent> eventsOf(Claim holder) throws UsageError {
+    /**
+     * Returns the events of the run that holds a lock, or an empty list if there is no local journal or the journal
+     * does not cover the holder's epoch.
+     */
+    List<RunEvent> readEventsForClaim(Claim holder) throws UsageException {
         var events = holder.run().matches("[a-z0-9][a-z0-9-]{0,62}")
-                ? events(holder.run()).orElse(List.of())
+                ? readEvents(holder.run()).orElse(List.of())
                 : List.<RunEvent>of();
         return events.stream()
                         .anyMatch(event -> event instanceof RunEvent.RunBegan began && began.epoch() >= holder.epoch())

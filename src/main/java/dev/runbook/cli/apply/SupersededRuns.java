@@ -1,6 +1,6 @@
 package dev.runbook.cli.apply;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.execute.UnfinishedHosts;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
@@ -12,48 +12,53 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Earlier runs that are rolled back everywhere but on hosts that are down. A run without these hosts takes their locks on the
- * others, and once it has succeeded there is no cluster left to which the unfinished hosts could return.
+ * Tracks earlier runs that were rolled back everywhere except on hosts that are down. A run that excludes those hosts
+ * takes over the earlier runs' locks on the remaining hosts. Once that run succeeds, the cluster that the down hosts
+ * belonged to no longer exists.
  */
 final class SupersededRuns {
     private final RunStore store;
-    private final Set<String> down;
+    private final Set<String> downHosts;
     private final Set<String> found = new ConcurrentSkipListSet<>();
 
-    /** @param down hosts that are declared unreachable */
-    SupersededRuns(RunStore store, Set<String> down) {
+    /**
+     * Creates a tracker.
+     *
+     * @param downHosts the hosts that the operator declared unreachable
+     */
+    SupersededRuns(RunStore store, Set<String> downHosts) {
         this.store = store;
-        this.down = down;
+        this.downHosts = downHosts;
     }
 
-    /** Whether the run of this lock has ended, or is unfinished on hosts that are down alone. */
-    boolean mayBeReleased(Claim holder) {
+    /** Returns whether the run that holds a lock has finished, or is unfinished only on hosts that are down. */
+    boolean canReleaseLock(Claim holder) {
         if (store.hasEnded(holder)) {
             return true;
         }
-        if (down.isEmpty() || !isLeftOnHostsThatAreDown(holder)) {
+        if (downHosts.isEmpty() || !isUnfinishedOnlyOnDownHosts(holder)) {
             return false;
         }
         found.add(holder.run());
         return true;
     }
 
-    private boolean isLeftOnHostsThatAreDown(Claim holder) {
+    private boolean isUnfinishedOnlyOnDownHosts(Claim holder) {
         try {
-            var events = store.eventsOf(holder);
-            var state = JournalFile.fold(events);
+            var events = store.readEventsForClaim(holder);
+            var state = JournalFile.replay(events);
             return !events.isEmpty()
                     && events.getLast() instanceof RunEvent.RunEnded
                     && state.phase() == RunState.Phase.BACKWARD
-                    && down.containsAll(UnfinishedHosts.of(state));
-        } catch (UsageError e) {
-            // A journal that cannot be read does not tell what is left.
+                    && downHosts.containsAll(UnfinishedHosts.of(state));
+        } catch (UsageException e) {
+            // An unreadable journal does not show which hosts are unfinished.
             return false;
         }
     }
 
-    /** The run that took over their hosts has succeeded. */
-    List<String> supersededBy(String run) throws IOException {
+    /** Marks the earlier runs as superseded by the given successful run, and returns their IDs. */
+    List<String> markSupersededBy(String run) throws IOException {
         for (var earlier : found) {
             store.markSuperseded(earlier, run);
         }

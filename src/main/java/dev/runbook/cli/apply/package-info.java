@@ -1,7 +1,8 @@
 /**
- * {@code runbook plan} and {@code runbook apply}: prepare a plan, confirm it, execute it, and store the run.
+ * The {@code runbook plan} and {@code runbook apply} commands, which prepare, confirm and execute a plan, and store the
+ * run.
  *
- * <p>May touch the options, the terminal, the inventory, the view of snapshot diffs, and the engine.
+ * <p>May depend on the options, terminal and inventory packages, the snapshot diff view, and the engine.
  */
 @NullMarked
 package dev.runbook.cli.apply;

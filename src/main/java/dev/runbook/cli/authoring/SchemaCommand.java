@@ -3,14 +3,14 @@ package dev.runbook.cli.authoring;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.schema.InventorySchema;
 import dev.runbook.schema.RunbookSchema;
-import dev.runbook.schema.SchemaText;
+import dev.runbook.schema.SchemaFormatter;
 import dev.runbook.steps.StepTypes;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook schema}. */
+/** The {@code runbook schema} command. */
 @Command(
         name = "schema",
         mixinStandardHelpOptions = true,
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "For yaml-language-server, as a file's first line: # yaml-language-server: $$schema=FILE"
         })
 public final class SchemaCommand implements Callable<Integer> {
-    /** The kinds of documents with a schema. */
+    /** The document types that have a schema. */
     enum Kind {
         RUNBOOK,
         INVENTORY;
@@ -40,10 +40,10 @@ public final class SchemaCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         var schema = switch (kind) {
-            case RUNBOOK -> RunbookSchema.of(StepTypes.ALL);
-            case INVENTORY -> InventorySchema.of();
+            case RUNBOOK -> RunbookSchema.build(StepTypes.ALL);
+            case INVENTORY -> InventorySchema.build();
         };
-        System.out.print(SchemaText.of(schema));
+        System.out.print(SchemaFormatter.format(schema));
         return ExitCode.DONE.number();
     }
 }

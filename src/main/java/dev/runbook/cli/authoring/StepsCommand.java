@@ -3,7 +3,7 @@ package dev.runbook.cli.authoring;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.report.StepReference;
 import dev.runbook.report.line.ProblemLineMapper;
 import dev.runbook.step.StepType;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook steps}. */
+/** The {@code runbook steps} command. */
 @Command(
         name = "steps",
         mixinStandardHelpOptions = true,
@@ -26,23 +26,23 @@ public final class StepsCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws UsageError {
-        var terminal = Terminal.ofProcess(output);
+    public Integer call() throws UsageException {
+        var terminal = Terminal.forCurrentProcess(output);
         if (type.isEmpty()) {
-            for (StepType<?> known : StepTypes.ALL.types()) {
-                terminal.emit(ProblemLineMapper.of(known));
+            for (StepType<?> stepType : StepTypes.ALL.types()) {
+                terminal.emit(ProblemLineMapper.of(stepType));
                 if (!terminal.json()) {
-                    terminal.line("%-16s %s".formatted(known.name(), known.summary()));
+                    terminal.line("%-16s %s".formatted(stepType.name(), stepType.summary()));
                 }
             }
             return ExitCode.DONE.number();
         }
-        var known = StepTypes.ALL
+        var stepType = StepTypes.ALL
                 .find(type)
-                .orElseThrow(() -> new UsageError("no step type " + type + "; `runbook steps` lists them"));
-        terminal.emit(ProblemLineMapper.of(known));
+                .orElseThrow(() -> new UsageException("no step type " + type + "; `runbook steps` lists them"));
+        terminal.emit(ProblemLineMapper.of(stepType));
         if (!terminal.json()) {
-            terminal.lines(StepReference.of(known));
+            terminal.lines(StepReference.render(stepType));
         }
         return ExitCode.DONE.number();
     }

@@ -4,11 +4,11 @@ import dev.runbook.cli.options.RunbookOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.lint.Linter;
 import dev.runbook.lint.Rule;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Loader.Checked;
+import dev.runbook.load.Loader.ValidationResult;
 import dev.runbook.model.Problem;
 import dev.runbook.report.RuleReference;
 import dev.runbook.report.line.InvocationLine;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook validate}. */
+/** The {@code runbook validate} command. */
 @Command(
         name = "validate",
         mixinStandardHelpOptions = true,
@@ -50,7 +50,7 @@ public final class ValidateCommand implements Callable<Integer> {
     @Nullable
     Path sarif;
 
-    /** Counts as help, so that picocli requires no runbook. */
+    /** Declared as a help option so that picocli does not require a runbook argument. */
     @Option(
             names = "--explain",
             paramLabel = "RULE",
@@ -64,12 +64,12 @@ public final class ValidateCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (explained != null) {
-            explain(Terminal.ofProcess(options.output()), explained);
+            explain(Terminal.forCurrentProcess(options.output()), explained);
             return ExitCode.DONE.number();
         }
         var reporting = ReportCollector.of(options, Clock.systemUTC(), "validate");
         if (sarif != null) {
-            reporting.sarif(sarif, RuleLookup.firstOf(List.of(new LintCodes(), new ProblemCodes())));
+            reporting.enableSarif(sarif, RuleLookup.firstOf(List.of(new LintCodes(), new ProblemCodes())));
         }
         return reporting.run(() -> validate(reporting)).number();
     }
@@ -80,33 +80,37 @@ public final class ValidateCommand implements Callable<Integer> {
         checked.loaded()
                 .map(loaded -> new Linter(StepTypes.ALL).lint(loaded).problems())
                 .ifPresent(problems::addAll);
-        reporting.problems(problems);
+        reporting.reportProblems(problems);
         int errors = (int) problems.stream().filter(Problem::isError).count();
-        reporting.terminal().emit(line(checked, errors, problems.size() - errors));
+        reporting.terminal().emit(toJsonLine(checked, errors, problems.size() - errors));
         if (errors > 0 || (strict && !problems.isEmpty())) {
             return ExitCode.BAD_INPUT;
         }
-        var awaited = awaited(checked);
+        var requiredInputs = describeRequiredInputs(checked);
         reporting
                 .terminal()
-                .note(options.runbook() + ": " + steps(checked) + " steps, "
+                .note(options.runbook() + ": " + countSteps(checked) + " steps, "
                         + (problems.isEmpty() ? "no problem found" : "no error found")
-                        + (awaited.isEmpty() ? "" : "; inputs to give when it is run: " + String.join(", ", awaited)));
+                        + (requiredInputs.isEmpty()
+                                ? ""
+                                : "; inputs to give when it is run: " + String.join(", ", requiredInputs)));
         return ExitCode.DONE;
     }
 
-    private Line line(Checked checked, int errors, int warnings) {
+    private Line toJsonLine(ValidationResult checked, int errors, int warnings) {
         return new InvocationLine.Validated(
-                options.runbook().toString(), steps(checked), errors, warnings, awaited(checked));
+                options.runbook().toString(), countSteps(checked), errors, warnings, describeRequiredInputs(checked));
     }
 
-    private static int steps(Checked checked) {
+    private static int countSteps(ValidationResult checked) {
         return checked.loaded().map(loaded -> loaded.runbook().steps().size()).orElse(0);
     }
 
-    /** Inputs to give when the runbook is run; the check does not depend on their values. */
-    private static List<String> awaited(Checked checked) {
-        return checked.awaited().stream()
+    /**
+     * Describes the inputs that must be provided when the runbook is run. Validation does not depend on their values.
+     */
+    private static List<String> describeRequiredInputs(ValidationResult checked) {
+        return checked.missingInputs().stream()
                 .map(input -> input.example()
                         + input.from()
                                 .map(name -> " (else " + name + " writes it)")
@@ -114,20 +118,20 @@ public final class ValidateCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private static void explain(Terminal terminal, String name) throws UsageError {
+    private static void explain(Terminal terminal, String name) throws UsageException {
         if (name.equals(ALL_RULES)) {
             for (var rule : Rule.values()) {
                 terminal.emit(ProblemLineMapper.of(rule));
                 if (!terminal.json()) {
-                    terminal.line(RuleReference.line(rule));
+                    terminal.line(RuleReference.renderListEntry(rule));
                 }
             }
             return;
         }
-        var rule = Rule.find(name).orElseThrow(() -> new UsageError("no rule " + name + ": " + Rule.hint(name)));
+        var rule = Rule.find(name).orElseThrow(() -> new UsageException("no rule " + name + ": " + Rule.hint(name)));
         terminal.emit(ProblemLineMapper.of(rule));
         if (!terminal.json()) {
-            terminal.lines(RuleReference.of(rule));
+            terminal.lines(RuleReference.render(rule));
         }
     }
 }

@@ -1,7 +1,7 @@
 /**
- * {@code runbook validate}, {@code steps} and {@code schema}: what the author of a runbook needs.
+ * The commands for runbook authors: {@code runbook validate}, {@code steps} and {@code schema}.
  *
- * <p>May touch the options, the terminal, and the engine; reaches no host.
+ * <p>May depend on the options and terminal packages and the engine. These commands never connect to a host.
  */
 @NullMarked
 package dev.runbook.cli.authoring;

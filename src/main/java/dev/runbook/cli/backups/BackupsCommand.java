@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code runbook backups}. */
+/** The {@code runbook backups} command. */
 @Command(
         name = "backups",
         mixinStandardHelpOptions = true,

@@ -4,10 +4,10 @@ import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.bundle.BundleCheck;
 import dev.runbook.backup.bundle.Finding;
 import dev.runbook.backup.bundle.HostBundle;
-import dev.runbook.backup.catalogue.BackupFetch;
+import dev.runbook.backup.catalogue.BackupFetcher;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.HostProfile;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.report.line.LineVocabulary.Readiness;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups check}. */
+/** The {@code runbook backups check} command. */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
@@ -32,17 +32,17 @@ final class CheckCommand implements Callable<Integer> {
     String location = "";
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
+    public Integer call() throws IOException, UsageException {
         var terminal = access.terminal();
         List<Finding> findings;
         String stem;
         try (var opened = OpenedBackup.find(terminal, access, location)) {
             stem = opened.backup().name().stem();
-            var fetch = access.stores().fetch(opened.store(), new FetchProgress(terminal));
-            findings = BundleCheck.check(hosts(opened, fetch), Instant.now());
+            var fetcher = access.stores().createFetcher(opened.store(), new FetchProgress(terminal));
+            findings = BundleCheck.check(fetchHostBundles(opened, fetcher), Instant.now());
         }
         for (var finding : findings) {
             terminal.emit(new BackupLine.BackupFinding(
@@ -53,33 +53,35 @@ final class CheckCommand implements Callable<Integer> {
                         case WARNING -> Readiness.WARNING;
                         case MISSING -> Readiness.MISSING;
                     },
-                    finding.what()));
+                    finding.message()));
             if (!terminal.json()) {
-                terminal.line(finding.line());
+                terminal.line(finding.formatLine());
             }
         }
         boolean missing = findings.stream().anyMatch(finding -> finding.state() == Finding.State.MISSING);
         return (missing ? ExitCode.BAD_INPUT : ExitCode.DONE).number();
     }
 
-    /** In memory, because these files are small and most of them secret. */
-    private static List<HostBundle> hosts(OpenedBackup opened, BackupFetch fetch) throws IOException, UsageError {
+    /** Fetches the host files into memory, because they are small and mostly secret. */
+    private static List<HostBundle> fetchHostBundles(OpenedBackup opened, BackupFetcher fetcher)
+            throws IOException, UsageException {
         var hosts = new ArrayList<HostBundle>();
-        for (var part : opened.hostParts(fetch).values()) {
-            hosts.add(new HostBundle(part.content().host(), profile(part.content()), part.archive()));
+        for (var part : opened.fetchHostParts(fetcher).values()) {
+            hosts.add(new HostBundle(part.content().host(), parseProfile(part.content()), part.archive()));
         }
         if (hosts.isEmpty()) {
-            throw new UsageError(opened.backup().name().stem()
+            throw new UsageException(opened.backup().name().stem()
                     + " has no files of hosts; a step backup-pki in the runbook of the backup adds them");
         }
         return hosts;
     }
 
-    private static HostProfile profile(BackupManifest.Files files) throws UsageError {
+    private static HostProfile parseProfile(BackupManifest.Files files) throws UsageException {
         return Stream.of(HostProfile.values())
                 .filter(profile -> profile.label().equals(files.profile()))
                 .findFirst()
-                .orElseThrow(() -> new UsageError("the files of " + files.host() + " are of a kind that this version"
-                        + " does not know: " + files.profile() + "; use the version that made the backup"));
+                .orElseThrow(
+                        () -> new UsageException("the files of " + files.host() + " are of a kind that this version"
+                                + " does not know: " + files.profile() + "; use the version that made the backup"));
     }
 }

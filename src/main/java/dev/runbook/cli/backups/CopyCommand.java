@@ -1,13 +1,13 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.catalogue.Backup;
-import dev.runbook.backup.catalogue.BackupCopy;
-import dev.runbook.backup.catalogue.BackupFailure;
-import dev.runbook.backup.catalogue.Catalogue;
+import dev.runbook.backup.catalogue.BackupCatalog;
+import dev.runbook.backup.catalogue.BackupCopier;
+import dev.runbook.backup.catalogue.BackupException;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.store.Store;
 import dev.runbook.text.Sizes;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups copy}. */
+/** The {@code runbook backups copy} command. */
 @Command(
         name = "copy",
         mixinStandardHelpOptions = true,
@@ -43,33 +43,33 @@ final class CopyCommand implements Callable<Integer> {
     boolean all;
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
+    public Integer call() throws IOException, UsageException {
         var terminal = access.terminal();
         try (var target = access.stores().open(to)) {
             return (all ? copyAll(terminal, target) : copyOne(terminal, target)).number();
         }
     }
 
-    private ExitCode copyOne(Terminal terminal, Store target) throws IOException, UsageError {
+    private ExitCode copyOne(Terminal terminal, Store target) throws IOException, UsageException {
         try (var opened = OpenedBackup.find(terminal, access, from)) {
             copy(
                     terminal,
                     opened.backup(),
                     target,
-                    BackupCopy.between(opened.store(), target, new FetchProgress(terminal)));
+                    BackupCopier.create(opened.store(), target, new FetchProgress(terminal)));
         }
         return ExitCode.DONE;
     }
 
-    /** One backup that cannot be copied does not keep the others from being copied. */
-    private ExitCode copyAll(Terminal terminal, Store target) throws IOException, UsageError {
+    /** Copies all complete backups, and continues with the rest if one backup cannot be copied. */
+    private ExitCode copyAll(Terminal terminal, Store target) throws IOException, UsageException {
         var result = ExitCode.DONE;
         try (var source = access.stores().open(from)) {
-            var copying = BackupCopy.between(source, target, new FetchProgress(terminal));
-            for (var cluster : Catalogue.read(source, Instant.now()).clusters()) {
+            var copier = BackupCopier.create(source, target, new FetchProgress(terminal));
+            for (var cluster : BackupCatalog.read(source, Instant.now()).clusters()) {
                 for (var backup : cluster.backups()) {
                     if (backup.problem().isPresent()) {
                         terminal.note(backup.name().stem() + " is not copied: "
@@ -77,9 +77,9 @@ final class CopyCommand implements Callable<Integer> {
                         continue;
                     }
                     try {
-                        copy(terminal, backup, target, copying);
-                    } catch (BackupFailure e) {
-                        terminal.note("runbook: " + e.getMessage() + "; " + e.next());
+                        copy(terminal, backup, target, copier);
+                    } catch (BackupException e) {
+                        terminal.note("runbook: " + e.getMessage() + "; " + e.hint());
                         result = ExitCode.BAD_INPUT;
                     }
                 }
@@ -88,15 +88,15 @@ final class CopyCommand implements Callable<Integer> {
         return result;
     }
 
-    private static void copy(Terminal terminal, Backup backup, Store target, BackupCopy copying) throws IOException {
+    private static void copy(Terminal terminal, Backup backup, Store target, BackupCopier copier) throws IOException {
         var stem = backup.name().stem();
-        var copied = copying.copy(backup);
+        var copied = copier.copy(backup);
         terminal.emit(new BackupLine.BackupCopied(stem, target.url(), copied.objects(), copied.bytes()));
         if (!terminal.json()) {
             terminal.line(stem
                     + (copied.objects() == 0
                             ? " is in " + target.url() + " already"
-                            : ": " + Sizes.of(copied.bytes()) + " copied to " + target.url()));
+                            : ": " + Sizes.format(copied.bytes()) + " copied to " + target.url()));
         }
     }
 }

@@ -2,22 +2,22 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
-import dev.runbook.backup.writing.SealedBackups;
+import dev.runbook.backup.writing.StoreBackupWriter;
 import dev.runbook.cli.inventory.StoreAccess;
+import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
-import dev.runbook.cli.options.SealOptions;
 import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.model.action.TransferAction;
-import dev.runbook.node.MemberUnreachable;
-import dev.runbook.node.NodeUnreachable;
-import dev.runbook.node.etcd.DirectSource;
-import dev.runbook.node.etcd.NoMember;
+import dev.runbook.node.MemberUnreachableException;
+import dev.runbook.node.NodeUnreachableException;
+import dev.runbook.node.etcd.DirectBackupSource;
+import dev.runbook.node.etcd.NoSuitableMemberException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups create}. */
+/** The {@code runbook backups create} command. */
 @Command(
         name = "create",
         mixinStandardHelpOptions = true,
@@ -47,7 +47,7 @@ final class CreateCommand implements Callable<Integer> {
     EndpointOptions endpoints = new EndpointOptions();
 
     @Mixin
-    SealOptions sealing = new SealOptions();
+    BackupEncryptionOptions sealing = new BackupEncryptionOptions();
 
     @Option(
             names = "--timeout",
@@ -63,46 +63,46 @@ final class CreateCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError, NoMember {
+    public Integer call() throws IOException, UsageException, NoSuitableMemberException {
         try {
             BackupName.checkStore(url);
         } catch (IllegalArgumentException e) {
-            throw new UsageError(String.valueOf(e.getMessage()));
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
         var recipients = sealing.recipients();
         var writer = new StoreAccess(new StoreOptions(), connections).writer();
-        var terminal = Terminal.ofProcess(output);
+        var terminal = Terminal.forCurrentProcess(output);
         var members = endpoints.dialer();
         var chosen = members.choose(endpoints.members());
-        chosen.notUsed().forEach(why -> terminal.note("runbook: " + why));
+        chosen.skipReasons().forEach(reason -> terminal.note("runbook: " + reason));
         var target = new BackupTarget(
                 url.replaceFirst("/+$", ""),
-                BackupName.in(url, Instant.now(), chosen.revision()).stem(),
+                BackupName.forStore(url, Instant.now(), chosen.revision()).stem(),
                 BackupTarget.SNAPSHOT,
                 recipients,
                 sealing.signingKey());
         writer.check(target);
         var progress = new FetchProgress(terminal);
-        var source = new DirectSource(
+        var source = new DirectBackupSource(
                 members,
                 chosen,
-                minutes == null ? TransferAction.timeFor(chosen.size()) : Duration.ofMinutes(minutes),
-                (bytes, total) -> progress.fetched("snapshot of " + chosen.name(), bytes, total));
+                minutes == null ? TransferAction.snapshotTimeout(chosen.size()) : Duration.ofMinutes(minutes),
+                (bytes, total) -> progress.onProgress("snapshot of " + chosen.name(), bytes, total));
         var manifest = write(writer, target, source);
-        terminal.emit(BackupText.line(manifest, target.signingKey().isPresent()));
+        terminal.emit(BackupFormatter.toJsonLine(manifest, target.signingKey().isPresent()));
         if (!terminal.json()) {
-            terminal.line(
-                    target.location() + ": snapshot of " + chosen.name() + ", " + SealedBackups.summary(manifest));
+            terminal.line(target.location() + ": snapshot of " + chosen.name() + ", "
+                    + StoreBackupWriter.formatSummary(manifest));
         }
         return ExitCode.DONE.number();
     }
 
-    private static BackupManifest write(SealedBackups writer, BackupTarget target, DirectSource source)
-            throws IOException, NoMember {
+    private static BackupManifest write(StoreBackupWriter writer, BackupTarget target, DirectBackupSource source)
+            throws IOException, NoSuitableMemberException {
         try {
             return writer.writeSnapshot(target, source);
-        } catch (MemberUnreachable | NodeUnreachable e) {
-            throw new NoMember(
+        } catch (MemberUnreachableException | NodeUnreachableException e) {
+            throw new NoSuitableMemberException(
                     "no backup " + target + ": " + e.getMessage(),
                     "repeat the command; what was written is incomplete, and never used");
         }

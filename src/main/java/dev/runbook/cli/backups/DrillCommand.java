@@ -1,8 +1,8 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupCheck;
-import dev.runbook.backup.catalogue.BackupVerification;
-import dev.runbook.cli.apply.ApplyRun;
+import dev.runbook.backup.catalogue.BackupVerifier;
+import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.ReportOptions;
@@ -11,7 +11,7 @@ import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.BackupTarget;
 import java.io.IOException;
 import java.time.Clock;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook drill}. */
+/** The {@code runbook drill} command. */
 @Command(
         name = "drill",
         mixinStandardHelpOptions = true,
@@ -50,43 +50,44 @@ public final class DrillCommand implements Callable<Integer> {
     ScratchOptions scratch = new ScratchOptions();
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Mixin
     ReportOptions reports = new ReportOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
+    public Integer call() throws IOException, UsageException {
         var clock = Clock.systemUTC();
         var reporting = new ReportCollector(access.terminal(), reports, clock, "drill", location);
         return reporting.run(() -> drill(reporting, clock)).number();
     }
 
-    private ExitCode drill(ReportCollector reporting, Clock clock) throws IOException, UsageError {
+    private ExitCode drill(ReportCollector reporting, Clock clock) throws IOException, UsageException {
         var terminal = reporting.terminal();
         var runbook = ShippedFiles.runbook("drill");
         try (var opened = OpenedBackup.find(terminal, access, location);
-                var folder = scratch.create()) {
+                var directory = scratch.create()) {
             var backup = opened.backup();
-            var begun = clock.instant();
-            var file = folder.path().resolve(backup.name().stem() + ".db");
+            var startTime = clock.instant();
+            var file = directory.path().resolve(backup.name().stem() + ".db");
             access.stores()
-                    .fetch(opened.store(), new FetchProgress(terminal))
-                    .toFile(backup, BackupTarget.SNAPSHOT, file);
+                    .createFetcher(opened.store(), new FetchProgress(terminal))
+                    .fetchToFile(backup, BackupTarget.SNAPSHOT, file);
             var inputs = new ArrayList<>(values);
             inputs.add("snapshot=" + file);
-            var code = new ApplyRun(reporting, clock, RunStore.ofEnvironment())
+            var code = new ApplyWorkflow(reporting, clock, RunStore.fromEnvironment())
                     .apply(
-                            TargetOptions.request(runbook, inventory.required(), inputs, Optional.empty(), List.of()),
+                            TargetOptions.request(
+                                    runbook, inventory.requireInventories(), inputs, Optional.empty(), List.of()),
                             access.connections(),
-                            new ApplyRun.Settings(true, false, false));
+                            new ApplyWorkflow.Settings(true, false, false));
             if (code != ExitCode.DONE) {
                 terminal.note("The store does not count this against the backup, because the host may be the reason:"
                         + " `runbook backups verify " + location + "` checks the backup alone.");
                 return code;
             }
-            var took = Duration.between(begun, clock.instant()).truncatedTo(ChronoUnit.MILLIS);
-            BackupVerification.record(
+            var elapsed = Duration.between(startTime, clock.instant()).truncatedTo(ChronoUnit.MILLIS);
+            BackupVerifier.saveResult(
                     opened.store(),
                     backup,
                     new BackupCheck(
@@ -96,8 +97,8 @@ public final class DrillCommand implements Callable<Integer> {
                             clock.instant().truncatedTo(ChronoUnit.MILLIS),
                             true,
                             "restored into a throw-away cluster, which was as predicted",
-                            Optional.of(took)));
-            terminal.line(backup.name().stem() + ": fetched, restored and proven in " + took.toSeconds() + " s");
+                            Optional.of(elapsed)));
+            terminal.line(backup.name().stem() + ": fetched, restored and proven in " + elapsed.toSeconds() + " s");
             return ExitCode.DONE;
         }
     }

@@ -1,11 +1,11 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.EtcdAccess.TlsFiles;
 import dev.runbook.model.Secret;
-import dev.runbook.node.etcd.DirectMembers;
-import dev.runbook.node.etcd.JetcdMembers;
+import dev.runbook.node.etcd.DirectMemberSelector;
+import dev.runbook.node.etcd.JetcdMemberDialer;
 import dev.runbook.node.shell.MemberDialer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Members that are reached without SSH; the options have the names of etcdctl's. */
+/** The options for connecting to members directly, without SSH. The option names match those of etcdctl. */
 final class EndpointOptions {
     @Option(
             names = {"--endpoint", "--endpoints"},
@@ -33,7 +33,7 @@ final class EndpointOptions {
             description = "Certificate of the authority that signed etcd's: on a control plane of kubeadm's"
                     + " /etc/kubernetes/pki/etcd/ca.crt.")
     @Nullable
-    Path authority;
+    Path caCertificate;
 
     @Option(
             names = "--cert",
@@ -46,41 +46,43 @@ final class EndpointOptions {
     @Nullable
     Path key;
 
-    List<EtcdAccess> members() throws UsageError {
+    List<EtcdAccess> members() throws UsageException {
         var members = new ArrayList<EtcdAccess>();
         for (var url : endpoints) {
-            var member = EtcdAccess.at(url, Optional.of(new TlsFiles(Optional.empty(), Optional.empty())))
-                    .orElseThrow(() -> new UsageError(
+            var member = EtcdAccess.fromUrl(url, Optional.of(new TlsFiles(Optional.empty(), Optional.empty())))
+                    .orElseThrow(() -> new UsageException(
                             "--endpoint " + url + " is no URL of a member; write https://HOST:2379, without a path"));
-            if (member.tls().isPresent() && authority == null) {
-                throw new UsageError("--endpoint " + url + " needs --cacert FILE, the certificate of the authority that"
-                        + " signed etcd's");
+            if (member.tls().isPresent() && caCertificate == null) {
+                throw new UsageException("--endpoint " + url
+                        + " needs --cacert FILE, the certificate of the authority that" + " signed etcd's");
             }
             members.add(member);
         }
         return members;
     }
 
-    DirectMembers dialer() throws UsageError {
+    DirectMemberSelector dialer() throws UsageException {
         if ((certificate == null) != (key == null)) {
-            throw new UsageError(
+            throw new UsageException(
                     "--cert and --key belong together: give both, or none if etcd asks for no certificate");
         }
         Optional<MemberDialer.Identity> identity = certificate == null || key == null
                 ? Optional.empty()
-                : Optional.of(new MemberDialer.Identity(read("--cert", certificate), new Secret(read("--key", key))));
-        return new DirectMembers(
-                new JetcdMembers(),
-                authority == null
+                : Optional.of(new MemberDialer.Identity(
+                        readOptionFile("--cert", certificate), new Secret(readOptionFile("--key", key))));
+        return new DirectMemberSelector(
+                new JetcdMemberDialer(),
+                caCertificate == null
                         ? Optional.empty()
-                        : Optional.of(new MemberDialer.Tls(Optional.of(read("--cacert", authority)), identity)));
+                        : Optional.of(new MemberDialer.Tls(
+                                Optional.of(readOptionFile("--cacert", caCertificate)), identity)));
     }
 
-    private static String read(String option, Path file) throws UsageError {
+    private static String readOptionFile(String option, Path file) throws UsageException {
         try {
             return Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            throw new UsageError(option + " " + file + " cannot be read ("
+            throw new UsageException(option + " " + file + " cannot be read ("
                     + e.getClass().getSimpleName() + "); check its path, and whether this user may read it");
         }
     }

@@ -1,13 +1,13 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.catalogue.BackupFetch;
+import dev.runbook.backup.catalogue.BackupFetcher;
 import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.report.line.BackupLine;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups fetch}. */
+/** The {@code runbook backups fetch} command. */
 @Command(
         name = "fetch",
         mixinStandardHelpOptions = true,
@@ -53,12 +53,12 @@ final class FetchCommand implements Callable<Integer> {
     Path files;
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
+    public Integer call() throws IOException, UsageException {
         if (files != null && file != null) {
-            throw new UsageError("--files writes into its own folder, so -o has no meaning; leave one of them out");
+            throw new UsageException("--files writes into its own folder, so -o has no meaning; leave one of them out");
         }
         var terminal = access.terminal();
         try (var opened = OpenedBackup.find(terminal, access, location)) {
@@ -66,53 +66,53 @@ final class FetchCommand implements Callable<Integer> {
                 fetchFiles(terminal, opened, files);
             } else {
                 var part = opened.part();
-                var ending = part.equals(BackupTarget.SNAPSHOT) ? part : part + ".tar";
+                var extension = part.equals(BackupTarget.SNAPSHOT) ? part : part + ".tar";
                 fetch(
                         terminal,
                         opened,
                         part,
                         Optional.ofNullable(file)
-                                .orElse(Path.of(opened.backup().name().stem() + "." + ending)));
+                                .orElse(Path.of(opened.backup().name().stem() + "." + extension)));
             }
         }
         return ExitCode.DONE.number();
     }
 
-    /** Writes each host's archive with its manifest and signature, which the step restore-pki verifies. */
-    private void fetchFiles(Terminal terminal, OpenedBackup opened, Path folder) throws IOException, UsageError {
-        var hosts = opened.hostParts(access.stores().fetch(opened.store(), new FetchProgress(terminal)));
+    /** Writes each host's archive together with its manifest and signature, which the restore-pki step verifies. */
+    private void fetchFiles(Terminal terminal, OpenedBackup opened, Path directory) throws IOException, UsageException {
+        var hosts = opened.fetchHostParts(access.stores().createFetcher(opened.store(), new FetchProgress(terminal)));
         if (hosts.isEmpty()) {
-            throw new UsageError(opened.backup().name().stem()
+            throw new UsageException(opened.backup().name().stem()
                     + " has no files of hosts, only a snapshot; try another backup, `runbook backups list` names them");
         }
         for (var host : hosts.keySet()) {
-            for (var ending : List.of(".tar", ".json", ".json.sig")) {
-                requireAbsent(folder.resolve(host + ending));
+            for (var extension : List.of(".tar", ".json", ".json.sig")) {
+                requireAbsent(directory.resolve(host + extension));
             }
         }
         Files.createDirectories(
-                folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         for (var host : hosts.entrySet()) {
             var source = host.getValue().source();
-            var tar = folder.resolve(host.getKey() + ".tar");
+            var tar = directory.resolve(host.getKey() + ".tar");
             writeArchive(host.getValue(), tar);
-            Files.writeString(folder.resolve(host.getKey() + ".json"), source.json());
+            Files.writeString(directory.resolve(host.getKey() + ".json"), source.json());
             if (source.signature().isPresent()) {
                 Files.writeString(
-                        folder.resolve(host.getKey() + ".json.sig"),
+                        directory.resolve(host.getKey() + ".json.sig"),
                         source.signature().get());
             }
             report(terminal, source.manifest(), tar);
         }
     }
 
-    private static void requireAbsent(Path file) throws UsageError {
+    private static void requireAbsent(Path file) throws UsageException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new UsageError(file + " already exists and is not replaced; choose another path");
+            throw new UsageException(file + " already exists and is not replaced; choose another path");
         }
     }
 
-    private static void writeArchive(BackupFetch.HostPart part, Path target) throws IOException, UsageError {
+    private static void writeArchive(BackupFetcher.HostPart part, Path target) throws IOException, UsageException {
         writeDecrypted(
                 target,
                 file -> Files.write(
@@ -127,27 +127,34 @@ final class FetchCommand implements Callable<Integer> {
         void writeTo(Path file) throws IOException;
     }
 
-    /** Writes in a scratch directory next to the target, so that a killed process leaves no partial file for good. */
-    private static void writeDecrypted(Path target, FileContent content) throws IOException, UsageError {
+    /**
+     * Writes the file in a scratch directory next to the target and then moves it, so that a killed process leaves no
+     * permanent partial file.
+     */
+    private static void writeDecrypted(Path target, FileContent content) throws IOException, UsageException {
         var parent = target.toAbsolutePath().resolveSibling(".").normalize();
-        try (var scratch = new DecryptedFiles(RunStore.ofEnvironment(), Clock.systemUTC()).createScratchIn(parent)) {
+        try (var scratch = new DecryptedFiles(RunStore.fromEnvironment(), Clock.systemUTC()).createScratchIn(parent)) {
             var file = scratch.path().resolve("content");
             content.writeTo(file);
             Files.move(file, target);
         } catch (java.nio.file.FileSystemException e) {
-            throw new UsageError("cannot write " + target + " (" + e + "); choose a path that this user can write to");
+            throw new UsageException(
+                    "cannot write " + target + " (" + e + "); choose a path that this user can write to");
         }
     }
 
     private void fetch(Terminal terminal, OpenedBackup opened, String part, Path target)
-            throws IOException, UsageError {
+            throws IOException, UsageException {
         requireAbsent(target);
-        var fetch = access.stores().fetch(opened.store(), new FetchProgress(terminal));
-        var manifest = fetch.manifest(opened.backup(), part);
+        var fetcher = access.stores().createFetcher(opened.store(), new FetchProgress(terminal));
+        var manifest = fetcher.fetchManifest(opened.backup(), part);
         if (part.equals(BackupTarget.SNAPSHOT)) {
-            writeDecrypted(target, file -> fetch.toFile(opened.backup(), part, file));
+            writeDecrypted(target, file -> fetcher.fetchToFile(opened.backup(), part, file));
         } else {
-            writeArchive(Objects.requireNonNull(fetch.hostParts(opened.backup()).get(part)), target);
+            writeArchive(
+                    Objects.requireNonNull(
+                            fetcher.fetchHostParts(opened.backup()).get(part)),
+                    target);
         }
         report(terminal, manifest, target);
     }

@@ -1,14 +1,14 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.catalogue.Backup;
-import dev.runbook.backup.catalogue.BackupFetch;
+import dev.runbook.backup.catalogue.BackupFetcher;
 import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.ObjectVersion;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectReference;
 import dev.runbook.plan.UnifiedDiff;
 import dev.runbook.report.line.BackupLine;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups history}. */
+/** The {@code runbook backups history} command. */
 @Command(
         name = "history",
         mixinStandardHelpOptions = true,
@@ -54,37 +54,42 @@ final class HistoryCommand implements Callable<Integer> {
     ScratchOptions scratch = new ScratchOptions();
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, BadSnapshot, UsageError {
-        var wanted = ObjectReference.parse(object)
-                .orElseThrow(() -> new UsageError(object + " is not an object; try KIND/NAMESPACE/NAME, or KIND/NAME"));
+    public Integer call() throws IOException, InvalidSnapshotException, UsageException {
+        var reference = ObjectReference.parse(object)
+                .orElseThrow(
+                        () -> new UsageException(object + " is not an object; try KIND/NAMESPACE/NAME, or KIND/NAME"));
         if (last < 1) {
-            throw new UsageError("--last " + last + " is no number of backups; try 1 or more");
+            throw new UsageException("--last " + last + " is no number of backups; try 1 or more");
         }
         var terminal = access.terminal();
         try (var store = access.stores().open(url);
-                var folder = scratch.create()) {
-            var fetch = access.stores().fetch(store, new FetchProgress(terminal));
+                var directory = scratch.create()) {
+            var fetcher = access.stores().createFetcher(store, new FetchProgress(terminal));
             show(
                     terminal,
-                    fetch,
-                    BackupFinder.all(store, Instant.now(), terminal::note).stream()
+                    fetcher,
+                    BackupFinder.listRestorable(store, Instant.now(), terminal::note).stream()
                             .limit(last)
                             .toList(),
-                    wanted,
-                    folder.path());
+                    reference,
+                    directory.path());
         }
         return ExitCode.DONE.number();
     }
 
-    /** Each backup is shown once the next older one is read, because only then it is known what changed. */
-    private void show(Terminal terminal, BackupFetch fetch, List<Backup> backups, ObjectReference wanted, Path folder)
-            throws IOException, BadSnapshot {
-        var newer = ObjectVersion.read(fetch, backups.getFirst(), wanted, folder);
+    /**
+     * Prints the object's history. Each version is printed after the next older backup has been read, because the
+     * changes are only known then.
+     */
+    private void show(
+            Terminal terminal, BackupFetcher fetcher, List<Backup> backups, ObjectReference reference, Path directory)
+            throws IOException, InvalidSnapshotException {
+        var newer = ObjectVersion.read(fetcher, backups.getFirst(), reference, directory);
         for (var backup : backups.subList(1, backups.size())) {
-            var older = ObjectVersion.read(fetch, backup, wanted, folder);
+            var older = ObjectVersion.read(fetcher, backup, reference, directory);
             show(terminal, newer, Optional.of(older));
             newer = older;
         }
@@ -93,7 +98,7 @@ final class HistoryCommand implements Callable<Integer> {
 
     private void show(Terminal terminal, ObjectVersion version, Optional<ObjectVersion> older) {
         var changes = older.filter(before -> before.exists() && version.exists())
-                .map(before -> changes(before, version))
+                .map(before -> diffVersions(before, version))
                 .orElse(List.of());
         terminal.emit(new BackupLine.ObjectVersion(
                 object,
@@ -104,28 +109,30 @@ final class HistoryCommand implements Callable<Integer> {
                 older.filter(before -> before.revision() != version.revision()).isPresent(),
                 changes));
         if (!terminal.json()) {
-            terminal.line(version.backup().taken() + "  " + state(version, older));
+            terminal.line(version.backup().taken() + "  " + describeState(version, older));
             terminal.lines(changes.stream().map(line -> "    " + line).toList());
         }
     }
 
-    private static String state(ObjectVersion version, Optional<ObjectVersion> older) {
+    private static String describeState(ObjectVersion version, Optional<ObjectVersion> older) {
         if (!version.exists()) {
             return older.filter(ObjectVersion::exists).isPresent() ? "deleted since the backup below" : "not there";
         }
-        var at = "revision " + version.revision();
+        var revisionText = "revision " + version.revision();
         return older.map(before -> !before.exists()
-                        ? at + ", created since the backup below"
-                        : before.revision() == version.revision() ? at + ", unchanged" : at + ", changed:")
-                .orElse(at);
+                        ? revisionText + ", created since the backup below"
+                        : before.revision() == version.revision()
+                                ? revisionText + ", unchanged"
+                                : revisionText + ", changed:")
+                .orElse(revisionText);
     }
 
-    private static List<String> changes(ObjectVersion before, ObjectVersion after) {
+    private static List<String> diffVersions(ObjectVersion before, ObjectVersion after) {
         if (before.revision() == after.revision()) {
             return List.of();
         }
-        // The first two lines name files.
-        var diff = UnifiedDiff.of(new FileDiff("", before.yaml(), after.yaml())).stream()
+        // Skip the two file header lines of the diff.
+        var diff = UnifiedDiff.render(new FileDiff("", before.yaml(), after.yaml())).stream()
                 .skip(2)
                 .filter(line -> !line.startsWith("@@"))
                 .toList();

@@ -1,11 +1,11 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.catalogue.Backup;
-import dev.runbook.backup.catalogue.Catalogue;
-import dev.runbook.backup.catalogue.Cluster;
+import dev.runbook.backup.catalogue.BackupCatalog;
+import dev.runbook.backup.catalogue.ClusterCatalog;
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.time.Instant;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups list}. */
+/** The {@code runbook backups list} command. */
 @Command(
         name = "list",
         mixinStandardHelpOptions = true,
@@ -26,33 +26,37 @@ final class ListCommand implements Callable<Integer> {
     String url = "";
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
+    public Integer call() throws IOException, UsageException {
         var terminal = access.terminal();
         try (var store = access.stores().open(url)) {
-            var catalogue = Catalogue.read(store, Instant.now());
-            catalogue.damaged().forEach(check -> terminal.note("runbook: ignoring the check " + check));
-            if (catalogue.clusters().isEmpty()) {
+            var catalog = BackupCatalog.read(store, Instant.now());
+            catalog.ignoredChecks().forEach(check -> terminal.note("runbook: ignoring the check " + check));
+            if (catalog.clusters().isEmpty()) {
                 terminal.note(store.url() + " holds no backups");
             }
             List<List<String>> rows = new ArrayList<>();
-            for (var cluster : catalogue.clusters()) {
+            for (var cluster : catalog.clusters()) {
                 for (var backup : cluster.backups()) {
-                    terminal.emit(BackupText.line(cluster.name(), backup));
-                    rows.add(row(cluster, backup));
+                    terminal.emit(BackupFormatter.toJsonLine(cluster.name(), backup));
+                    rows.add(toRow(cluster, backup));
                 }
             }
             if (!terminal.json() && !rows.isEmpty()) {
                 rows.addFirst(List.of("CLUSTER", "BACKUP", "SIZE", "STATE"));
-                terminal.lines(HumanText.columns(rows));
+                terminal.lines(HumanText.alignColumns(rows));
             }
         }
         return ExitCode.DONE.number();
     }
 
-    private static List<String> row(Cluster cluster, Backup backup) {
-        return List.of(cluster.name(), backup.name().stem(), Sizes.of(backup.size()), BackupText.state(backup));
+    private static List<String> toRow(ClusterCatalog cluster, Backup backup) {
+        return List.of(
+                cluster.name(),
+                backup.name().stem(),
+                Sizes.format(backup.size()),
+                BackupFormatter.describeState(backup));
     }
 }

@@ -1,31 +1,32 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.catalogue.Backup;
-import dev.runbook.backup.catalogue.BackupFetch;
+import dev.runbook.backup.catalogue.BackupFetcher;
 import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.BackupLocation;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.store.Store;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.SortedMap;
 
 /**
- * The backup that a command is called with, and its store.
+ * The backup that a command operates on, together with its open store.
  *
- * @param part that the operator named; the snapshot if none
+ * @param part the part that the operator requested, which defaults to the snapshot
  */
 record OpenedBackup(Store store, Backup backup, String part) implements AutoCloseable {
-    /** How the operator may name one. */
+    /** The label of the backup parameter in the help text. */
     static final String LABEL = "BACKUP";
 
     static final String DESCRIPTION =
             "A backup's name after its store, such as s3://BUCKET/prod/prod-20261218T145500Z-r12345; or the folder of a"
                     + " cluster for its newest one, alone or with /latest-verified.";
 
-    /** Finds the backup, and tells why newer ones were passed over. */
-    static OpenedBackup find(Terminal terminal, AccessOptions access, String text) throws IOException, UsageError {
+    /** Finds the backup, and reports why any newer backups were skipped. */
+    static OpenedBackup find(Terminal terminal, BackupAccessOptions access, String text)
+            throws IOException, UsageException {
         var location = BackupLocation.parse(text);
         var store = access.stores().open(location.store());
         try {
@@ -38,12 +39,12 @@ record OpenedBackup(Store store, Backup backup, String part) implements AutoClos
         }
     }
 
-    /** Fetches the files of every host, and fails if the part of any host is incomplete. */
-    SortedMap<String, BackupFetch.HostPart> hostParts(BackupFetch fetch) throws IOException {
+    /** Fetches the files of every host, and fails if any host's part is incomplete. */
+    SortedMap<String, BackupFetcher.HostPart> fetchHostParts(BackupFetcher fetcher) throws IOException {
         for (var host : backup.hostParts()) {
-            fetch.manifest(backup, host.name());
+            fetcher.fetchManifest(backup, host.name());
         }
-        return fetch.hostParts(backup);
+        return fetcher.fetchHostParts(backup);
     }
 
     @Override

@@ -1,17 +1,17 @@
 package dev.runbook.cli.backups;
 
-import dev.runbook.backup.catalogue.Catalogue;
-import dev.runbook.backup.catalogue.Cluster;
-import dev.runbook.backup.catalogue.Pruning;
+import dev.runbook.backup.catalogue.BackupCatalog;
+import dev.runbook.backup.catalogue.BackupPruner;
+import dev.runbook.backup.catalogue.ClusterCatalog;
 import dev.runbook.backup.retention.RetentionPolicy;
 import dev.runbook.cli.options.RetentionOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.step.Durations;
 import dev.runbook.store.Store;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups prune}. */
+/** The {@code runbook backups prune} command. */
 @Command(
         name = "prune",
         mixinStandardHelpOptions = true,
@@ -45,31 +45,31 @@ final class PruneCommand implements Callable<Integer> {
     boolean yes;
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     private long removed;
     private long bytes;
     private boolean retained;
 
     @Override
-    public Integer call() throws IOException, UsageError {
-        var policy = policy();
+    public Integer call() throws IOException, UsageException {
+        var policy = buildPolicy();
         var terminal = access.terminal();
         try (var store = access.stores().open(url)) {
-            // Read right before, so that no decision is made on an older state.
-            for (var cluster : Catalogue.read(store, Instant.now()).clusters()) {
+            // Read the catalog immediately before pruning, so that no decision is based on stale data.
+            for (var cluster : BackupCatalog.read(store, Instant.now()).clusters()) {
                 prune(terminal, store, cluster, policy);
             }
-        } catch (StoreFailure e) {
+        } catch (StoreException e) {
             if (removed == 0) {
                 throw e;
             }
-            terminal.note("runbook: " + e.getMessage() + "; " + e.next());
+            terminal.note("runbook: " + e.getMessage() + "; " + e.hint());
             terminal.note(removed + " backups were deleted before; repeat the command for the others");
             return ExitCode.STUCK.number();
         }
         if (!terminal.json()) {
-            terminal.line(removed + (removed == 1 ? " backup" : " backups") + " of " + Sizes.of(bytes)
+            terminal.line(removed + (removed == 1 ? " backup" : " backups") + " of " + Sizes.format(bytes)
                     + (yes ? " deleted" : " would be deleted; --yes deletes them"));
         }
         if (retained) {
@@ -79,13 +79,14 @@ final class PruneCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
-    private void prune(Terminal terminal, Store store, Cluster cluster, RetentionPolicy policy) throws StoreFailure {
-        var pruning = new Pruning(cluster);
-        for (var decision : pruning.decide(policy, Instant.now())) {
+    private void prune(Terminal terminal, Store store, ClusterCatalog cluster, RetentionPolicy policy)
+            throws StoreException {
+        var pruner = new BackupPruner(cluster);
+        for (var decision : pruner.decide(policy, Instant.now())) {
             var backup = decision.backup();
             List<String> refusals = List.of();
             if (!decision.kept()) {
-                refusals = yes ? pruning.delete(store, backup) : refusals;
+                refusals = yes ? pruner.delete(store, backup) : refusals;
                 if (refusals.isEmpty()) {
                     removed++;
                     bytes += backup.size();
@@ -108,28 +109,29 @@ final class PruneCommand implements Callable<Integer> {
             }
         }
         if (yes) {
-            for (var leftover : pruning.leftovers()) {
-                retained |= !pruning.delete(store, leftover).isEmpty();
+            for (var leftover : pruner.findObsoleteChecks()) {
+                retained |= !pruner.delete(store, leftover).isEmpty();
             }
         }
     }
 
-    private RetentionPolicy policy() throws UsageError {
+    private RetentionPolicy buildPolicy() throws UsageException {
         Optional<Duration> within = Optional.empty();
         if (retention.within().isPresent()) {
             var text = retention.within().get();
             within = Optional.of(Durations.parse(text)
-                    .orElseThrow(() -> new UsageError("--keep-within " + text + " is not a duration; try 7d or 12h")));
+                    .orElseThrow(
+                            () -> new UsageException("--keep-within " + text + " is not a duration; try 7d or 12h")));
         }
         RetentionPolicy policy;
         try {
             policy = new RetentionPolicy(
                     retention.counts(), within, retention.gigabytes().map(count -> count * 1_000_000_000));
         } catch (IllegalArgumentException e) {
-            throw new UsageError(e.getMessage() + "; try 1 or more");
+            throw new UsageException(e.getMessage() + "; try 1 or more");
         }
         if (policy.equals(RetentionPolicy.EMPTY)) {
-            throw new UsageError("no policy given, so every backup is kept; try --keep-daily 7 --keep-weekly 4");
+            throw new UsageException("no policy given, so every backup is kept; try --keep-daily 7 --keep-weekly 4");
         }
         return policy;
     }

@@ -2,8 +2,8 @@ package dev.runbook.cli.backups;
 
 import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.RunStore;
-import dev.runbook.cli.terminal.ScratchFolder;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.ScratchDirectory;
+import dev.runbook.cli.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -11,23 +11,23 @@ import java.nio.file.Path;
 import java.time.Clock;
 import picocli.CommandLine.Option;
 
-/** Where a decrypted snapshot lies while a command reads it. */
+/** The option that selects the directory in which a command temporarily stores a decrypted snapshot. */
 final class ScratchOptions {
     @Option(
             names = "--scratch",
             paramLabel = "DIR",
             description = "Folder with space for a decrypted snapshot, which is removed at the end. Default:"
                     + " ${sys:java.io.tmpdir}.")
-    Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+    Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
-    ScratchFolder create() throws UsageError {
+    ScratchDirectory create() throws UsageException {
         try {
-            if (!Files.isDirectory(folder)) {
-                throw new NoSuchFileException(folder.toString());
+            if (!Files.isDirectory(directory)) {
+                throw new NoSuchFileException(directory.toString());
             }
-            return new DecryptedFiles(RunStore.ofEnvironment(), Clock.systemUTC()).createScratchIn(folder);
+            return new DecryptedFiles(RunStore.fromEnvironment(), Clock.systemUTC()).createScratchIn(directory);
         } catch (IOException e) {
-            throw new UsageError("no folder can be made in " + folder + " ("
+            throw new UsageException("no folder can be made in " + directory + " ("
                     + e.getClass().getSimpleName() + "); name one that this user can write to with --scratch DIR");
         }
     }

@@ -1,10 +1,10 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupManifest;
-import dev.runbook.backup.catalogue.Part;
+import dev.runbook.backup.catalogue.BackupPart;
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups show}. */
+/** The {@code runbook backups show} command. */
 @Command(
         name = "show",
         mixinStandardHelpOptions = true,
@@ -25,53 +25,54 @@ final class ShowCommand implements Callable<Integer> {
     String location = "";
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
+    public Integer call() throws IOException, UsageException {
         var terminal = access.terminal();
         try (var opened = OpenedBackup.find(terminal, access, location)) {
             var backup = opened.backup();
-            terminal.emit(BackupText.line(backup.name().cluster(), backup));
+            terminal.emit(BackupFormatter.toJsonLine(backup.name().cluster(), backup));
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("backup", backup.name().stem()));
             rows.add(List.of("taken", backup.name().taken().toString()));
-            rows.add(List.of("state", BackupText.state(backup)));
+            rows.add(List.of("state", BackupFormatter.describeState(backup)));
             for (var part : backup.parts()) {
-                part.described().ifPresent(manifest -> terminal.emit(BackupText.line(manifest, part.signed())));
-                rows.addAll(rows(part));
+                part.parsedManifest()
+                        .ifPresent(manifest -> terminal.emit(BackupFormatter.toJsonLine(manifest, part.signed())));
+                rows.addAll(partRows(part));
             }
             for (var check : backup.checks()) {
-                terminal.emit(BackupText.line(check));
+                terminal.emit(BackupFormatter.toJsonLine(check));
                 rows.add(List.of(
-                        BackupText.kind(check.kind()),
+                        BackupFormatter.describeCheckKind(check.kind()),
                         check.at() + (check.passed() ? ": " : ": FAILED: ") + check.result()));
             }
             if (!terminal.json()) {
-                terminal.lines(HumanText.columns(rows));
+                terminal.lines(HumanText.alignColumns(rows));
             }
         }
         return ExitCode.DONE.number();
     }
 
-    private static List<List<String>> rows(Part part) {
-        if (part.described().isEmpty()) {
+    private static List<List<String>> partRows(BackupPart part) {
+        if (part.parsedManifest().isEmpty()) {
             return List.of(List.of("part " + part.name(), part.problem().orElse("")));
         }
-        var manifest = part.described().get();
+        var manifest = part.parsedManifest().get();
         var stored = manifest.stored();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of(
                 "part " + part.name(),
-                Sizes.of(stored.size()) + " stored, " + Sizes.of(stored.plainSize()) + " plain, "
+                Sizes.format(stored.size()) + " stored, " + Sizes.format(stored.plainSize()) + " plain, "
                         + (stored.recipients().isEmpty() ? "not encrypted" : "encrypted")
                         + (part.signed() ? ", signed" : ", not signed")
-                        + part.problem().map(why -> "; " + why).orElse("")));
-        rows.addAll(content(manifest));
+                        + part.problem().map(reason -> "; " + reason).orElse("")));
+        rows.addAll(contentRows(manifest));
         return rows;
     }
 
-    private static List<List<String>> content(BackupManifest manifest) {
+    private static List<List<String>> contentRows(BackupManifest manifest) {
         return switch (manifest.content()) {
             case BackupManifest.Snapshot snapshot ->
                 List.of(

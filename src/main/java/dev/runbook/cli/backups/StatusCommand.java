@@ -3,15 +3,15 @@ package dev.runbook.cli.backups;
 import dev.runbook.backup.BackupCheck;
 import dev.runbook.backup.BackupCheck.Kind;
 import dev.runbook.backup.catalogue.Backup;
+import dev.runbook.backup.catalogue.BackupCatalog;
 import dev.runbook.backup.catalogue.BackupFinder;
-import dev.runbook.backup.catalogue.Catalogue;
-import dev.runbook.backup.catalogue.Cluster;
+import dev.runbook.backup.catalogue.ClusterCatalog;
 import dev.runbook.backup.metrics.BackupMetrics;
 import dev.runbook.backup.metrics.ClusterBackups;
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.PublicFile;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.report.line.BackupLine;
 import dev.runbook.step.Durations;
 import dev.runbook.text.Sizes;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups status}. */
+/** The {@code runbook backups status} command. */
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
@@ -57,104 +57,106 @@ final class StatusCommand implements Callable<Integer> {
     Path metrics;
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
-        var limit = limit();
+    public Integer call() throws IOException, UsageException {
+        var limit = parseMaxAge();
         var terminal = access.terminal();
         var now = Instant.now();
-        Catalogue catalogue;
+        BackupCatalog catalog;
         try (var store = access.stores().open(url)) {
-            catalogue = Catalogue.read(store, now);
+            catalog = BackupCatalog.read(store, now);
         }
-        catalogue.damaged().forEach(check -> terminal.note("runbook: ignoring the check " + check));
-        var old = new ArrayList<String>();
+        catalog.ignoredChecks().forEach(check -> terminal.note("runbook: ignoring the check " + check));
+        var staleClusters = new ArrayList<String>();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("CLUSTER", "LATEST", "AGE", "SIZE", "VERIFIED", "DRILLED", "BACKUPS", "TOTAL"));
-        for (var cluster : catalogue.clusters()) {
-            cluster.futureDated().forEach(backup -> terminal.note("runbook: " + BackupFinder.ignored(backup)));
+        for (var cluster : catalog.clusters()) {
+            cluster.futureDatedBackups()
+                    .forEach(backup -> terminal.note("runbook: " + BackupFinder.formatIgnoredNote(backup)));
             var taken = cluster.newestComplete().map(backup -> backup.name().taken());
             boolean tooOld = limit.isPresent()
                     && taken.filter(time -> !time.isBefore(now.minus(limit.get())))
                             .isEmpty();
             if (tooOld) {
-                old.add(cluster.name());
+                staleClusters.add(cluster.name());
             }
-            terminal.emit(line(cluster, tooOld));
-            rows.add(row(cluster, now));
+            terminal.emit(toJsonLine(cluster, tooOld));
+            rows.add(toRow(cluster, now));
         }
-        if (catalogue.clusters().isEmpty()) {
-            terminal.note(catalogue.url() + " holds no backups");
-            limit.ifPresent(_ -> old.add("any cluster"));
+        if (catalog.clusters().isEmpty()) {
+            terminal.note(catalog.url() + " holds no backups");
+            limit.ifPresent(_ -> staleClusters.add("any cluster"));
         } else if (!terminal.json()) {
-            terminal.lines(HumanText.columns(rows));
+            terminal.lines(HumanText.alignColumns(rows));
         }
         if (metrics != null) {
             PublicFile.write(
                     metrics,
-                    BackupMetrics.text(catalogue.clusters().stream()
-                            .map(StatusCommand::measured)
+                    BackupMetrics.render(catalog.clusters().stream()
+                            .map(StatusCommand::toMetricsInput)
                             .toList()));
         }
-        if (old.isEmpty()) {
+        if (staleClusters.isEmpty()) {
             return ExitCode.DONE.number();
         }
-        terminal.note("runbook: no complete backup of the last " + maxAge + " of " + String.join(", ", old));
+        terminal.note("runbook: no complete backup of the last " + maxAge + " of " + String.join(", ", staleClusters));
         return ExitCode.CHANGES.number();
     }
 
-    private Optional<Duration> limit() throws UsageError {
+    private Optional<Duration> parseMaxAge() throws UsageException {
         if (maxAge == null) {
             return Optional.empty();
         }
         return Optional.of(Durations.parse(maxAge)
-                .orElseThrow(() -> new UsageError("--max-age " + maxAge + " is not a duration; try 26h or 2d")));
+                .orElseThrow(() -> new UsageException("--max-age " + maxAge + " is not a duration; try 26h or 2d")));
     }
 
-    private static List<String> row(Cluster cluster, Instant now) {
+    private static List<String> toRow(ClusterCatalog cluster, Instant now) {
         var latest = cluster.newestComplete();
         return List.of(
                 cluster.name(),
                 latest.map(backup -> backup.name().stem()).orElse("none is complete"),
-                age(latest.map(backup -> backup.name().taken()), now),
-                latest.map(backup -> Sizes.of(backup.size())).orElse("-"),
-                age(cluster.lastPassed(Kind.VERIFIED).map(BackupCheck::at), now),
-                age(cluster.lastPassed(Kind.DRILLED).map(BackupCheck::at), now),
+                formatAge(latest.map(backup -> backup.name().taken()), now),
+                latest.map(backup -> Sizes.format(backup.size())).orElse("-"),
+                formatAge(cluster.lastPassedCheck(Kind.VERIFIED).map(BackupCheck::at), now),
+                formatAge(cluster.lastPassedCheck(Kind.DRILLED).map(BackupCheck::at), now),
                 Integer.toString(cluster.backups().size()),
-                Sizes.of(size(cluster)));
+                Sizes.format(totalSize(cluster)));
     }
 
-    private static String age(Optional<Instant> time, Instant now) {
-        return time.map(then -> HumanText.age(Duration.between(then, now))).orElse("never");
+    private static String formatAge(Optional<Instant> time, Instant now) {
+        return time.map(then -> HumanText.formatAge(Duration.between(then, now)))
+                .orElse("never");
     }
 
-    private static long size(Cluster cluster) {
+    private static long totalSize(ClusterCatalog cluster) {
         return cluster.backups().stream().mapToLong(Backup::size).sum();
     }
 
-    private static BackupLine line(Cluster cluster, boolean tooOld) {
+    private static BackupLine toJsonLine(ClusterCatalog cluster, boolean tooOld) {
         var latest = cluster.newestComplete().map(Backup::name);
         return new BackupLine.BackupStatus(
                 cluster.name(),
                 cluster.backups().size(),
-                size(cluster),
+                totalSize(cluster),
                 latest.map(name -> name.stem()),
                 latest.map(name -> name.taken()),
-                cluster.lastPassed(Kind.VERIFIED).map(BackupCheck::at),
-                cluster.lastPassed(Kind.DRILLED).map(BackupCheck::at),
+                cluster.lastPassedCheck(Kind.VERIFIED).map(BackupCheck::at),
+                cluster.lastPassedCheck(Kind.DRILLED).map(BackupCheck::at),
                 tooOld,
-                cluster.futureDated().stream()
+                cluster.futureDatedBackups().stream()
                         .map(backup -> backup.name().stem())
                         .toList());
     }
 
-    private static ClusterBackups measured(Cluster cluster) {
+    private static ClusterBackups toMetricsInput(ClusterCatalog cluster) {
         return new ClusterBackups(
                 cluster.name(),
                 cluster.newestComplete()
-                        .map(backup -> new ClusterBackups.Latest(backup.name(), backup.size(), Optional.empty())),
+                        .map(backup -> new ClusterBackups.LatestBackup(backup.name(), backup.size(), Optional.empty())),
                 cluster.checks(),
-                cluster.futureDated().size());
+                cluster.futureDatedBackups().size());
     }
 }

@@ -1,10 +1,10 @@
 package dev.runbook.cli.backups;
 
 import dev.runbook.backup.BackupCheck;
-import dev.runbook.backup.catalogue.BackupVerification;
+import dev.runbook.backup.catalogue.BackupVerifier;
 import dev.runbook.cli.snapshot.FetchProgress;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.concurrent.Callable;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook backups verify}. */
+/** The {@code runbook backups verify} command. */
 @Command(
         name = "verify",
         mixinStandardHelpOptions = true,
@@ -26,27 +26,28 @@ final class VerifyCommand implements Callable<Integer> {
     @Option(
             names = "--no-record",
             description = "Do not write the result into the store, such as with credentials that can only read.")
-    boolean unrecorded;
+    boolean noRecord;
 
     @Mixin
     ScratchOptions scratch = new ScratchOptions();
 
     @Mixin
-    AccessOptions access = new AccessOptions();
+    BackupAccessOptions access = new BackupAccessOptions();
 
     @Override
-    public Integer call() throws IOException, UsageError {
+    public Integer call() throws IOException, UsageException {
         var terminal = access.terminal();
         try (var opened = OpenedBackup.find(terminal, access, location);
-                var folder = scratch.create()) {
-            var fetch = access.stores().fetch(opened.store(), new FetchProgress(terminal));
-            BackupCheck check = new BackupVerification(fetch, Clock.systemUTC()).verify(opened.backup(), folder.path());
-            terminal.emit(BackupText.line(check));
+                var directory = scratch.create()) {
+            var fetcher = access.stores().createFetcher(opened.store(), new FetchProgress(terminal));
+            BackupCheck check =
+                    new BackupVerifier(fetcher, Clock.systemUTC()).verify(opened.backup(), directory.path());
+            terminal.emit(BackupFormatter.toJsonLine(check));
             if (!terminal.json()) {
                 terminal.line(check.backup() + (check.passed() ? ": verified: " : ": DAMAGED: ") + check.result());
             }
-            if (!unrecorded) {
-                BackupVerification.record(opened.store(), opened.backup(), check);
+            if (!noRecord) {
+                BackupVerifier.saveResult(opened.store(), opened.backup(), check);
             }
             return (check.passed() ? ExitCode.DONE : ExitCode.BAD_INPUT).number();
         }

@@ -1,7 +1,8 @@
 /**
- * {@code runbook backups} and its subcommands, on backups in stores.
+ * The {@code runbook backups} command and its subcommands, which operate on backups in stores.
  *
- * <p>May touch the options, the terminal, the opener of stores, texts of {@code cli.snapshot}, and the engine.
+ * <p>May depend on the options and terminal packages, the store opener, the text formatting in {@code cli.snapshot},
+ * and the engine.
  */
 @NullMarked
 package dev.runbook.cli.backups;

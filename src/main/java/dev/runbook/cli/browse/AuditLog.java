@@ -9,11 +9,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Notes each look at a Secret and each undelete, before it happens: what cannot be noted is not done. */
+/**
+ * Records each Secret access and each undelete before it happens. If the entry cannot be written, the operation is not
+ * performed.
+ */
 record AuditLog(Path file, Terminal terminal) {
-    void note(String what) throws IOException {
+    void append(String message) throws IOException {
         var line = Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + System.getProperty("user.name") + " "
-                + what.replaceAll("\\p{Cntrl}", "?");
+                + message.replaceAll("\\p{Cntrl}", "?");
         Files.createDirectories(
                 file.getParent(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Files.writeString(file, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);

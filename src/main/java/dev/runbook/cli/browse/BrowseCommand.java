@@ -3,9 +3,9 @@ package dev.runbook.cli.browse;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
-import dev.runbook.etcd.objects.ObjectManifest;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.objects.ObjectYamlRenderer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook browse}. */
+/** The {@code runbook browse} command. */
 @Command(
         name = "browse",
         mixinStandardHelpOptions = true,
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class BrowseCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "BACKUPS", description = "A store, backups in it, or snapshot files.")
-    List<String> places = new ArrayList<>();
+    List<String> locations = new ArrayList<>();
 
     @Option(names = "--port", paramLabel = "PORT", description = "Port of the page; by default a free one.")
     int port;
@@ -36,29 +36,29 @@ public final class BrowseCommand implements Callable<Integer> {
     HistoryOptions options = new HistoryOptions();
 
     @Override
-    public Integer call() throws IOException, BadSnapshot, UsageError, InterruptedException {
-        var terminal = Terminal.ofProcess(options.output);
-        var patience = options.patience();
-        var server = PrivateServer.at(port);
-        return options.with(places, terminal, history -> {
-            var leftOut = history.indexAll();
-            leftOut.forEach(terminal::note);
-            var audit = new AuditLog(RunStore.ofEnvironment().browseLog(), terminal);
-            var search = new SearchPage(history, leftOut);
+    public Integer call() throws IOException, InvalidSnapshotException, UsageException, InterruptedException {
+        var terminal = Terminal.forCurrentProcess(options.output);
+        var readyTimeout = options.readyTimeout();
+        var server = PrivateServer.bind(port);
+        return options.withHistory(locations, terminal, history -> {
+            var skipped = history.indexAll();
+            skipped.forEach(terminal::note);
+            var audit = new AuditLog(RunStore.fromEnvironment().browseLog(), terminal);
+            var search = new SearchPage(history, skipped);
             var object = new ObjectPage(history, options.kubectl(), audit);
-            var undelete = new UndeletePage(history, options, patience, audit);
+            var undelete = new UndeletePage(history, options, readyTimeout, audit);
             terminal.line("Open "
                     + server.serve(Map.of(
                             "GET ",
-                            search::show,
+                            search::render,
                             "GET object",
-                            asked -> object.show(asked, ObjectManifest.Secrets.HIDDEN),
+                            request -> object.render(request, ObjectYamlRenderer.Secrets.HIDDEN),
                             "POST object",
-                            asked -> object.show(asked, ObjectManifest.Secrets.SHOWN),
+                            request -> object.render(request, ObjectYamlRenderer.Secrets.SHOWN),
                             "GET undelete",
-                            undelete::plan,
+                            undelete::renderPlan,
                             "POST undelete",
-                            undelete::perform)));
+                            undelete::executePlan)));
             terminal.note("The address works once, for one browser. Ctrl-C ends the page.");
             new CountDownLatch(1).await();
             return ExitCode.DONE;

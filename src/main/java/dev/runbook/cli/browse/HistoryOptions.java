@@ -4,8 +4,8 @@ import dev.runbook.backup.catalogue.Backup;
 import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.BackupLocation;
 import dev.runbook.browse.DatedSnapshot;
-import dev.runbook.browse.History;
-import dev.runbook.browse.IndexFiles;
+import dev.runbook.browse.SnapshotHistory;
+import dev.runbook.browse.SnapshotIndexCache;
 import dev.runbook.cli.inventory.StoreAccess;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
@@ -13,8 +13,8 @@ import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.snapshot.DecryptionOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.step.Durations;
 import dev.runbook.store.Store;
 import dev.runbook.undelete.Kubectl;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How backups are read, and into which cluster objects come back. */
+/** The options that control how backups are read and which cluster objects are restored to. */
 final class HistoryOptions {
     @Option(names = "--kubeconfig", paramLabel = "FILE", description = "For kubectl, by which the cluster is reached.")
     @Nullable
@@ -49,7 +49,7 @@ final class HistoryOptions {
     String wait = "2m";
 
     @Option(names = "--skip-unreadable", description = "Bring objects back without those that cannot be decoded.")
-    boolean partly;
+    boolean skipUnreadable;
 
     @Option(names = "--all", description = "Also bring back objects that controllers recreate, and finished ones.")
     boolean all;
@@ -67,8 +67,9 @@ final class HistoryOptions {
     OutputOptions output = new OutputOptions();
 
     @FunctionalInterface
-    interface Work {
-        ExitCode on(History history) throws IOException, BadSnapshot, UsageError, InterruptedException;
+    interface HistoryAction {
+        ExitCode run(SnapshotHistory history)
+                throws IOException, InvalidSnapshotException, UsageException, InterruptedException;
     }
 
     Kubectl kubectl() {
@@ -79,40 +80,46 @@ final class HistoryOptions {
                 .toList());
     }
 
-    Duration patience() throws UsageError {
-        return Durations.parse(wait).orElseThrow(() -> new UsageError("--wait " + wait + " is not a duration; try 5m"));
+    Duration readyTimeout() throws UsageException {
+        return Durations.parse(wait)
+                .orElseThrow(() -> new UsageException("--wait " + wait + " is not a duration; try 5m"));
     }
 
-    /** @param places snapshot files, stores, or single backups in them */
-    int with(List<String> places, Terminal terminal, Work work)
-            throws IOException, BadSnapshot, UsageError, InterruptedException {
+    /**
+     * Opens the snapshot history and runs an action on it.
+     *
+     * @param sources snapshot files, stores, or individual backups in stores
+     */
+    int withHistory(List<String> sources, Terminal terminal, HistoryAction action)
+            throws IOException, InvalidSnapshotException, UsageException, InterruptedException {
         var access = new StoreAccess(keys, connections);
         var stores = new ArrayList<Store>();
         try {
             var snapshots = new ArrayList<DatedSnapshot>();
-            for (var place : places) {
-                if (BackupLocation.find(place).isEmpty() && Files.isRegularFile(Path.of(place))) {
-                    snapshots.add(DatedSnapshot.of(Path.of(place)));
+            for (var source : sources) {
+                if (BackupLocation.tryParse(source).isEmpty() && Files.isRegularFile(Path.of(source))) {
+                    snapshots.add(DatedSnapshot.of(Path.of(source)));
                     continue;
                 }
-                var location = BackupLocation.parse(place);
+                var location = BackupLocation.parse(source);
                 var store = access.open(location.store());
                 stores.add(store);
-                var fetch = access.fetch(store, (_, _, _) -> {});
-                var backups = backupsAt(store, location, terminal);
+                var fetcher = access.createFetcher(store, (_, _, _) -> {});
+                var backups = findBackups(store, location, terminal);
                 backups.stream()
-                        .filter(Backup::hasWholeSnapshot)
-                        .forEach(backup -> snapshots.add(DatedSnapshot.of(backup, fetch)));
+                        .filter(Backup::hasCompleteSnapshot)
+                        .forEach(backup -> snapshots.add(DatedSnapshot.of(backup, fetcher)));
             }
             if (snapshots.isEmpty()) {
-                throw new UsageError("that backup has no complete snapshot; `runbook backups list STORE` shows why");
+                throw new UsageException(
+                        "that backup has no complete snapshot; `runbook backups list STORE` shows why");
             }
-            try (var history = new History(
+            try (var history = new SnapshotHistory(
                     snapshots,
-                    new IndexFiles(cache().resolve("index"), access.identities()),
+                    new SnapshotIndexCache(cacheDirectory().resolve("index"), access.identities()),
                     decryption.configuration(),
                     terminal::note)) {
-                return work.on(history).number();
+                return action.run(history).number();
             }
         } finally {
             for (var store : stores) {
@@ -121,23 +128,24 @@ final class HistoryOptions {
         }
     }
 
-    private static List<Backup> backupsAt(Store store, BackupLocation location, Terminal terminal) throws IOException {
+    private static List<Backup> findBackups(Store store, BackupLocation location, Terminal terminal)
+            throws IOException {
         if (location.choice().equals(new BackupLocation.Choice.Newest(false))) {
-            return BackupFinder.all(store, Instant.now(), terminal::note);
+            return BackupFinder.listRestorable(store, Instant.now(), terminal::note);
         }
         var found = BackupFinder.find(store, location.choice(), Instant.now());
         found.notes().forEach(terminal::note);
         return List.of(found.backup());
     }
 
-    private static Path cache() {
-        return variable("RUNBOOK_CACHE")
-                .orElseGet(() -> variable("XDG_CACHE_HOME")
+    private static Path cacheDirectory() {
+        return pathFromEnvironment("RUNBOOK_CACHE")
+                .orElseGet(() -> pathFromEnvironment("XDG_CACHE_HOME")
                         .orElse(Path.of(System.getProperty("user.home"), ".cache"))
                         .resolve("runbook"));
     }
 
-    private static Optional<Path> variable(String name) {
+    private static Optional<Path> pathFromEnvironment(String name) {
         return Optional.ofNullable(System.getenv(name))
                 .filter(text -> !text.isEmpty())
                 .map(Path::of);

@@ -1,17 +1,17 @@
 package dev.runbook.cli.browse;
 
-import dev.runbook.browse.History;
 import dev.runbook.browse.IndexEntry;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.browse.SnapshotHistory;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectKey;
-import dev.runbook.etcd.objects.ObjectManifest;
+import dev.runbook.etcd.objects.ObjectYamlRenderer;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.plan.UnifiedDiff;
 import dev.runbook.report.page.Html;
 import dev.runbook.step.StepPlan;
-import dev.runbook.undelete.Belongings;
 import dev.runbook.undelete.Kubectl;
+import dev.runbook.undelete.RelatedObjects;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -20,92 +20,95 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An object: its versions over time, and one of them, or the difference between two. */
-record ObjectPage(History history, Kubectl kubectl, AuditLog audit) {
+/**
+ * The page for one object. It lists the object's versions, and shows either one version or the difference between two.
+ */
+record ObjectPage(SnapshotHistory history, Kubectl kubectl, AuditLog audit) {
     private static final String LIVE = "live";
 
-    /** Snapshots in a row that have the same version, or none. */
-    private record Span(int newest, int oldest, Optional<IndexEntry> version) {}
+    /** A range of consecutive snapshots that contain the same version of an object, or that all lack the object. */
+    private record VersionSpan(int newest, int oldest, Optional<IndexEntry> version) {}
 
-    String show(PageRequest asked, ObjectManifest.Secrets secrets) throws IOException, BadSnapshot, UsageError {
-        var key = asked.text("key");
+    String render(PageRequest request, ObjectYamlRenderer.Secrets secrets)
+            throws IOException, InvalidSnapshotException, UsageException {
+        var key = request.parameter("key");
         var object = ObjectKey.of(key);
-        var spans = spans(key);
-        int at = asked.place("at", history).orElse(0);
+        var spans = findVersionSpans(key);
+        int at = request.snapshotPosition("at", history).orElse(0);
         if (history.find(at, key).isEmpty()) {
-            throw new UsageError(history.snapshot(at).name() + " has no " + object + "; search for it");
+            throw new UsageException(history.snapshot(at).name() + " has no " + object + "; search for it");
         }
-        var to = asked.text("to");
-        var other = asked.place("to", history);
-        if (secrets == ObjectManifest.Secrets.SHOWN) {
-            audit.note("looked at the values of " + object + " in "
+        var to = request.parameter("to");
+        var other = request.snapshotPosition("to", history);
+        if (secrets == ObjectYamlRenderer.Secrets.SHOWN) {
+            audit.append("looked at the values of " + object + " in "
                     + history.snapshot(at).name()
-                    + other.map(place -> " and " + history.snapshot(place).name())
+                    + other.map(position -> " and " + history.snapshot(position).name())
                             .orElse(to.equals(LIVE) ? " and live" : ""));
         }
-        var yaml = yaml(key, history.value(at, key), secrets);
+        var yaml = toYaml(key, history.readValue(at, key), secrets);
         var second = to.equals(LIVE)
-                ? Optional.of(live(at, key, secrets))
+                ? Optional.of(fetchLiveYaml(at, key, secrets))
                 : other.isPresent()
-                        ? Optional.of(yaml(key, history.value(other.get(), key), secrets))
+                        ? Optional.of(toYaml(key, history.readValue(other.get(), key), secrets))
                         : Optional.<String>empty();
-        var layout = new Layout();
-        return layout.page(object.toString(), () -> {
-            layout.section("Versions", () -> {
-                versions(layout, key, spans);
-                form(layout.html, key, spans, at, to);
+        var layout = new PageLayout();
+        return layout.renderPage(object.toString(), () -> {
+            layout.addSection("Versions", () -> {
+                renderVersions(layout, key, spans);
+                renderCompareForm(layout.html, key, spans, at, to);
             });
-            layout.section(
+            layout.addSection(
                     second.isEmpty()
-                            ? "As of " + time(at)
-                            : "From " + time(at) + " to "
-                                    + other.map(this::time).orElse("the live one"),
+                            ? "As of " + formatTime(at)
+                            : "From " + formatTime(at) + " to "
+                                    + other.map(this::formatTime).orElse("the live one"),
                     () -> {
-                        if (object.resource().equals("secrets") && secrets == ObjectManifest.Secrets.HIDDEN) {
-                            layout.button(
+                        if (object.resource().equals("secrets") && secrets == ObjectYamlRenderer.Secrets.HIDDEN) {
+                            layout.addButton(
                                     "Show the values, and note that",
-                                    PageRequest.address("object", "key", key, "at", at, "to", to));
+                                    PageRequest.buildUrl("object", "key", key, "at", at, "to", to));
                         }
                         second.ifPresentOrElse(
-                                after -> difference(layout, yaml, after), () -> layout.text(List.of(yaml)));
+                                after -> renderDiff(layout, yaml, after), () -> layout.addPreformatted(List.of(yaml)));
                     });
         });
     }
 
-    private List<Span> spans(String key) throws IOException, BadSnapshot {
-        var spans = new ArrayList<Span>();
-        for (int place = 0; place < history.size(); place++) {
-            var version = history.find(place, key);
-            spans.add(new Span(
-                    place > 0 && spans.getLast().version().equals(version)
+    private List<VersionSpan> findVersionSpans(String key) throws IOException, InvalidSnapshotException {
+        var spans = new ArrayList<VersionSpan>();
+        for (int position = 0; position < history.size(); position++) {
+            var version = history.find(position, key);
+            spans.add(new VersionSpan(
+                    position > 0 && spans.getLast().version().equals(version)
                             ? spans.removeLast().newest()
-                            : place,
-                    place,
+                            : position,
+                    position,
                     version));
         }
         return spans;
     }
 
-    private String time(int place) {
-        return Layout.time(history.snapshot(place));
+    private String formatTime(int position) {
+        return PageLayout.formatTime(history.snapshot(position));
     }
 
-    private void versions(Layout layout, String key, List<Span> spans) {
-        layout.table(
+    private void renderVersions(PageLayout layout, String key, List<VersionSpan> spans) {
+        layout.addTable(
                 List.of("in the backups of", "version", "bring it back"),
                 spans.stream()
                         .map(span -> {
-                            var when = layout.cell(time(span.oldest())
-                                    + (span.oldest() == span.newest() ? "" : " to " + time(span.newest())));
+                            var when = layout.cell(formatTime(span.oldest())
+                                    + (span.oldest() == span.newest() ? "" : " to " + formatTime(span.newest())));
                             return span.version()
                                     .map(version -> List.of(
                                             when,
                                             layout.link(
                                                     "revision " + version.revision(),
-                                                    PageRequest.address("object", "key", key, "at", span.newest())),
+                                                    PageRequest.buildUrl("object", "key", key, "at", span.newest())),
                                             layout.link(
                                                     "Undelete…",
-                                                    PageRequest.address("undelete", "key", key, "at", span.newest()))))
+                                                    PageRequest.buildUrl("undelete", "key", key, "at", span.newest()))))
                                     .orElse(List.of(
                                             when,
                                             span.equals(spans.getLast())
@@ -116,24 +119,25 @@ record ObjectPage(History history, Kubectl kubectl, AuditLog audit) {
                         .toList());
     }
 
-    private void form(Html html, String key, List<Span> spans, int at, String to) {
+    private void renderCompareForm(Html html, String key, List<VersionSpan> spans, int at, String to) {
         var versions = new LinkedHashMap<String, String>();
         spans.forEach(span -> span.version()
                 .ifPresent(version -> versions.put(Integer.toString(span.newest()), "revision " + version.revision())));
         html.element(
                 "form",
                 () -> {
-                    html.empty("input", "type", "hidden", "name", "key", "value", key);
-                    select(html, "from", "at", versions, Integer.toString(at));
+                    html.emptyElement("input", "type", "hidden", "name", "key", "value", key);
+                    renderSelect(html, "from", "at", versions, Integer.toString(at));
                     versions.putFirst(LIVE, "the live one");
-                    select(html, "to", "to", versions, to);
+                    renderSelect(html, "to", "to", versions, to);
                     html.element("button", "Compare");
                 },
                 "action",
                 "./object");
     }
 
-    private static void select(Html html, String label, String name, Map<String, String> options, String chosen) {
+    private static void renderSelect(
+            Html html, String label, String name, Map<String, String> options, String selected) {
         html.element(
                 "label",
                 () -> html.text(label)
@@ -145,35 +149,35 @@ record ObjectPage(History history, Kubectl kubectl, AuditLog audit) {
                                         "value",
                                         value,
                                         "selected",
-                                        value.equals(chosen) ? "selected" : "")),
+                                        value.equals(selected) ? "selected" : "")),
                                 "name",
                                 name));
     }
 
-    private static String yaml(String key, byte[] value, ObjectManifest.Secrets secrets) throws IOException {
-        return ObjectManifest.yaml(ObjectKey.of(key), StoredObject.of(value), value, secrets);
+    private static String toYaml(String key, byte[] value, ObjectYamlRenderer.Secrets secrets) throws IOException {
+        return ObjectYamlRenderer.toYaml(ObjectKey.of(key), StoredObject.of(value), value, secrets);
     }
 
-    private String live(int place, String key, ObjectManifest.Secrets secrets)
-            throws IOException, BadSnapshot, UsageError {
-        var stored = Belongings.read(history, place, key)
-                .orElseThrow(() -> new UsageError(key + " cannot be read whole, so it is not compared"));
+    private String fetchLiveYaml(int position, String key, ObjectYamlRenderer.Secrets secrets)
+            throws IOException, InvalidSnapshotException, UsageException {
+        var stored = RelatedObjects.read(history, position, key)
+                .orElseThrow(() -> new UsageException(key + " cannot be read whole, so it is not compared"));
         var live = kubectl.get(List.of(stored)).get(stored.toString());
         if (live == null) {
             return "# not in the cluster\n";
         }
-        // etcd has it as the key's revision.
+        // etcd stores the resourceVersion as the key's revision, not in the value.
         live.fields().withObjectProperty("metadata").remove("resourceVersion");
-        return yaml(key, live.fields().toString().getBytes(StandardCharsets.UTF_8), secrets);
+        return toYaml(key, live.fields().toString().getBytes(StandardCharsets.UTF_8), secrets);
     }
 
-    private static void difference(Layout layout, String before, String after) {
-        // The first two lines name files.
-        var lines = UnifiedDiff.unmasked(new StepPlan.FileDiff("", before, after)).stream()
+    private static void renderDiff(PageLayout layout, String before, String after) {
+        // Skip the two file header lines of the diff.
+        var lines = UnifiedDiff.renderUnmasked(new StepPlan.FileDiff("", before, after)).stream()
                 .skip(2)
                 .toList();
         if (lines.isEmpty()) {
-            layout.note("No difference in what is shown.");
+            layout.addNote("No difference in what is shown.");
             return;
         }
         layout.html.element(

@@ -1,6 +1,6 @@
 package dev.runbook.cli.browse;
 
-import dev.runbook.browse.History;
+import dev.runbook.browse.SnapshotHistory;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of an address. */
+/** The query parameters of a page request. */
 record PageRequest(Map<String, String> fields) {
     static PageRequest of(@Nullable String query) {
         var fields = new HashMap<String, String>();
@@ -28,8 +28,12 @@ record PageRequest(Map<String, String> fields) {
         return new PageRequest(fields);
     }
 
-    /** @param fields names and values in turn */
-    static String address(String page, Object... fields) {
+    /**
+     * Builds the relative URL of a page.
+     *
+     * @param fields alternating parameter names and values
+     */
+    static String buildUrl(String page, Object... fields) {
         return "./" + page
                 + IntStream.range(0, fields.length / 2)
                         .mapToObj(pair -> fields[2 * pair] + "="
@@ -37,15 +41,15 @@ record PageRequest(Map<String, String> fields) {
                         .collect(Collectors.joining("&", "?", ""));
     }
 
-    String text(String name) {
+    String parameter(String name) {
         return fields.getOrDefault(name, "");
     }
 
-    /** Of a snapshot; empty where the field names none. */
-    Optional<Integer> place(String name, History history) {
-        return Optional.of(text(name))
+    /** Returns the snapshot position in a query parameter, or empty if the parameter is not a valid position. */
+    Optional<Integer> snapshotPosition(String name, SnapshotHistory history) {
+        return Optional.of(parameter(name))
                 .filter(text -> text.matches("\\d{1,6}"))
                 .map(Integer::valueOf)
-                .filter(place -> place < history.size());
+                .filter(position -> position < history.size());
     }
 }

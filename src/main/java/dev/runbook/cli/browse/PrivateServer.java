@@ -3,8 +3,8 @@ package dev.runbook.cli.browse;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.cli.terminal.Refusal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,51 +20,52 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
- * Pages for one browser on this machine. Its token is exchanged once for a cookie, and for a path that the cookie is for: browsers send
- * cookies to every port of an address, so to other users' servers too.
+ * An HTTP server for a single browser on localhost. A one-time token is exchanged for a cookie that is restricted to a
+ * secret path. The path is needed because browsers send cookies to every port of a host, including the servers of other
+ * users.
  */
 final class PrivateServer {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final HttpServer server;
-    private final String token = "/" + secret();
-    private final String base = "/" + secret() + "/";
-    private final String cookie = "runbook=" + secret();
+    private final String token = "/" + randomSecret();
+    private final String base = "/" + randomSecret() + "/";
+    private final String cookie = "runbook=" + randomSecret();
     private final AtomicBoolean exchanged = new AtomicBoolean();
 
     @FunctionalInterface
     interface Page {
-        String show(PageRequest request) throws IOException, BadSnapshot, UsageError;
+        String render(PageRequest request) throws IOException, InvalidSnapshotException, UsageException;
     }
 
     private PrivateServer(HttpServer server) {
         this.server = server;
     }
 
-    static PrivateServer at(int port) throws UsageError {
+    static PrivateServer bind(int port) throws UsageException {
         try {
             return new PrivateServer(
                     HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 0));
         } catch (IOException | IllegalArgumentException e) {
-            throw new UsageError("port " + port + " cannot be opened (" + e.getMessage() + "); leave --port out");
+            throw new UsageException("port " + port + " cannot be opened (" + e.getMessage() + "); leave --port out");
         }
     }
 
-    static String secret() {
+    static String randomSecret() {
         var bytes = new byte[16];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
 
     /**
-     * Starts, and returns the address with the token.
+     * Starts the server, and returns the URL that contains the token.
      *
-     * @param pages by method and name; one is made at a time
+     * @param pages the pages by HTTP method and name. Only one page is rendered at a time.
      */
     String serve(Map<String, Page> pages) {
         server.createContext("/", exchange -> {
             try (exchange) {
-                answer(exchange, pages);
+                handleRequest(exchange, pages);
             }
         });
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
@@ -72,7 +73,7 @@ final class PrivateServer {
         return "http://127.0.0.1:" + server.getAddress().getPort() + token;
     }
 
-    private void answer(HttpExchange exchange, Map<String, Page> pages) throws IOException {
+    private void handleRequest(HttpExchange exchange, Map<String, Page> pages) throws IOException {
         var headers = exchange.getResponseHeaders();
         Map.of(
                         "Cache-Control",
@@ -85,39 +86,44 @@ final class PrivateServer {
                         "nosniff")
                 .forEach(headers::set);
         var path = exchange.getRequestURI().getRawPath();
-        if (isOwn(exchange) && same(token, path) && !exchanged.getAndSet(true)) {
+        if (isSameOrigin(exchange) && constantTimeEquals(token, path) && !exchanged.getAndSet(true)) {
             headers.set("Set-Cookie", cookie + "; Path=" + base + "; HttpOnly; SameSite=Strict");
             headers.set("Location", base);
             exchange.sendResponseHeaders(303, -1);
             return;
         }
-        boolean admitted = isOwn(exchange)
+        boolean admitted = isSameOrigin(exchange)
                 && path.startsWith(base)
-                && Stream.of(header(exchange, "Cookie").split("; ", -1)).anyMatch(each -> same(cookie, each));
+                && Stream.of(header(exchange, "Cookie").split("; ", -1))
+                        .anyMatch(each -> constantTimeEquals(cookie, each));
         var page = admitted ? pages.get(exchange.getRequestMethod() + " " + path.substring(base.length())) : null;
         if (page == null) {
             exchange.sendResponseHeaders(admitted ? 404 : 403, -1);
             return;
         }
-        var body = show(page, exchange).getBytes(StandardCharsets.UTF_8);
+        var body = render(page, exchange).getBytes(StandardCharsets.UTF_8);
         headers.set("Content-Type", "text/html; charset=utf-8");
         exchange.sendResponseHeaders(200, body.length);
         exchange.getResponseBody().write(body);
     }
 
-    private synchronized String show(Page page, HttpExchange exchange) {
+    private synchronized String render(Page page, HttpExchange exchange) {
         try {
-            return page.show(PageRequest.of(exchange.getRequestURI().getRawQuery()));
-        } catch (IOException | BadSnapshot | UsageError | RuntimeException e) {
-            var layout = new Layout();
-            return layout.page(
+            return page.render(PageRequest.of(exchange.getRequestURI().getRawQuery()));
+        } catch (IOException | InvalidSnapshotException | UsageException | RuntimeException e) {
+            var layout = new PageLayout();
+            return layout.renderPage(
                     "That did not work",
-                    () -> layout.text(List.of(Refusal.of(e).map(Refusal::text).orElse(e.toString()))));
+                    () -> layout.addPreformatted(
+                            List.of(Refusal.of(e).map(Refusal::text).orElse(e.toString()))));
         }
     }
 
-    /** Asked for by the user, or by one of these pages. Any port, because a tunnel may have another one. */
-    private static boolean isOwn(HttpExchange exchange) {
+    /**
+     * Returns whether a request was made directly by the user or by one of this server's pages. Any port is accepted,
+     * because a tunnel may use a different port.
+     */
+    private static boolean isSameOrigin(HttpExchange exchange) {
         var host = header(exchange, "Host");
         var origin = header(exchange, "Origin");
         return host.matches("127\\.0\\.0\\.1:\\d+")
@@ -130,7 +136,8 @@ final class PrivateServer {
         return Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst(name), "");
     }
 
-    private static boolean same(String secret, String given) {
-        return MessageDigest.isEqual(secret.getBytes(StandardCharsets.UTF_8), given.getBytes(StandardCharsets.UTF_8));
+    private static boolean constantTimeEquals(String secret, String provided) {
+        return MessageDigest.isEqual(
+                secret.getBytes(StandardCharsets.UTF_8), provided.getBytes(StandardCharsets.UTF_8));
     }
 }

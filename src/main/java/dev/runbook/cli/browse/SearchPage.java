@@ -1,9 +1,9 @@
 package dev.runbook.cli.browse;
 
-import dev.runbook.browse.History;
 import dev.runbook.browse.IndexEntry;
-import dev.runbook.browse.Search;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.browse.ObjectSearch;
+import dev.runbook.browse.SnapshotHistory;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.report.page.Html;
 import dev.runbook.text.Sizes;
 import java.io.IOException;
@@ -16,35 +16,42 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The search with what it finds; before one, the backups over time and the kinds in one of them. */
-record SearchPage(History history, List<String> leftOut) {
-    private static final int MOST = 200;
+/**
+ * The page with the search form and its results. Without a search, the page shows the backup timeline and the object
+ * kinds in one backup.
+ */
+record SearchPage(SnapshotHistory history, List<String> warnings) {
+    private static final int MAX_RESULTS = 200;
 
-    String show(PageRequest asked) throws IOException, BadSnapshot {
-        var search = new Search(
-                asked.text("kind"),
-                asked.text("namespace"),
-                asked.text("name"),
-                asked.text("label"),
-                asked.text("text"),
-                !asked.text("deleted").isEmpty());
-        var layout = new Layout();
-        var below = search.isEmpty()
+    String render(PageRequest request) throws IOException, InvalidSnapshotException {
+        var search = new ObjectSearch(
+                request.parameter("kind"),
+                request.parameter("namespace"),
+                request.parameter("name"),
+                request.parameter("label"),
+                request.parameter("text"),
+                !request.parameter("deleted").isEmpty());
+        var layout = new PageLayout();
+        var sections = search.isEmpty()
                 ? List.of(
-                        timeline(layout),
-                        kinds(layout, asked.place("at", history).orElse(0)))
-                : List.of(results(layout, search));
-        return layout.page("Search " + history.size() + (history.size() == 1 ? " backup" : " backups"), () -> {
-            leftOut.forEach(why -> layout.html.element("p", why, "class", "evidence warning"));
-            form(layout.html, asked, search.isEmpty() && asked.text("at").isEmpty());
-            layout.note(
+                        timelineSection(layout),
+                        kindsSection(
+                                layout, request.snapshotPosition("at", history).orElse(0)))
+                : List.of(resultsSection(layout, search));
+        return layout.renderPage("Search " + history.size() + (history.size() == 1 ? " backup" : " backups"), () -> {
+            warnings.forEach(warning -> layout.html.element("p", warning, "class", "evidence warning"));
+            renderForm(
+                    layout.html,
+                    request,
+                    search.isEmpty() && request.parameter("at").isEmpty());
+            layout.addNote(
                     "A text is searched in the backups themselves, which takes longer, and not in Secrets. Times are"
                             + " UTC.");
-            below.forEach(Runnable::run);
+            sections.forEach(Runnable::run);
         });
     }
 
-    private static void form(Html html, PageRequest asked, boolean focus) {
+    private static void renderForm(Html html, PageRequest request, boolean focus) {
         html.element(
                 "form",
                 () -> {
@@ -52,12 +59,12 @@ record SearchPage(History history, List<String> leftOut) {
                         html.element(
                                 "label",
                                 () -> html.text(field)
-                                        .empty(
+                                        .emptyElement(
                                                 "input",
                                                 "name",
                                                 field,
                                                 "value",
-                                                asked.text(field),
+                                                request.parameter(field),
                                                 "autocapitalize",
                                                 "none",
                                                 "autofocus",
@@ -65,14 +72,14 @@ record SearchPage(History history, List<String> leftOut) {
                     }
                     html.element(
                             "label",
-                            () -> html.empty(
+                            () -> html.emptyElement(
                                             "input",
                                             "type",
                                             "checkbox",
                                             "name",
                                             "deleted",
                                             "checked",
-                                            asked.text("deleted"))
+                                            request.parameter("deleted"))
                                     .text(" deleted only"),
                             "class",
                             "choice");
@@ -84,94 +91,100 @@ record SearchPage(History history, List<String> leftOut) {
                 "search");
     }
 
-    private Runnable results(Layout layout, Search search) throws IOException, BadSnapshot {
+    private Runnable resultsSection(PageLayout layout, ObjectSearch search)
+            throws IOException, InvalidSnapshotException {
         var rows = new ArrayList<List<Runnable>>();
-        for (var found : search.in(history, MOST)) {
+        for (var found : search.findIn(history, MAX_RESULTS)) {
             var key = found.entry().key();
             boolean gone = history.find(0, key).isEmpty();
             rows.add(List.of(
                     layout.link(
-                            found.entry().object().toString(),
-                            PageRequest.address("object", "key", key, "at", found.place())),
-                    layout.cell(Layout.time(history.snapshot(found.place()))),
+                            found.entry().objectKey().toString(),
+                            PageRequest.buildUrl("object", "key", key, "at", found.position())),
+                    layout.cell(PageLayout.formatTime(history.snapshot(found.position()))),
                     () -> layout.html.element("span", gone ? "deleted" : "there", "class", gone ? "gone" : "")));
         }
-        return () -> layout.section(
-                rows.size() == MOST ? "The first " + MOST + " objects" : rows.size() + " found",
-                () -> layout.table(List.of("object", "last found", "in the newest"), rows));
+        return () -> layout.addSection(
+                rows.size() == MAX_RESULTS ? "The first " + MAX_RESULTS + " objects" : rows.size() + " found",
+                () -> layout.addTable(List.of("object", "last found", "in the newest"), rows));
     }
 
-    private Runnable timeline(Layout layout) throws IOException, BadSnapshot {
+    private Runnable timelineSection(PageLayout layout) throws IOException, InvalidSnapshotException {
         var sizes = new ArrayList<LongSummaryStatistics>();
-        for (int place = 0; place < history.size(); place++) {
-            sizes.add(history.index(place).stream().collect(Collectors.summarizingLong(IndexEntry::bytes)));
+        for (int position = 0; position < history.size(); position++) {
+            sizes.add(history.index(position).stream().collect(Collectors.summarizingLong(IndexEntry::bytes)));
         }
         var largest = Long.toString(
                 sizes.stream().mapToLong(LongSummaryStatistics::getSum).max().orElse(1));
         var rows = IntStream.range(0, sizes.size())
-                .mapToObj(place -> {
-                    var own = sizes.get(place);
-                    long more = own.getCount()
-                            - sizes.get(Math.min(place + 1, sizes.size() - 1)).getCount();
+                .mapToObj(position -> {
+                    var stats = sizes.get(position);
+                    long countDelta = stats.getCount()
+                            - sizes.get(Math.min(position + 1, sizes.size() - 1))
+                                    .getCount();
                     return List.<Runnable>of(
                             layout.link(
-                                    Layout.time(history.snapshot(place)),
-                                    PageRequest.address("", "at", place) + "#kinds"),
-                            layout.cell(own.getCount() + change(more, Long.toString(Math.abs(more)))),
+                                    PageLayout.formatTime(history.snapshot(position)),
+                                    PageRequest.buildUrl("", "at", position) + "#kinds"),
+                            layout.cell(
+                                    stats.getCount() + formatDelta(countDelta, Long.toString(Math.abs(countDelta)))),
                             () -> layout.html
                                     .element(
                                             "progress",
                                             "",
                                             "value",
-                                            Long.toString(own.getSum()),
+                                            Long.toString(stats.getSum()),
                                             "max",
                                             largest,
                                             "aria-hidden",
                                             "true")
-                                    .text(" " + Sizes.of(own.getSum())));
+                                    .text(" " + Sizes.format(stats.getSum())));
                 })
                 .toList();
-        return () -> layout.section(
-                "Backups, each beside the one before", () -> layout.table(List.of("taken", "objects", "size"), rows));
+        return () -> layout.addSection(
+                "Backups, each beside the one before",
+                () -> layout.addTable(List.of("taken", "objects", "size"), rows));
     }
 
-    private Runnable kinds(Layout layout, int place) throws IOException, BadSnapshot {
-        var now = byKind(place);
-        var oldest = byKind(history.size() - 1);
+    private Runnable kindsSection(PageLayout layout, int position) throws IOException, InvalidSnapshotException {
+        var now = sizesByKind(position);
+        var oldest = sizesByKind(history.size() - 1);
         oldest.keySet().forEach(kind -> now.putIfAbsent(kind, new LongSummaryStatistics()));
         var rows = now.entrySet().stream()
                 .sorted(Comparator.comparingLong(kind -> -kind.getValue().getSum()))
                 .map(kind -> {
-                    var own = kind.getValue();
+                    var stats = kind.getValue();
                     var before = oldest.getOrDefault(kind.getKey(), new LongSummaryStatistics());
-                    long more = own.getCount() - before.getCount();
-                    long grown = own.getSum() - before.getSum();
+                    long countDelta = stats.getCount() - before.getCount();
+                    long sizeDelta = stats.getSum() - before.getSum();
                     return List.of(
                             kind.getKey().isEmpty()
                                     ? layout.cell("other keys")
-                                    : layout.link(kind.getKey(), PageRequest.address("", "kind", kind.getKey())),
-                            layout.cell(own.getCount() + change(more, Long.toString(Math.abs(more)))),
-                            layout.cell(Sizes.of(own.getSum()) + change(grown, Sizes.of(Math.abs(grown)))));
+                                    : layout.link(kind.getKey(), PageRequest.buildUrl("", "kind", kind.getKey())),
+                            layout.cell(
+                                    stats.getCount() + formatDelta(countDelta, Long.toString(Math.abs(countDelta)))),
+                            layout.cell(Sizes.format(stats.getSum())
+                                    + formatDelta(sizeDelta, Sizes.format(Math.abs(sizeDelta)))));
                 })
                 .toList();
         return () -> layout.html.element(
                 "div",
-                () -> layout.section(
-                        "Kinds in " + history.snapshot(place).name() + ", beside the oldest backup",
-                        () -> layout.table(List.of("kind", "objects", "size"), rows)),
+                () -> layout.addSection(
+                        "Kinds in " + history.snapshot(position).name() + ", beside the oldest backup",
+                        () -> layout.addTable(List.of("kind", "objects", "size"), rows)),
                 "id",
                 "kinds");
     }
 
-    private Map<String, LongSummaryStatistics> byKind(int place) throws IOException, BadSnapshot {
-        return history.index(place).stream()
+    private Map<String, LongSummaryStatistics> sizesByKind(int position) throws IOException, InvalidSnapshotException {
+        return history.index(position).stream()
                 .collect(Collectors.groupingBy(
-                        entry -> entry.object().resource(),
+                        entry -> entry.objectKey().resource(),
                         TreeMap::new,
                         Collectors.summarizingLong(IndexEntry::bytes)));
     }
 
-    private static String change(long by, String amount) {
-        return by == 0 ? "" : " (" + (by > 0 ? "+" : "−") + amount + ")";
+    private static String formatDelta(long delta, String amount) {
+        return delta == 0 ? "" : " (" + (delta > 0 ? "+" : "−") + amount + ")";
     }
 }

@@ -2,13 +2,13 @@ package dev.runbook.cli.browse;
 
 import dev.runbook.cli.options.ConfirmOptions;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.MutationFlag;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.Touched;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectReference;
 import dev.runbook.report.line.BackupLine;
-import dev.runbook.undelete.Belongings;
+import dev.runbook.undelete.RelatedObjects;
 import dev.runbook.undelete.Undeletion;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook undelete}. */
+/** The {@code runbook undelete} command. */
 @Command(
         name = "undelete",
         mixinStandardHelpOptions = true,
@@ -38,7 +38,7 @@ public final class UndeleteCommand implements Callable<Integer> {
             required = true,
             paramLabel = "BACKUPS",
             description = "A store, one backup in it, or a snapshot file; may be repeated.")
-    List<String> places = new ArrayList<>();
+    List<String> locations = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Show what would come back, and change nothing.")
     boolean dryRun;
@@ -50,14 +50,17 @@ public final class UndeleteCommand implements Callable<Integer> {
     HistoryOptions options = new HistoryOptions();
 
     @Override
-    public Integer call() throws IOException, BadSnapshot, UsageError, InterruptedException {
-        var terminal = Terminal.ofProcess(options.output);
-        var patience = options.patience();
-        var wanted = ObjectReference.parse(object.contains("/") ? object : "namespaces/" + object)
+    public Integer call() throws IOException, InvalidSnapshotException, UsageException, InterruptedException {
+        var terminal = Terminal.forCurrentProcess(options.output);
+        var readyTimeout = options.readyTimeout();
+        var reference = ObjectReference.parse(object.contains("/") ? object : "namespaces/" + object)
                 .orElseThrow();
-        return options.with(places, terminal, history -> {
-            var plan =
-                    Undeletion.plan(Belongings.last(history, wanted), options.kubectl(), options.partly, options.all);
+        return options.withHistory(locations, terminal, history -> {
+            var plan = Undeletion.plan(
+                    RelatedObjects.findLatest(history, reference),
+                    options.kubectl(),
+                    options.skipUnreadable,
+                    options.all);
             terminal.lines(plan.lines());
             if (plan.missing().isEmpty() || dryRun) {
                 terminal.line(
@@ -68,11 +71,11 @@ public final class UndeleteCommand implements Callable<Integer> {
                 terminal.emit(new BackupLine.Undeleted(plan.missing(), !dryRun));
                 return ExitCode.DONE;
             }
-            if (!confirm.yes() && !terminal.confirm("Bring back what has a +?")) {
+            if (!confirm.assumeYes() && !terminal.confirm("Bring back what has a +?")) {
                 return ExitCode.BAD_INPUT;
             }
-            Touched.mark();
-            boolean done = plan.perform(patience, terminal::line);
+            MutationFlag.mark();
+            boolean done = plan.execute(readyTimeout, terminal::line);
             terminal.emit(new BackupLine.Undeleted(plan.missing(), done));
             return done ? ExitCode.DONE : ExitCode.STUCK;
         });

@@ -1,10 +1,10 @@
 package dev.runbook.cli.browse;
 
-import dev.runbook.browse.History;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.browse.SnapshotHistory;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectKey;
-import dev.runbook.undelete.Belongings;
+import dev.runbook.undelete.RelatedObjects;
 import dev.runbook.undelete.Undeletion;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,57 +12,61 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The steps of {@code runbook undelete}: the plan, and on its button that very plan, once. */
+/**
+ * The web equivalent of {@code runbook undelete}. The page shows a plan, and its button applies exactly that plan, at
+ * most once.
+ */
 final class UndeletePage {
-    private final History history;
+    private final SnapshotHistory history;
     private final HistoryOptions options;
-    private final Duration patience;
+    private final Duration readyTimeout;
     private final AuditLog audit;
-    private final Map<String, Undeletion> shown = new HashMap<>();
+    private final Map<String, Undeletion> pendingPlans = new HashMap<>();
 
-    UndeletePage(History history, HistoryOptions options, Duration patience, AuditLog audit) {
+    UndeletePage(SnapshotHistory history, HistoryOptions options, Duration readyTimeout, AuditLog audit) {
         this.history = history;
         this.options = options;
-        this.patience = patience;
+        this.readyTimeout = readyTimeout;
         this.audit = audit;
     }
 
-    String plan(PageRequest asked) throws IOException, BadSnapshot {
-        var key = asked.text("key");
+    String renderPlan(PageRequest request) throws IOException, InvalidSnapshotException {
+        var key = request.parameter("key");
         var plan = Undeletion.plan(
-                Belongings.of(history, asked.place("at", history).orElse(0), key),
+                RelatedObjects.of(
+                        history, request.snapshotPosition("at", history).orElse(0), key),
                 options.kubectl(),
-                options.partly,
+                options.skipUnreadable,
                 options.all);
-        var id = PrivateServer.secret();
-        shown.clear();
-        shown.put(id, plan);
-        var layout = new Layout();
-        return layout.page(
+        var id = PrivateServer.randomSecret();
+        pendingPlans.clear();
+        pendingPlans.put(id, plan);
+        var layout = new PageLayout();
+        return layout.renderPage(
                 "Undelete " + ObjectKey.of(key),
-                () -> layout.section("Plan", () -> {
-                    layout.text(plan.lines());
+                () -> layout.addSection("Plan", () -> {
+                    layout.addPreformatted(plan.lines());
                     if (plan.missing().isEmpty()) {
-                        layout.note("Nothing of it is missing.");
+                        layout.addNote("Nothing of it is missing.");
                     } else {
-                        layout.button("Bring back what has a +", PageRequest.address("undelete", "plan", id));
-                        layout.note("Nothing was changed yet. The answer waits up to " + patience.toSeconds()
+                        layout.addButton("Bring back what has a +", PageRequest.buildUrl("undelete", "plan", id));
+                        layout.addNote("Nothing was changed yet. The answer waits up to " + readyTimeout.toSeconds()
                                 + " s for them to be ready.");
                     }
                 }));
     }
 
-    String perform(PageRequest asked) throws IOException, UsageError {
-        var plan = shown.remove(asked.text("plan"));
+    String executePlan(PageRequest request) throws IOException, UsageException {
+        var plan = pendingPlans.remove(request.parameter("plan"));
         if (plan == null) {
-            throw new UsageError("this plan was applied, or another one was made since; open its page again");
+            throw new UsageException("this plan was applied, or another one was made since; open its page again");
         }
-        audit.note("brings back " + String.join(", ", plan.missing()));
+        audit.append("brings back " + String.join(", ", plan.missing()));
         var report = new ArrayList<String>();
-        boolean done = plan.perform(patience, report::add);
-        var layout = new Layout();
-        return layout.page(
+        boolean done = plan.execute(readyTimeout, report::add);
+        var layout = new PageLayout();
+        return layout.renderPage(
                 done ? "Undeleted" : "Not all is back and ready",
-                () -> layout.section("Report", () -> layout.text(report)));
+                () -> layout.addSection("Report", () -> layout.addPreformatted(report)));
     }
 }

@@ -1,4 +1,4 @@
-/** {@code runbook browse} with its pages, and {@code runbook undelete}. */
+/** The {@code runbook browse} command with its web pages, and the {@code runbook undelete} command. */
 @NullMarked
 package dev.runbook.cli.browse;
 

@@ -2,20 +2,20 @@ package dev.runbook.cli.demo;
 
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import java.io.IOException;
 
 /**
- * Runs the demo on real nodes in containers. The module {@code demo} provides this service in a checkout. The packages do
- * not contain that module, so that they do not depend on the test fleet.
+ * Runs the demo on real nodes in containers. The {@code demo} module provides this service in a source checkout.
+ * Release packages omit that module, so that they do not depend on the test fleet.
  */
 public interface ContainerDemo {
     /** Returns whether a container engine responds. */
     boolean isEngineRunning();
 
     /** Backs up three etcd members, writes a key, restores the backup, and checks that the key is gone. */
-    ExitCode showEtcd(Terminal terminal) throws UsageError, IOException;
+    ExitCode showEtcd(Terminal terminal) throws UsageException, IOException;
 
     /** Backs up a kubeadm cluster, deletes a namespace, restores the backup, and checks that the namespace is back. */
-    ExitCode showKubernetes(Terminal terminal) throws UsageError, IOException;
+    ExitCode showKubernetes(Terminal terminal) throws UsageException, IOException;
 }

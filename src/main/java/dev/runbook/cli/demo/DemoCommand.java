@@ -3,11 +3,11 @@ package dev.runbook.cli.demo;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.ShippedFiles;
 import dev.runbook.cli.options.TargetOptions;
-import dev.runbook.cli.terminal.CalledName;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.InvocationName;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.load.Request;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.load.LoadRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook demo}. */
+/** The {@code runbook demo} command. */
 @Command(
         name = "demo",
         mixinStandardHelpOptions = true,
@@ -55,27 +55,27 @@ public final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        return show(Terminal.ofProcess(output)).number();
+        return runDemo(Terminal.forCurrentProcess(output)).number();
     }
 
-    private ExitCode show(Terminal terminal) throws UsageError, IOException, InterruptedException {
+    private ExitCode runDemo(Terminal terminal) throws UsageException, IOException, InterruptedException {
         var simulated = new SimulatedDemo(terminal, ShippedFiles.home());
         if (simulate) {
             if (kubernetes) {
-                throw new UsageError("--kubernetes starts a real cluster and cannot be combined with --simulate");
+                throw new UsageException("--kubernetes starts a real cluster and cannot be combined with --simulate");
             }
-            return simulated.show();
+            return simulated.run();
         }
         var containers = ServiceLoader.load(ContainerDemo.class).findFirst();
         if (containers.isEmpty()) {
             var reason = "this package does not include the demo on containers";
             if (install || kubernetes) {
-                throw new UsageError(reason + "\nhint: run `./runbook demo" + (install ? " --install" : "")
-                        + (kubernetes ? " --kubernetes" : "") + "` in a source checkout, or `" + CalledName.text()
+                throw new UsageException(reason + "\nhint: run `./runbook demo" + (install ? " --install" : "")
+                        + (kubernetes ? " --kubernetes" : "") + "` in a source checkout, or `" + InvocationName.get()
                         + " demo --simulate` here");
             }
             terminal.note("Using simulated nodes, because " + reason + ".");
-            return simulated.show();
+            return simulated.run();
         }
         if (install && !installEngine()) {
             return ExitCode.PREFLIGHT;
@@ -84,7 +84,7 @@ public final class DemoCommand implements Callable<Integer> {
         if (demo.isEngineRunning()) {
             return kubernetes ? demo.showKubernetes(terminal) : demo.showEtcd(terminal);
         }
-        var hint = "hint: as root on Debian, `" + CalledName.text() + " demo --install"
+        var hint = "hint: as root on Debian, `" + InvocationName.get() + " demo --install"
                 + (kubernetes ? " --kubernetes" : "") + "` installs and starts Docker";
         if (kubernetes) {
             terminal.note("runbook: no container engine is running");
@@ -93,7 +93,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         terminal.note("Using simulated nodes, because no container engine is running.");
         terminal.note(hint);
-        return simulated.show();
+        return simulated.run();
     }
 
     private static boolean installEngine() throws IOException, InterruptedException {
@@ -104,8 +104,8 @@ public final class DemoCommand implements Callable<Integer> {
         return setup.waitFor() == 0;
     }
 
-    /** Returns the request to run a shipped runbook with one {@code name=value} variable. */
-    public static Request request(Path home, String runbook, List<Path> inventories, String value) {
+    /** Builds a request to run a shipped runbook with one {@code name=value} variable. */
+    public static LoadRequest buildRequest(Path home, String runbook, List<Path> inventories, String value) {
         return TargetOptions.request(
                 home.resolve("runbooks").resolve(runbook), inventories, List.of(value), Optional.empty(), List.of());
     }

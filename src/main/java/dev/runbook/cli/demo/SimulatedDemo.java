@@ -1,19 +1,19 @@
 package dev.runbook.cli.demo;
 
-import dev.runbook.cli.apply.ApplyRun;
+import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.inventory.SimulatedNodes;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.ScratchFolder;
+import dev.runbook.cli.terminal.ScratchDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.load.Loader;
 import dev.runbook.model.EtcdAccess;
-import dev.runbook.node.MemberUnreachable;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.MemberUnreachableException;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.sim.SimFleet;
 import dev.runbook.node.sim.SimNode;
 import java.io.IOException;
@@ -22,9 +22,9 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
-/** The demo on simulated nodes: the same backup and restore, by the same engine, with a real snapshot file. */
+/** Runs the demo on simulated nodes, with the real engine and a real snapshot file. */
 final class SimulatedDemo {
-    private static final EtcdAccess OWN = new EtcdAccess("127.0.0.1", 2379, Optional.empty());
+    private static final EtcdAccess LOCAL_MEMBER = new EtcdAccess("127.0.0.1", 2379, Optional.empty());
 
     private final Terminal terminal;
     private final Path home;
@@ -34,32 +34,32 @@ final class SimulatedDemo {
         this.home = home;
     }
 
-    ExitCode show() throws UsageError, IOException {
-        try (var folder = ScratchFolder.create()) {
-            return show(folder.path());
+    ExitCode run() throws UsageException, IOException {
+        try (var directory = ScratchDirectory.create()) {
+            return run(directory.path());
         }
     }
 
-    private ExitCode show(Path folder) throws UsageError, IOException {
+    private ExitCode run(Path directory) throws UsageException, IOException {
         var style = terminal.style();
         var inventories = List.of(home.resolve("inventory/simulated.yml"));
-        var loaded = Loader.inventory(TargetOptions.inventoryRequest(inventories));
+        var loaded = Loader.loadInventory(TargetOptions.inventoryRequest(inventories));
         if (!loaded.problems().isEmpty()) {
-            terminal.problems(loaded.problems());
+            terminal.printProblems(loaded.problems());
             return ExitCode.BAD_INPUT;
         }
-        var sim = SimulatedNodes.fleet(loaded.inventory().hosts());
-        var run = new ApplyRun(
+        var sim = SimulatedNodes.createFleet(loaded.inventory().hosts());
+        var run = new ApplyWorkflow(
                 ReportCollector.none(terminal, Clock.systemUTC()),
                 Clock.systemUTC(),
-                RunStore.at(folder.resolve("state")),
+                RunStore.at(directory.resolve("state")),
                 (hosts, password, options) -> sim.asNodes());
         terminal.line(style.bold("1. Three nodes") + " of a stacked control plane, all simulated");
         sim.cluster().put(DemoCommand.BEFORE, "{}");
 
         terminal.line("");
         terminal.line(style.bold("2. A snapshot") + ": runbook apply backup -i simulated -e to=snapshot.db");
-        var snapshot = folder.resolve("snapshot.db");
+        var snapshot = directory.resolve("snapshot.db");
         var backup = apply(run, "backup.yml", inventories, "to=" + snapshot, false);
         if (backup != ExitCode.DONE) {
             return backup;
@@ -75,12 +75,12 @@ final class SimulatedDemo {
         return restore == ExitCode.DONE ? showResult(sim) : restore;
     }
 
-    private ExitCode apply(ApplyRun run, String runbook, List<Path> inventories, String value, boolean whole)
-            throws UsageError, IOException {
+    private ExitCode apply(ApplyWorkflow run, String runbook, List<Path> inventories, String value, boolean verbose)
+            throws UsageException, IOException {
         return run.apply(
-                DemoCommand.request(home, runbook, inventories, value),
+                DemoCommand.buildRequest(home, runbook, inventories, value),
                 new ConnectionOptions().simulate(true),
-                new ApplyRun.Settings(true, whole, whole));
+                new ApplyWorkflow.Settings(true, verbose, verbose));
     }
 
     private ExitCode showResult(SimFleet sim) {
@@ -89,8 +89,8 @@ final class SimulatedDemo {
         terminal.line(style.bold("5. The keys of every member now"));
         boolean restored = true;
         for (var node : sim.nodes().values()) {
-            boolean before = has(node, DemoCommand.BEFORE);
-            boolean after = has(node, DemoCommand.AFTER);
+            boolean before = hasKey(node, DemoCommand.BEFORE);
+            boolean after = hasKey(node, DemoCommand.AFTER);
             restored &= before && !after;
             terminal.line(
                     "   " + node.name() + ": " + (before ? "has" : "LACKS") + " what was written before the snapshot, "
@@ -108,10 +108,10 @@ final class SimulatedDemo {
         return restored ? ExitCode.DONE : ExitCode.STUCK;
     }
 
-    private static boolean has(SimNode node, String key) {
-        try (var reader = node.openMember(OWN)) {
+    private static boolean hasKey(SimNode node, String key) {
+        try (var reader = node.openMember(LOCAL_MEMBER)) {
             return reader.value(key).isPresent();
-        } catch (MemberUnreachable | NodeUnreachable e) {
+        } catch (MemberUnreachableException | NodeUnreachableException e) {
             throw new IllegalStateException("a member of a verified simulated cluster does not answer", e);
         }
     }

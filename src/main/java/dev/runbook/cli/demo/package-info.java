@@ -1,6 +1,6 @@
 /**
- * {@code runbook demo}: a backup and a restore on simulated nodes, or on containers if the module {@code demo} is on the
- * class path.
+ * The {@code runbook demo} command, which runs a backup and a restore on simulated nodes, or in containers if the
+ * {@code demo} module is on the class path.
  */
 @NullMarked
 package dev.runbook.cli.demo;

@@ -9,12 +9,12 @@ import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.PublicFile;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.facts.CertificateFile;
 import dev.runbook.model.Problem;
 import dev.runbook.report.line.CareLine;
 import dev.runbook.step.Durations;
-import dev.runbook.survey.certificates.CertificateFiles;
+import dev.runbook.survey.certificates.CertificateFileCollector;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook inventory certificates}. */
+/** The {@code runbook inventory certificates} command. */
 @Command(
         name = "certificates",
         mixinStandardHelpOptions = true,
@@ -44,8 +44,8 @@ import picocli.CommandLine.Option;
 final class CertificatesCommand implements Callable<Integer> {
     private static final String METRIC = "runbook_certificate_expiry_timestamp_seconds";
 
-    /** To replace an authority takes planning. */
-    private static final Duration NOTICE = Duration.ofDays(365);
+    /** How early to warn about an expiring CA. Replacing a CA requires planning. */
+    private static final Duration CA_WARNING_PERIOD = Duration.ofDays(365);
 
     @Option(names = "--within", paramLabel = "DURATION", description = "What is soon (default: 30d).")
     String within = "30d";
@@ -67,17 +67,17 @@ final class CertificatesCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws UsageError {
+    public Integer call() throws UsageException {
         var now = Instant.now();
         var soon = now.plus(Durations.parse(within)
-                .orElseThrow(() -> new UsageError("--within " + within + " is not a duration; try 30d")));
-        var terminal = Terminal.ofProcess(output);
-        var opened = LiveCluster.openWhole(terminal, inventory.required(), connections);
+                .orElseThrow(() -> new UsageException("--within " + within + " is not a duration; try 30d")));
+        var terminal = Terminal.forCurrentProcess(output);
+        var opened = LiveCluster.openWithApiServers(terminal, inventory.requireInventories(), connections);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
         try (var cluster = opened.get()) {
-            var facts = CertificateFiles.addTo(cluster.facts(), cluster.fleet());
+            var facts = CertificateFileCollector.addTo(cluster.facts(), cluster.fleet());
             var all = facts.forSteps().certificates().stream()
                     .filter(file -> file.role() != CertificateFile.Role.UNMANAGED)
                     .sorted(Comparator.comparing(CertificateFile::notAfter))
@@ -86,14 +86,14 @@ final class CertificatesCommand implements Callable<Integer> {
             var problems = facts.hosts().values().stream()
                     .flatMap(host -> host.problems().stream())
                     .toList();
-            terminal.problems(problems);
-            // Metrics without a host would end its alerts.
+            terminal.printProblems(problems);
+            // Do not write metrics if a host is missing, because that would silently resolve the host's alerts.
             if (facts.hosts().size() < cluster.fleet().nodes().size()
                     || problems.stream().anyMatch(Problem::isError)) {
                 return ExitCode.PREFLIGHT.number();
             }
             if (metrics != null) {
-                PublicFile.write(metrics, metrics(all));
+                PublicFile.write(metrics, renderMetrics(all));
             }
             var due =
                     all.stream().filter(file -> file.notAfter().isBefore(soon)).toList();
@@ -123,24 +123,24 @@ final class CertificatesCommand implements Callable<Integer> {
         hosts.forEach((row, names) -> rows.add(
                 Stream.concat(row.stream(), Stream.of(String.join(", ", names))).toList()));
         if (!terminal.json()) {
-            terminal.lines(HumanText.columns(rows));
+            terminal.lines(HumanText.alignColumns(rows));
         }
-        terminal.problems(all.stream()
-                .filter(file -> file.authority() && file.notAfter().isBefore(now.plus(NOTICE)))
-                .map(file -> file.endOfAuthority().asWarning())
+        terminal.printProblems(all.stream()
+                .filter(file -> file.authority() && file.notAfter().isBefore(now.plus(CA_WARNING_PERIOD)))
+                .map(file -> file.caExpiryProblem().asWarning())
                 .distinct()
                 .toList());
     }
 
-    /** Of an authority that a file has twice, the later one counts. */
-    private static String metrics(List<CertificateFile> byExpiry) {
+    /** Renders the expiry metrics. If a file contains the same CA twice, the later expiry date is used. */
+    private static String renderMetrics(List<CertificateFile> byExpiry) {
         var samples = new TreeMap<String, Long>();
         byExpiry.forEach(file -> samples.put(
                 "{host=\"%s\",path=\"%s\",subject=\"%s\",authority=\"%s\"}"
                         .formatted(
-                                BackupMetrics.escaped(file.host()),
-                                BackupMetrics.escaped(file.path()),
-                                BackupMetrics.escaped(file.subject()),
+                                BackupMetrics.escapeLabelValue(file.host()),
+                                BackupMetrics.escapeLabelValue(file.path()),
+                                BackupMetrics.escapeLabelValue(file.subject()),
                                 file.authority()),
                 file.notAfter().getEpochSecond()));
         var text = new StringBuilder("# HELP %1$s When a certificate expires.\n# TYPE %1$s gauge\n".formatted(METRIC));

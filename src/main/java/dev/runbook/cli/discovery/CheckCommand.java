@@ -1,16 +1,16 @@
 package dev.runbook.cli.discovery;
 
+import dev.runbook.cli.inventory.FactGatheringDisplay;
 import dev.runbook.cli.inventory.HostNodes;
 import dev.runbook.cli.inventory.Passwords;
-import dev.runbook.cli.inventory.VaultFiles;
-import dev.runbook.cli.inventory.WatchedSurvey;
+import dev.runbook.cli.inventory.VaultPasswordLoader;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.discover.InventoryCheck;
 import dev.runbook.discover.Roster;
 import dev.runbook.discover.RosterReader;
@@ -18,7 +18,7 @@ import dev.runbook.facts.ClusterFacts;
 import dev.runbook.load.Loader;
 import dev.runbook.model.Problem;
 import dev.runbook.node.NodeSet;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.survey.ClusterFactCollector;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code runbook inventory check}. */
+/** The {@code runbook inventory check} command. */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
@@ -46,23 +46,25 @@ final class CheckCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws UsageError {
-        var terminal = Terminal.ofProcess(output);
-        var request = TargetOptions.inventoryRequest(inventory.required())
-                .with(Passwords.given(connections))
-                .with(new VaultFiles(connections));
-        var selected = Loader.hosts(request, Optional.empty());
+    public Integer call() throws UsageException {
+        var terminal = Terminal.forCurrentProcess(output);
+        var request = TargetOptions.inventoryRequest(inventory.requireInventories())
+                .with(Passwords.sudoPasswordStatus(connections))
+                .with(new VaultPasswordLoader(connections));
+        var selected = Loader.loadHosts(request, Optional.empty());
         var problems = new ArrayList<>(selected.problems());
         problems.addAll(Loader.connectionProblems(selected.hosts()));
-        terminal.problems(problems);
+        terminal.printProblems(problems);
         if (selected.hosts().isEmpty() || problems.stream().anyMatch(Problem::isError)) {
             return ExitCode.BAD_INPUT.number();
         }
-        try (var fleet = new NodeSet(HostNodes.open(selected.hosts(), Passwords.become(connections), connections))) {
-            var groups = HostNodes.groups(selected.inventory());
-            var code = switch (WatchedSurvey.survey(terminal, fleet, groups, Clock.systemUTC())) {
-                case ClusterSurvey.Result.Surveyed(var facts) -> compare(terminal, fleet, facts, List.of());
-                case ClusterSurvey.Result.Unreachable(var why, var others) -> compare(terminal, fleet, others, why);
+        try (var fleet =
+                new NodeSet(HostNodes.open(selected.hosts(), Passwords.readSudoPassword(connections), connections))) {
+            var groups = HostNodes.hostsByGroup(selected.inventory());
+            var code = switch (FactGatheringDisplay.gatherFacts(terminal, fleet, groups, Clock.systemUTC())) {
+                case ClusterFactCollector.Result.Collected(var facts) -> compare(terminal, fleet, facts, List.of());
+                case ClusterFactCollector.Result.Unreachable(var unreachableProblems, var others) ->
+                    compare(terminal, fleet, others, unreachableProblems);
             };
             return code.number();
         }
@@ -71,28 +73,31 @@ final class CheckCommand implements Callable<Integer> {
     private static ExitCode compare(Terminal terminal, NodeSet fleet, ClusterFacts facts, List<Problem> unreachable) {
         var problems = new ArrayList<>(unreachable);
         facts.hosts().values().forEach(host -> problems.addAll(host.problems()));
-        var roster = roster(fleet, facts, problems);
+        var roster = readRoster(fleet, facts, problems);
         if (roster.isPresent()) {
             var unreached = new HashSet<>(fleet.nodes().keySet());
             unreached.removeAll(facts.hosts().keySet());
             problems.addAll(new InventoryCheck(roster.get(), facts, unreached).problems());
         }
-        terminal.problems(problems);
+        terminal.printProblems(problems);
         if (problems.stream().anyMatch(Problem::isError)) {
             return ExitCode.PREFLIGHT;
         }
-        terminal.line("The inventory has every host of the cluster: members " + names(facts, "etcd") + "; API servers "
-                + names(facts, "kube_control_plane"));
+        terminal.line("The inventory has every host of the cluster: members " + formatGroupHosts(facts, "etcd")
+                + "; API servers " + formatGroupHosts(facts, "kube_control_plane"));
         return ExitCode.DONE;
     }
 
-    private static String names(ClusterFacts facts, String group) {
+    private static String formatGroupHosts(ClusterFacts facts, String group) {
         var hosts = facts.groups().getOrDefault(group, List.of());
         return hosts.isEmpty() ? "none" : String.join(", ", hosts);
     }
 
-    /** Of the first host that has one, a member of the cluster that most serve before others; else the problems of all. */
-    private static Optional<Roster> roster(NodeSet fleet, ClusterFacts facts, List<Problem> problems) {
+    /**
+     * Reads the cluster's member list from the first host that can provide it, preferring members of the cluster with
+     * the most healthy members. If no host can, adds the failures of all hosts to the problems.
+     */
+    private static Optional<Roster> readRoster(NodeSet fleet, ClusterFacts facts, List<Problem> problems) {
         var failures = new ArrayList<Problem>();
         var serving = facts.clusters().stream().flatMap(cluster -> cluster.hosts().stream());
         for (var name : Stream.concat(serving, facts.hosts().keySet().stream())

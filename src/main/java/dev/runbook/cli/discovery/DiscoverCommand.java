@@ -7,12 +7,12 @@ import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.snapshot.SnapshotArgument;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.discover.DiscoveredHost;
 import dev.runbook.discover.InventoryText;
 import dev.runbook.discover.Roster;
 import dev.runbook.discover.SnapshotRoster;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.load.ssh.SshDestination;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook inventory discover}. */
+/** The {@code runbook inventory discover} command. */
 @Command(
         name = "discover",
         mixinStandardHelpOptions = true,
@@ -72,19 +72,21 @@ final class DiscoverCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws UsageError, BadSnapshot, IOException {
-        var terminal = Terminal.ofProcess(output);
+    public Integer call() throws UsageException, InvalidSnapshotException, IOException {
+        var terminal = Terminal.forCurrentProcess(output);
         if ((first == null) == (snapshot == null)) {
-            throw new UsageError("give one source: a host, as USER@HOST, or --from SNAPSHOT");
+            throw new UsageException("give one source: a host, as USER@HOST, or --from SNAPSHOT");
         }
-        var target = new NewInventory(terminal, Optional.ofNullable(file));
+        var target = new InventoryOutput(terminal, Optional.ofNullable(file));
         target.check();
-        Optional<SshDestination> host = first == null ? Optional.empty() : Optional.of(destination(first));
+        Optional<SshDestination> host = first == null ? Optional.empty() : Optional.of(parseDestination(first));
         var login = SshLogin.of(host, variables, connections);
-        var discovery = new Discovery(terminal, login, Passwords.become(connections));
-        return switch (host.isPresent() ? discovery.from(host.get().address()) : discovery.from(roster(terminal))) {
-            case Discovery.Result.Failed(var code) -> code.number();
-            case Discovery.Result.Found(var hosts) -> {
+        var discovery = new HostDiscovery(terminal, login, Passwords.readSudoPassword(connections));
+        return switch (host.isPresent()
+                ? discovery.discover(host.get().address())
+                : discovery.discover(readRosterFromSnapshot(terminal))) {
+            case HostDiscovery.Result.Failed(var code) -> code.number();
+            case HostDiscovery.Result.Found(var hosts) -> {
                 var found = hosts.hosts();
                 var today = LocalDate.now(ZoneOffset.UTC);
                 target.write(
@@ -95,12 +97,13 @@ final class DiscoverCommand implements Callable<Integer> {
         };
     }
 
-    private static SshDestination destination(String text) throws UsageError {
+    private static SshDestination parseDestination(String text) throws UsageException {
         return SshDestination.parse(text)
-                .orElseThrow(() -> new UsageError(text + " is no host; try USER@HOST or USER@HOST:PORT"));
+                .orElseThrow(() -> new UsageException(text + " is no host; try USER@HOST or USER@HOST:PORT"));
     }
 
-    private Roster roster(Terminal terminal) throws UsageError, BadSnapshot, IOException {
+    private Roster readRosterFromSnapshot(Terminal terminal)
+            throws UsageException, InvalidSnapshotException, IOException {
         var name = String.valueOf(snapshot);
         try (var opened = new SnapshotArgument(name).open(terminal, keys)) {
             return SnapshotRoster.read(opened, name);

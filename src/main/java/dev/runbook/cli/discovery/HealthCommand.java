@@ -8,10 +8,10 @@ import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.PublicFile;
 import dev.runbook.cli.terminal.ReportFile;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.health.Look;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.health.HealthSample;
 import dev.runbook.health.MemberHealth;
-import dev.runbook.health.Suspect;
+import dev.runbook.health.SuspectMember;
 import dev.runbook.report.page.HealthPage;
 import dev.runbook.step.Durations;
 import java.nio.file.Path;
@@ -26,23 +26,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook inventory health}. */
+/** The {@code runbook inventory health} command. */
 @Command(
         name = "health",
         mixinStandardHelpOptions = true,
         description = "Watches the members for some seconds, and names the one that is slow, with the evidence."
                 + " Exit code 6 if there is one, or several are beyond a limit; changes nothing.")
 final class HealthCommand implements Callable<Integer> {
-    private static final Duration PAUSE = Duration.ofSeconds(2);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
-    /** Of the plots: an hour. */
-    private static final int MOST_MOMENTS = 1800;
+    /** The maximum number of samples in the plots, which covers one hour. */
+    private static final int MAX_PLOT_SAMPLES = 1800;
 
     @Option(
             names = "--over",
             paramLabel = "DURATION",
             description = "The time that the table is of, 2s to 10m (default: 10s).")
-    String over = "10s";
+    String window = "10s";
 
     @Option(names = "--watch", description = "Show it anew every 2 s, until Ctrl-C.")
     boolean watch;
@@ -63,65 +63,66 @@ final class HealthCommand implements Callable<Integer> {
     @Mixin
     OutputOptions output = new OutputOptions();
 
-    private record Moment(Instant from, List<MemberHealth> members) {}
+    private record SampleInterval(Instant from, List<MemberHealth> members) {}
 
     @Override
-    public Integer call() throws UsageError, InterruptedException {
-        long pauses = Durations.parse(over)
-                .map(time -> time.dividedBy(PAUSE))
+    public Integer call() throws UsageException, InterruptedException {
+        long intervalCount = Durations.parse(window)
+                .map(time -> time.dividedBy(SAMPLE_INTERVAL))
                 .filter(count -> count >= 1 && count <= 300)
-                .orElseThrow(() -> new UsageError("--over " + over + " is no time from 2s to 10m; try 30s"));
+                .orElseThrow(() -> new UsageException("--over " + window + " is no time from 2s to 10m; try 30s"));
         if (html != null) {
             ReportFile.check(html);
         }
-        var terminal = Terminal.ofProcess(output);
-        var opened = LiveCluster.open(terminal, inventory.required(), connections);
+        var terminal = Terminal.forCurrentProcess(output);
+        var opened = LiveCluster.open(terminal, inventory.requireInventories(), connections);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
         try (var cluster = opened.get()) {
-            return (cluster.facts().hosts().isEmpty() ? ExitCode.PREFLIGHT : observe(terminal, cluster, pauses))
+            return (cluster.facts().hosts().isEmpty() ? ExitCode.PREFLIGHT : observe(terminal, cluster, intervalCount))
                     .number();
         }
     }
 
-    private ExitCode observe(Terminal terminal, LiveCluster cluster, long pauses)
-            throws UsageError, InterruptedException {
+    private ExitCode observe(Terminal terminal, LiveCluster cluster, long intervalCount)
+            throws UsageException, InterruptedException {
         var clock = Clock.systemUTC();
-        var looks = new ArrayDeque<>(List.of(Look.at(cluster.fleet(), cluster.facts(), clock)));
-        var moments = new ArrayDeque<Moment>();
-        terminal.note("Watching the members" + (watch ? "; the table is of the last " : " for ") + over);
+        var samples = new ArrayDeque<>(List.of(HealthSample.collect(cluster.fleet(), cluster.facts(), clock)));
+        var intervals = new ArrayDeque<SampleInterval>();
+        terminal.note("Watching the members" + (watch ? "; the table is of the last " : " for ") + window);
         while (true) {
             var from = clock.instant();
-            Thread.sleep(PAUSE);
-            var look = Look.at(cluster.fleet(), cluster.facts(), clock);
-            moments.add(new Moment(from, look.since(looks.getLast())));
-            var members = look.since(looks.getFirst());
-            looks.add(look);
-            if (!watch && looks.size() <= pauses) {
+            Thread.sleep(SAMPLE_INTERVAL);
+            var sample = HealthSample.collect(cluster.fleet(), cluster.facts(), clock);
+            intervals.add(new SampleInterval(from, sample.healthSince(samples.getLast())));
+            var members = sample.healthSince(samples.getFirst());
+            samples.add(sample);
+            if (!watch && samples.size() <= intervalCount) {
                 continue;
             }
             new HealthView(members).show(terminal, watch);
             if (html != null) {
                 PublicFile.write(
                         html,
-                        HealthPage.of(
+                        HealthPage.render(
                                 members,
-                                moments.stream().map(Moment::members).toList(),
-                                moments.getFirst().from(),
+                                intervals.stream().map(SampleInterval::members).toList(),
+                                intervals.getFirst().from(),
                                 clock.instant()));
             }
             if (!watch) {
-                return Suspect.among(members).isEmpty()
-                                && Suspect.ofAll(members).isEmpty()
+                return SuspectMember.findSuspects(members).isEmpty()
+                                && SuspectMember.describeClusterProblems(members)
+                                        .isEmpty()
                         ? ExitCode.DONE
                         : ExitCode.CHANGES;
             }
-            if (looks.size() > pauses) {
-                looks.removeFirst();
+            if (samples.size() > intervalCount) {
+                samples.removeFirst();
             }
-            if (moments.size() > MOST_MOMENTS) {
-                moments.removeFirst();
+            if (intervals.size() > MAX_PLOT_SAMPLES) {
+                intervals.removeFirst();
             }
         }
     }

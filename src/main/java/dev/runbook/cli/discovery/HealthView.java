@@ -2,9 +2,9 @@ package dev.runbook.cli.discovery;
 
 import dev.runbook.cli.snapshot.HumanText;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.health.HealthIndicator;
 import dev.runbook.health.MemberHealth;
-import dev.runbook.health.Sign;
-import dev.runbook.health.Suspect;
+import dev.runbook.health.SuspectMember;
 import dev.runbook.report.line.CareLine;
 import dev.runbook.report.live.LiveRow;
 import dev.runbook.text.Sizes;
@@ -14,74 +14,82 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Members side by side, and the suspects below them. */
+/** Shows the health of the members side by side, followed by the members suspected of causing problems. */
 record HealthView(List<MemberHealth> members) {
-    /** @param again whether the next one takes its place */
-    void show(Terminal terminal, boolean again) {
+    /**
+     * Prints the health table.
+     *
+     * @param refreshInPlace whether the next update replaces this output
+     */
+    void show(Terminal terminal, boolean refreshInPlace) {
         if (terminal.json()) {
-            members.forEach(member -> terminal.emit(line(member)));
-            Suspect.among(members)
+            members.forEach(member -> terminal.emit(toJsonLine(member)));
+            SuspectMember.findSuspects(members)
                     .forEach(found -> terminal.emit(
                             new CareLine.Suspect(found.host(), found.cause(), found.evidence(), found.remedy())));
-        } else if (again && terminal.isLive()) {
-            terminal.show(rows -> lines().stream()
+        } else if (refreshInPlace && terminal.isLive()) {
+            terminal.show(rows -> renderLines().stream()
                     .limit(rows)
                     .map(text -> new LiveRow(text, "", "", "", LiveRow.Tone.PLAIN))
                     .toList());
         } else {
-            terminal.lines(lines());
+            terminal.lines(renderLines());
         }
     }
 
-    private List<String> lines() {
+    private List<String> renderLines() {
         var rows = new ArrayList<List<String>>();
         rows.add(Stream.concat(
                         Stream.of(""),
-                        members.stream().map(member -> member.host() + (member.leads() ? " (leader)" : "")))
+                        members.stream().map(member -> member.host() + (member.isLeader() ? " (leader)" : "")))
                 .toList());
-        for (var sign : Sign.values()) {
-            rows.add(row(
-                    sign.label(), member -> member.of(sign).map(sign::format).orElse("-")));
+        for (var indicator : HealthIndicator.values()) {
+            rows.add(buildRow(
+                    indicator.label(),
+                    member -> member.indicatorValue(indicator)
+                            .map(indicator::format)
+                            .orElse("-")));
         }
-        rows.add(row("database", member -> Sizes.of(member.databaseBytes())));
-        rows.add(row("disk free", member -> Sizes.of(member.freeBytes())));
-        rows.add(row("leader changes", member -> Long.toString(member.leaderChanges())));
-        var lines = new ArrayList<>(HumanText.columns(rows));
+        rows.add(buildRow("database", member -> Sizes.format(member.databaseBytes())));
+        rows.add(buildRow("disk free", member -> Sizes.format(member.freeBytes())));
+        rows.add(buildRow("leader changes", member -> Long.toString(member.leaderChanges())));
+        var lines = new ArrayList<>(HumanText.alignColumns(rows));
         lines.add("");
-        var suspects = Suspect.among(members);
+        var suspects = SuspectMember.findSuspects(members);
         suspects.forEach(suspect -> lines.addAll(List.of("Suspect " + suspect.describe(), "  = " + suspect.remedy())));
         if (suspects.isEmpty()) {
             lines.add("No member stands out.");
         }
-        lines.addAll(Suspect.ofAll(members));
+        lines.addAll(SuspectMember.describeClusterProblems(members));
 
         return lines;
     }
 
-    private List<String> row(String label, Function<MemberHealth, String> cell) {
+    private List<String> buildRow(String label, Function<MemberHealth, String> cell) {
         return Stream.concat(
                         Stream.of(label),
-                        members.stream().map(member -> member.silence().isPresent() ? "-" : cell.apply(member)))
+                        members.stream()
+                                .map(member -> member.unreachableReason().isPresent() ? "-" : cell.apply(member)))
                 .toList();
     }
 
-    private static CareLine line(MemberHealth member) {
-        Function<Sign, OptionalLong> whole =
-                sign -> member.of(sign).stream().mapToLong(Math::round).findFirst();
+    private static CareLine toJsonLine(MemberHealth member) {
+        Function<HealthIndicator, OptionalLong> rounded = indicator ->
+                member.indicatorValue(indicator).stream().mapToLong(Math::round).findFirst();
         return new CareLine.Health(
                 member.host(),
-                member.silence(),
-                member.leads(),
+                member.unreachableReason(),
+                member.isLeader(),
                 member.leaderChanges(),
                 member.databaseBytes(),
                 member.freeBytes(),
-                whole.apply(Sign.FSYNC),
-                whole.apply(Sign.COMMIT),
-                whole.apply(Sign.ROUND_TRIP),
-                whole.apply(Sign.PEERS_LOST),
-                whole.apply(Sign.PROCESSOR_WAIT),
-                whole.apply(Sign.CLOCK),
-                whole.apply(Sign.ALARMS),
-                whole.apply(Sign.QUOTA_USED));
+                rounded.apply(HealthIndicator.FSYNC),
+                rounded.apply(HealthIndicator.COMMIT),
+                rounded.apply(HealthIndicator.ROUND_TRIP),
+                rounded.apply(HealthIndicator.PEERS_LOST),
+                rounded.apply(HealthIndicator.PROCESSOR_WAIT),
+                rounded.apply(HealthIndicator.CLOCK),
+                rounded.apply(HealthIndicator.ALARMS),
+                rounded.apply(HealthIndicator.QUOTA_USED));
     }
 }

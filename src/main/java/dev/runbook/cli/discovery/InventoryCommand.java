@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code runbook inventory}. */
+/** The {@code runbook inventory} command. */
 @Command(
         name = "inventory",
         mixinStandardHelpOptions = true,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook inventory show}. */
+/** The {@code runbook inventory show} command. */
 @Command(
         name = "show",
         mixinStandardHelpOptions = true,
@@ -44,28 +44,29 @@ final class ShowCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        var terminal = Terminal.ofProcess(output);
-        var loaded = Loader.inventory(TargetOptions.inventoryRequest(inventory.required()));
-        terminal.problems(loaded.problems());
-        terminal.lines(graph ? tree(loaded.inventory()) : hosts(loaded.inventory()));
+        var terminal = Terminal.forCurrentProcess(output);
+        var loaded = Loader.loadInventory(TargetOptions.inventoryRequest(inventory.requireInventories()));
+        terminal.printProblems(loaded.problems());
+        terminal.lines(graph ? renderTree(loaded.inventory()) : renderHosts(loaded.inventory()));
         return (loaded.problems().stream().anyMatch(Problem::isError) ? ExitCode.BAD_INPUT : ExitCode.DONE).number();
     }
 
-    private List<String> hosts(Inventory inventory) {
+    private List<String> renderHosts(Inventory inventory) {
         List<String> lines = new ArrayList<>();
         for (var host : inventory.hosts()) {
-            lines.add("%-20s %-40s %s".formatted(host.name(), reach(host), String.join(", ", host.groups())));
+            lines.add("%-20s %-40s %s"
+                    .formatted(host.name(), describeConnection(host), String.join(", ", host.groups())));
             if (verbose) {
-                ConnectionOrigin.of(host, TargetOptions.surroundings())
+                ConnectionSetting.listFor(host, TargetOptions.processEnvironment())
                         .forEach(origin -> lines.add(
-                                "    %s = %s  (%s)".formatted(origin.name(), origin.value(), origin.place())));
+                                "    %s = %s  (%s)".formatted(origin.name(), origin.value(), origin.source())));
             }
         }
         return lines;
     }
 
-    private static String reach(Host host) {
-        return switch (host.reach()) {
+    private static String describeConnection(Host host) {
+        return switch (host.connectionSettings()) {
             case HostConnection.Usable(Connection.Ssh ssh, var _) ->
                 ssh.user() + "@" + ssh.address() + (ssh.port() == 22 ? "" : ":" + ssh.port());
             case HostConnection.Usable(Connection.Local _, var _) -> "this machine";
@@ -74,27 +75,27 @@ final class ShowCommand implements Callable<Integer> {
         };
     }
 
-    private static List<String> tree(Inventory inventory) {
+    private static List<String> renderTree(Inventory inventory) {
         var lines = new ArrayList<String>();
-        add("all", "", inventory, lines);
+        appendGroup("all", "", inventory, lines);
         return lines;
     }
 
-    /** Ansible's order: groups by name, then the group's own hosts by name. */
-    private static void add(String name, String indent, Inventory inventory, List<String> lines) {
+    /** Appends a group to the tree in Ansible's order: child groups by name, then the group's own hosts by name. */
+    private static void appendGroup(String name, String indent, Inventory inventory, List<String> lines) {
         var group = inventory.groups().get(name);
         lines.add((indent.isEmpty() ? "" : indent.substring(0, indent.length() - 2) + "--") + "@" + name + ":");
         if (group == null) {
             return;
         }
-        Set<String> own = new HashSet<>(group.hosts());
+        Set<String> directHosts = new HashSet<>(group.hosts());
         group.children().stream().sorted().forEach(child -> {
-            add(child, indent + "  |  ".substring(indent.isEmpty() ? 0 : 2), inventory, lines);
-            var below = inventory.groups().get(child);
-            if (below != null) {
-                own.removeAll(below.hosts());
+            appendGroup(child, indent + "  |  ".substring(indent.isEmpty() ? 0 : 2), inventory, lines);
+            var childGroup = inventory.groups().get(child);
+            if (childGroup != null) {
+                directHosts.removeAll(childGroup.hosts());
             }
         });
-        own.stream().sorted().forEach(host -> lines.add(indent + (indent.isEmpty() ? "  |--" : "|--") + host));
+        directHosts.stream().sorted().forEach(host -> lines.add(indent + (indent.isEmpty() ? "  |--" : "|--") + host));
     }
 }

@@ -2,10 +2,10 @@ package dev.runbook.cli.discovery;
 
 import dev.runbook.cli.inventory.HostNodes;
 import dev.runbook.cli.inventory.Passwords;
-import dev.runbook.cli.inventory.VaultFiles;
+import dev.runbook.cli.inventory.VaultPasswordLoader;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.TargetOptions;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.discover.InventoryText.Variable;
 import dev.runbook.load.Loader;
 import dev.runbook.load.inventory.Host;
@@ -24,10 +24,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * How every host is logged in to: as the command line says for the first one. The same variables go into the inventory.
+ * The SSH login settings that the command line gives for the first host, which are used for every host. The same
+ * variables are written to the inventory.
  *
- * @param variables in Ansible's words
- * @param secrets those that connect, and are not written
+ * @param variables the settings as Ansible variables
+ * @param secrets the secret variables, which are used to connect but are not written to the inventory
  */
 record SshLogin(List<Variable> variables, Map<String, String> secrets, ConnectionOptions options) {
     private static final String USER = "ansible_user";
@@ -36,12 +37,12 @@ record SshLogin(List<Variable> variables, Map<String, String> secrets, Connectio
     private static final String KEY = "ansible_ssh_private_key_file";
 
     /**
-     * Collects the settings.
+     * Collects the login settings from the command line.
      *
-     * @param given {@code ansible_NAME=VALUE}
+     * @param assignments the variables in the form {@code ansible_NAME=VALUE}
      */
-    static SshLogin of(Optional<SshDestination> first, List<String> given, ConnectionOptions options)
-            throws UsageError {
+    static SshLogin of(Optional<SshDestination> first, List<String> assignments, ConnectionOptions options)
+            throws UsageException {
         var variables = new LinkedHashMap<String, Variable>();
         var secrets = new LinkedHashMap<String, String>();
         first.flatMap(SshDestination::user).ifPresent(user -> variables.put(USER, new Variable(USER, user, "")));
@@ -50,10 +51,10 @@ record SshLogin(List<Variable> variables, Map<String, String> secrets, Connectio
         options.privateKey()
                 .ifPresent(key -> variables.put(
                         KEY, new Variable(KEY, key.toAbsolutePath().normalize().toString(), "")));
-        for (var text : given) {
+        for (var text : assignments) {
             var equals = text.indexOf('=');
             if (!text.startsWith("ansible_") || equals < 0) {
-                throw new UsageError("-e " + text.replaceAll("=.*", "=...")
+                throw new UsageException("-e " + text.replaceAll("=.*", "=...")
                         + " sets no connection; try -e ansible_NAME=VALUE, such as ansible_port=2222");
             }
             var name = text.substring(0, equals);
@@ -71,11 +72,11 @@ record SshLogin(List<Variable> variables, Map<String, String> secrets, Connectio
     }
 
     /**
-     * Prepares connections to addresses, which are the names of the nodes; nothing is dialled yet.
+     * Prepares connections to the given addresses without connecting yet. The addresses are used as node names.
      *
-     * @param problems takes warnings
+     * @param problems receives any errors and warnings
      */
-    NodeSet open(List<String> addresses, Optional<Secret> password, List<Problem> problems) throws UsageError {
+    NodeSet open(List<String> addresses, Optional<Secret> password, List<Problem> problems) throws UsageException {
         var values = new ArrayList<String>();
         variables.forEach(variable -> values.add(variable.name() + "=" + variable.value()));
         secrets.forEach((name, value) -> values.add(name + "=" + value));
@@ -85,9 +86,9 @@ record SshLogin(List<Variable> variables, Map<String, String> secrets, Connectio
                         values,
                         Optional.empty(),
                         List.of())
-                .with(Passwords.given(options))
-                .with(new VaultFiles(options));
-        var hosts = Loader.inventory(request);
+                .with(Passwords.sudoPasswordStatus(options))
+                .with(new VaultPasswordLoader(options));
+        var hosts = Loader.loadInventory(request);
         problems.addAll(hosts.problems());
         problems.addAll(Loader.connectionProblems(hosts.inventory().hosts()));
         List<Host> usable = problems.stream().anyMatch(Problem::isError)
@@ -96,23 +97,23 @@ record SshLogin(List<Variable> variables, Map<String, String> secrets, Connectio
         return new NodeSet(HostNodes.open(usable, password, options));
     }
 
-    /** Tells for which names ssh's own settings have the way. */
-    Predicate<String> sshNames() {
-        var surroundings = TargetOptions.surroundings();
-        var named = value("ansible_ssh_common_args")
+    /** Returns a predicate that tests whether the SSH configuration has an entry for a host name. */
+    Predicate<String> sshConfigHostMatcher() {
+        var surroundings = TargetOptions.processEnvironment();
+        var configFile = findVariable("ansible_ssh_common_args")
                 .flatMap(text -> SshArguments.parse(text).configuration());
-        var files = SshConfigFile.used(named.map(surroundings::resolve), surroundings.home());
-        return name -> !name.isEmpty() && files.values().stream().anyMatch(file -> file.names(name));
+        var files = SshConfigFile.readAll(configFile.map(surroundings::resolve), surroundings.home());
+        return name -> !name.isEmpty() && files.values().stream().anyMatch(file -> file.definesHost(name));
     }
 
-    /** A host as ssh takes it, with this login. */
-    String at(String address) {
-        return value(USER).map(user -> user + "@").orElse("")
+    /** Formats an address as an SSH destination with this login's user and port. */
+    String formatDestination(String address) {
+        return findVariable(USER).map(user -> user + "@").orElse("")
                 + address
-                + value(PORT).map(port -> ":" + port).orElse("");
+                + findVariable(PORT).map(port -> ":" + port).orElse("");
     }
 
-    private Optional<String> value(String name) {
+    private Optional<String> findVariable(String name) {
         return variables.stream()
                 .filter(variable -> variable.name().equals(name))
                 .map(Variable::value)

@@ -1,7 +1,8 @@
 /**
- * {@code runbook inventory}: writes an inventory from what a cluster knows of itself, compares one with it, and shows one.
+ * The {@code runbook inventory} commands, which generate an inventory from a cluster, compare an inventory with the
+ * cluster, and display an inventory.
  *
- * <p>May touch the options, the terminal, connections, snapshots, and the engine; knows no runs.
+ * <p>May depend on options, the terminal, connections, snapshots and the engine, but not on runs.
  */
 @NullMarked
 package dev.runbook.cli.discovery;

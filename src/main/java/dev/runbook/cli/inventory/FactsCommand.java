@@ -7,16 +7,16 @@ import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.PrivateFile;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Loader.HostsOnly;
+import dev.runbook.load.Loader.HostsResult;
 import dev.runbook.model.Problem;
 import dev.runbook.node.NodeSet;
 import dev.runbook.recorded.FactsFile;
 import dev.runbook.report.line.InvocationLine;
 import dev.runbook.report.line.LineVocabulary;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.survey.ClusterFactCollector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook facts}. */
+/** The {@code runbook facts} command. */
 @Command(
         name = "facts",
         mixinStandardHelpOptions = true,
@@ -64,31 +64,32 @@ public final class FactsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.ofProcess(output);
-        var request = TargetOptions.inventoryRequest(inventory.required())
-                .with(Passwords.given(connections))
-                .with(new VaultFiles(connections));
-        var selected = Loader.hosts(request, Optional.ofNullable(pattern));
-        terminal.problems(selected.problems());
+        var terminal = Terminal.forCurrentProcess(output);
+        var request = TargetOptions.inventoryRequest(inventory.requireInventories())
+                .with(Passwords.sudoPasswordStatus(connections))
+                .with(new VaultPasswordLoader(connections));
+        var selected = Loader.loadHosts(request, Optional.ofNullable(pattern));
+        terminal.printProblems(selected.problems());
         if (selected.problems().stream().anyMatch(Problem::isError)
                 || selected.hosts().isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
-        return record(terminal, selected).number();
+        return recordFacts(terminal, selected).number();
     }
 
-    private ExitCode record(Terminal terminal, HostsOnly selected) throws UsageError, IOException {
+    private ExitCode recordFacts(Terminal terminal, HostsResult selected) throws UsageException, IOException {
         var clock = Clock.systemUTC();
-        var nodes = HostNodes.open(selected.hosts(), Passwords.become(connections), connections);
+        var nodes = HostNodes.open(selected.hosts(), Passwords.readSudoPassword(connections), connections);
         try (var fleet = new NodeSet(nodes)) {
             SimulatedNodes.announce(fleet, terminal);
-            return switch (WatchedSurvey.survey(terminal, fleet, HostNodes.groups(selected.inventory()), clock)) {
-                case ClusterSurvey.Result.Unreachable(var problems, var _) -> {
-                    terminal.problems(problems);
+            return switch (FactGatheringDisplay.gatherFacts(
+                    terminal, fleet, HostNodes.hostsByGroup(selected.inventory()), clock)) {
+                case ClusterFactCollector.Result.Unreachable(var problems, var _) -> {
+                    terminal.printProblems(problems);
                     yield ExitCode.PREFLIGHT;
                 }
-                case ClusterSurvey.Result.Surveyed(var facts) -> {
-                    facts.hosts().values().forEach(host -> terminal.problems(host.problems()));
+                case ClusterFactCollector.Result.Collected(var facts) -> {
+                    facts.hosts().values().forEach(host -> terminal.printProblems(host.problems()));
                     write(terminal, facts, clock.instant());
                     yield ExitCode.DONE;
                 }
@@ -96,9 +97,10 @@ public final class FactsCommand implements Callable<Integer> {
         }
     }
 
-    private void write(Terminal terminal, ClusterFacts facts, Instant now) throws UsageError {
+    private void write(Terminal terminal, ClusterFacts facts, Instant now) throws UsageException {
         if (file == null) {
-            terminal.document(terminal.json() ? FactsFile.line(facts, now) + "\n" : FactsFile.write(facts, now));
+            terminal.printDocument(
+                    terminal.json() ? FactsFile.writeSingleLine(facts, now) + "\n" : FactsFile.write(facts, now));
             return;
         }
         PrivateFile.write(file, FactsFile.write(facts, now));

@@ -1,7 +1,7 @@
 package dev.runbook.cli.inventory;
 
 import dev.runbook.cli.options.ConnectionOptions;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.load.inventory.Host;
 import dev.runbook.load.inventory.Inventory;
 import dev.runbook.model.Secret;
@@ -12,33 +12,34 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/** The nodes of inventory hosts: connections to them, or simulated nodes in their place. */
+/** Creates the nodes for inventory hosts: either real connections or simulated nodes. */
 public final class HostNodes {
     private HostNodes() {}
 
-    /** Makes the nodes of hosts. */
+    /** Creates a node for each host. */
     @FunctionalInterface
     public interface Opener {
         SequencedMap<String, Node> open(List<Host> hosts, Optional<Secret> password, ConnectionOptions options)
-                throws UsageError;
+                throws UsageException;
     }
 
-    /** Prepares the connections, without dialling yet. */
+    /** Prepares the connections to the hosts without connecting yet. */
     public static SequencedMap<String, Node> open(
-            List<Host> hosts, Optional<Secret> password, ConnectionOptions options) throws UsageError {
-        if (SimulatedNodes.wanted(hosts, options)) {
-            return SimulatedNodes.fleet(hosts, options).asNodes();
+            List<Host> hosts, Optional<Secret> password, ConnectionOptions options) throws UsageException {
+        if (SimulatedNodes.shouldSimulate(hosts, options)) {
+            return SimulatedNodes.createFleet(hosts, options).asNodes();
         }
-        var factory = Connections.factory(options);
+        var factory = Connections.createNodeFactory(options);
         var nodes = new LinkedHashMap<String, Node>();
         for (var host : hosts) {
-            nodes.put(host.name(), factory.node(host.name(), Passwords.with(host.connection(), password)));
+            nodes.put(
+                    host.name(), factory.createNode(host.name(), Passwords.withPassword(host.connection(), password)));
         }
         return nodes;
     }
 
-    /** Each group's hosts by name. */
-    public static Map<String, List<String>> groups(Inventory inventory) {
+    /** Returns the host names of each inventory group. */
+    public static Map<String, List<String>> hostsByGroup(Inventory inventory) {
         var groups = new LinkedHashMap<String, List<String>>();
         inventory.groups().forEach((name, group) -> groups.put(name, List.copyOf(group.hosts())));
         return groups;

@@ -3,14 +3,14 @@ package dev.runbook.cli.inventory;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.load.Loader;
 import dev.runbook.load.inventory.Host;
 import dev.runbook.model.Problem;
 import dev.runbook.node.NodeSet;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.survey.ClusterFactCollector;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -20,38 +20,38 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A running cluster, reached by its inventory alone. Unreachable hosts are reported and omitted, because one member that
- * answers is enough.
+ * A running cluster that is accessed with only an inventory. Unreachable hosts are reported and skipped, because one
+ * reachable member is enough.
  */
 public record LiveCluster(NodeSet fleet, ClusterFacts facts) implements AutoCloseable {
-    private static final String MEMBERS = "etcd";
+    private static final String ETCD_GROUP = "etcd";
 
     /**
-     * Surveys the hosts of the group etcd, or all hosts if there is no such group.
+     * Gathers facts from the hosts in the etcd group, or from all hosts if there is no such group.
      *
-     * @return empty when the inventory is invalid, which is reported then
+     * @return the cluster, or empty if the inventory is invalid, in which case the problems have been printed
      */
     public static Optional<LiveCluster> open(Terminal terminal, List<Path> inventories, ConnectionOptions connections)
-            throws UsageError {
-        return open(terminal, inventories, connections, List.of(MEMBERS));
+            throws UsageException {
+        return open(terminal, inventories, connections, List.of(ETCD_GROUP));
     }
 
-    /** The same with the hosts of API servers. */
-    public static Optional<LiveCluster> openWhole(
-            Terminal terminal, List<Path> inventories, ConnectionOptions connections) throws UsageError {
-        return open(terminal, inventories, connections, List.of(MEMBERS, "kube_control_plane"));
+    /** Gathers facts from both the etcd members and the API server hosts. */
+    public static Optional<LiveCluster> openWithApiServers(
+            Terminal terminal, List<Path> inventories, ConnectionOptions connections) throws UsageException {
+        return open(terminal, inventories, connections, List.of(ETCD_GROUP, "kube_control_plane"));
     }
 
     private static Optional<LiveCluster> open(
             Terminal terminal, List<Path> inventories, ConnectionOptions connections, List<String> groups)
-            throws UsageError {
+            throws UsageException {
         if (inventories.isEmpty()) {
-            throw new UsageError("no inventory given; try -i FILE");
+            throw new UsageException("no inventory given; try -i FILE");
         }
-        var loaded = Loader.inventory(TargetOptions.inventoryRequest(inventories)
-                .with(Passwords.given(connections))
-                .with(new VaultFiles(connections)));
-        var group = loaded.inventory().groups().get(MEMBERS);
+        var loaded = Loader.loadInventory(TargetOptions.inventoryRequest(inventories)
+                .with(Passwords.sudoPasswordStatus(connections))
+                .with(new VaultPasswordLoader(connections)));
+        var group = loaded.inventory().groups().get(ETCD_GROUP);
         List<Host> hosts = loaded.inventory().hosts().stream()
                 .filter(host -> group == null
                         || groups.stream()
@@ -61,30 +61,32 @@ public record LiveCluster(NodeSet fleet, ClusterFacts facts) implements AutoClos
         var problems = new ArrayList<>(loaded.problems());
         problems.addAll(Loader.connectionProblems(hosts));
         if (hosts.isEmpty() && problems.stream().noneMatch(Problem::isError)) {
-            problems.add(Problem.ofCall(
+            problems.add(Problem.onCommandLine(
                     "no-hosts",
-                    group == null ? "the inventory has no hosts" : "the group " + MEMBERS + " has no hosts",
+                    group == null ? "the inventory has no hosts" : "the group " + ETCD_GROUP + " has no hosts",
                     "add the members to the inventory, or give one that has them with -i"));
         }
-        terminal.problems(problems);
+        terminal.printProblems(problems);
         if (problems.stream().anyMatch(Problem::isError)) {
             return Optional.empty();
         }
-        var fleet = new NodeSet(HostNodes.open(hosts, Passwords.become(connections), connections));
+        var fleet = new NodeSet(HostNodes.open(hosts, Passwords.readSudoPassword(connections), connections));
         var facts = new LinkedHashMap<String, HostFacts>();
-        NodeSet.onEach(fleet.nodes().keySet(), host -> survey(fleet, host)).forEach((host, seen) -> {
-            switch (seen) {
-                case ClusterSurvey.Result.Surveyed(var found) -> facts.putAll(found.hosts());
-                case ClusterSurvey.Result.Unreachable(var unreachable, var _) -> terminal.problems(unreachable);
-            }
-        });
+        NodeSet.runInParallel(fleet.nodes().keySet(), host -> gatherFacts(fleet, host))
+                .forEach((host, result) -> {
+                    switch (result) {
+                        case ClusterFactCollector.Result.Collected(var found) -> facts.putAll(found.hosts());
+                        case ClusterFactCollector.Result.Unreachable(var unreachable, var _) ->
+                            terminal.printProblems(unreachable);
+                    }
+                });
         return Optional.of(new LiveCluster(fleet, new ClusterFacts(facts, Map.of())));
     }
 
-    private static ClusterSurvey.Result survey(NodeSet fleet, String host) {
-        var one = new LinkedHashMap<String, dev.runbook.node.Node>();
-        one.put(host, fleet.node(host));
-        return ClusterSurvey.survey(new NodeSet(one), Map.of(), Clock.systemUTC());
+    private static ClusterFactCollector.Result gatherFacts(NodeSet fleet, String host) {
+        var singleNode = new LinkedHashMap<String, dev.runbook.node.Node>();
+        singleNode.put(host, fleet.node(host));
+        return ClusterFactCollector.collect(new NodeSet(singleNode), Map.of(), Clock.systemUTC());
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.runbook.cli.inventory;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.Secret;
 import java.io.File;
 import java.io.IOException;
@@ -15,67 +15,70 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A command that prints a password, such as a password manager's. It has no standard input, which is for our own questions; one
- * that asks for something does so on the terminal itself.
+ * A command that prints a password, such as a password manager's CLI. The command gets no standard input, which is
+ * reserved for runbook's own prompts, so it must prompt directly on the terminal.
  *
- * @param option where the command comes from, for messages
- * @param patience for the operator to unlock the password manager
+ * @param option the option or variable that specified the command, for error messages
+ * @param timeout how long to wait for the operator to unlock the password manager
  */
-record PasswordCommand(String option, String command, Duration patience) {
+record PasswordCommand(String option, String command, Duration timeout) {
     private static final Executor THREADS = task -> Thread.ofPlatform().daemon().start(task);
-    private static final int LONGEST_REASON = 2000;
+    private static final int MAX_ERROR_LENGTH = 2000;
 
-    Secret run() throws UsageError {
+    Secret run() throws UsageException {
         try {
             var process = new ProcessBuilder("sh", "-c", command)
                     .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
                     .start();
             try {
-                return password(process);
+                return readPassword(process);
             } finally {
-                // What the shell started would outlive it.
+                // Kill the shell's child processes too, because they would outlive the shell.
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
             }
         } catch (IOException e) {
-            throw new UsageError(option + " cannot be run: " + e.getMessage());
+            throw new UsageException(option + " cannot be run: " + e.getMessage());
         }
     }
 
-    private Secret password(Process process) throws UsageError {
-        var errors = read(process.getErrorStream());
-        var output = read(process.getInputStream());
+    private Secret readPassword(Process process) throws UsageException {
+        var errors = readAsync(process.getErrorStream());
+        var output = readAsync(process.getInputStream());
         try {
             var printed = output.thenCombine(process.onExit(), (text, _) -> text)
-                    .get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             var password = printed.lines().findFirst().orElse("");
             if (process.exitValue() != 0) {
-                var said = errors.get(1, TimeUnit.SECONDS).strip();
-                throw new UsageError(option + " ended with status " + process.exitValue()
-                        + (said.isEmpty() ? "" : ": " + without(password, said)));
+                var errorOutput = errors.get(1, TimeUnit.SECONDS).strip();
+                throw new UsageException(option + " ended with status " + process.exitValue()
+                        + (errorOutput.isEmpty() ? "" : ": " + maskPassword(password, errorOutput)));
             }
             if (password.isEmpty()) {
-                throw new UsageError(option + " printed no password; its standard output has to begin with it");
+                throw new UsageException(option + " printed no password; its standard output has to begin with it");
             }
             return new Secret(password);
         } catch (TimeoutException e) {
-            throw new UsageError(option + " did not end within " + patience.toSeconds()
+            throw new UsageException(option + " did not end within " + timeout.toSeconds()
                     + " s; if it waits for an answer, unlock the password first");
         } catch (ExecutionException e) {
-            throw new UsageError(option + " cannot be read");
+            throw new UsageException(option + " cannot be read");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new UsageError(option + " was interrupted");
+            throw new UsageException(option + " was interrupted");
         }
     }
 
-    /** A shell with {@code set -x} repeats on one stream what it prints on the other. */
-    private static String without(String password, String said) {
-        var masked = password.isBlank() ? said : said.replace(password, "********");
-        return masked.substring(Math.max(0, masked.length() - LONGEST_REASON));
+    /**
+     * Masks the password in error output, because a shell with {@code set -x} echoes it to standard error. Long output
+     * is truncated.
+     */
+    private static String maskPassword(String password, String errorOutput) {
+        var masked = password.isBlank() ? errorOutput : errorOutput.replace(password, "********");
+        return masked.substring(Math.max(0, masked.length() - MAX_ERROR_LENGTH));
     }
 
-    private static CompletableFuture<String> read(InputStream stream) {
+    private static CompletableFuture<String> readAsync(InputStream stream) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try (stream) {

@@ -2,7 +2,7 @@ package dev.runbook.cli.inventory;
 
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.load.inventory.Host;
@@ -14,8 +14,8 @@ import dev.runbook.node.sim.SimHost;
 import dev.runbook.node.sim.SimNode;
 import dev.runbook.node.sim.SimSnapshots;
 import dev.runbook.node.sim.files.JoiningMember;
-import dev.runbook.node.sim.files.LostQuorum;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.node.sim.files.QuorumLossFacts;
+import dev.runbook.survey.ClusterFactCollector;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.LinkedHashMap;
@@ -27,22 +27,25 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Simulated nodes in place of the inventory's hosts, set up by the groups of these hosts. */
+/** Creates simulated nodes in place of the inventory's hosts. Each node's role is derived from the host's groups. */
 public final class SimulatedNodes {
-    private static final String MEMBERS = "etcd";
-    private static final String CONTROL_PLANE = "kube_control_plane";
-    private static final String VERSION = "etcd_version";
-    private static final String QUORUM = "etcd_quorum";
-    private static final String MEMBER = "etcd_member";
+    private static final String ETCD_GROUP = "etcd";
+    private static final String CONTROL_PLANE_GROUP = "kube_control_plane";
+    private static final String VERSION_VARIABLE = "etcd_version";
+    private static final String QUORUM_VARIABLE = "etcd_quorum";
+    private static final String MEMBER_VARIABLE = "etcd_member";
 
     private SimulatedNodes() {}
 
-    /** Whether to simulate the hosts: all by an option, or all by their inventory. */
-    public static boolean wanted(List<Host> hosts, ConnectionOptions options) throws UsageError {
+    /**
+     * Returns whether to simulate the hosts, as requested either by an option or by the inventory. Real and simulated
+     * hosts cannot be mixed.
+     */
+    public static boolean shouldSimulate(List<Host> hosts, ConnectionOptions options) throws UsageException {
         var simulated = hosts.stream().filter(SimulatedNodes::simulated).toList();
         if (!options.simulate() && !simulated.isEmpty() && simulated.size() < hosts.size()) {
-            throw new UsageError(names(simulated.stream()) + " are simulated and "
-                    + names(hosts.stream().filter(host -> !simulated(host)))
+            throw new UsageException(joinNames(simulated.stream()) + " are simulated and "
+                    + joinNames(hosts.stream().filter(host -> !simulated(host)))
                     + " are not: a run is either on real hosts or on simulated nodes; try --simulate to simulate all");
         }
         return options.simulate() || !simulated.isEmpty();
@@ -52,47 +55,51 @@ public final class SimulatedNodes {
         return host.connection() instanceof Connection.Simulated;
     }
 
-    private static String names(Stream<Host> hosts) {
+    private static String joinNames(Stream<Host> hosts) {
         return String.join(", ", hosts.map(Host::name).toList());
     }
 
-    /** A cluster from recorded facts if an option gives them, else a healthy cluster with default settings. */
-    public static SimFleet fleet(List<Host> hosts, ConnectionOptions options) throws UsageError {
-        return options.facts().isPresent() ? recorded(options.facts().get(), hosts) : fleet(hosts);
+    /**
+     * Creates a simulated cluster from recorded facts if the options name a facts file, and otherwise a healthy cluster
+     * with default settings.
+     */
+    public static SimFleet createFleet(List<Host> hosts, ConnectionOptions options) throws UsageException {
+        return options.facts().isPresent() ? fromRecordedFacts(options.facts().get(), hosts) : createFleet(hosts);
     }
 
-    private static SimFleet recorded(Path file, List<Host> hosts) throws UsageError {
-        var facts = RecordedFacts.read(file);
+    private static SimFleet fromRecordedFacts(Path file, List<Host> hosts) throws UsageException {
+        var facts = RecordedFactsReader.read(file);
         var missing = hosts.stream()
                 .map(Host::name)
                 .filter(name -> !facts.hosts().containsKey(name))
                 .toList();
         if (!missing.isEmpty()) {
-            throw new UsageError(file + " has no facts of " + String.join(", ", missing) + ", only of "
+            throw new UsageException(file + " has no facts of " + String.join(", ", missing) + ", only of "
                     + String.join(", ", facts.hosts().keySet())
                     + ": record them with `runbook facts -i INVENTORY -o " + file + "`");
         }
-        var wanted = new LinkedHashMap<String, HostFacts>();
-        hosts.forEach(host -> wanted.put(host.name(), facts.of(host.name())));
+        var selected = new LinkedHashMap<String, HostFacts>();
+        hosts.forEach(host -> selected.put(host.name(), facts.of(host.name())));
         try {
-            return SimFleet.of(new ClusterFacts(wanted, facts.groups()), SimSnapshots.written());
+            return SimFleet.of(new ClusterFacts(selected, facts.groups()), SimSnapshots.withFileOutput());
         } catch (IllegalArgumentException e) {
-            throw new UsageError(file + " cannot be simulated: " + e.getMessage());
+            throw new UsageException(file + " cannot be simulated: " + e.getMessage());
         }
     }
 
     /**
-     * A healthy cluster of these hosts. A member has the address of {@code ip}, as kubespray writes it, else that of
-     * {@code ansible_host}; {@code etcd_version} is the version that runs. With {@code etcd_quorum: lost} the data of
-     * one member alone can be read, and none runs. A host with {@code etcd_member} has a {@link JoiningMember}.
+     * Creates a simulated cluster of the given hosts, which is healthy by default. A member's address is its {@code ip}
+     * variable, as in kubespray, or else {@code ansible_host}. {@code etcd_version} sets the running version. With
+     * {@code etcd_quorum: lost}, no member runs and only one member's data is readable. A host with {@code etcd_member}
+     * is simulated as a {@link JoiningMember}.
      */
-    public static SimFleet fleet(List<Host> hosts) throws UsageError {
+    public static SimFleet createFleet(List<Host> hosts) throws UsageException {
         Map<String, String> addresses = new LinkedHashMap<>();
         for (var host : hosts) {
             var other = Optional.ofNullable(addresses.put(address(host), host.name()));
             if (other.isPresent()) {
-                throw new UsageError(other.get() + " and " + host.name() + " have the same address, " + address(host)
-                        + "; try an `ip` of its own for each to simulate them");
+                throw new UsageException(other.get() + " and " + host.name() + " have the same address, "
+                        + address(host) + "; try an `ip` of its own for each to simulate them");
             }
         }
         try {
@@ -101,101 +108,113 @@ public final class SimulatedNodes {
                                     .map(host -> new SimHost(
                                             host.name(),
                                             address(host),
-                                            host.groups().contains(MEMBERS),
-                                            host.groups().contains(CONTROL_PLANE)))
+                                            host.groups().contains(ETCD_GROUP),
+                                            host.groups().contains(CONTROL_PLANE_GROUP)))
                                     .toList(),
-                            version(hosts))
+                            findEtcdVersion(hosts))
                     .build(Clock.systemUTC().instant());
-            var joining =
-                    hosts.stream().filter(host -> host.text(MEMBER).isPresent()).findFirst();
+            var joining = hosts.stream()
+                    .filter(host -> host.variableText(MEMBER_VARIABLE).isPresent())
+                    .findFirst();
             if (joining.isPresent()) {
-                var how = joining(joining.get().text(MEMBER).orElseThrow());
-                return with(healthy, facts -> how.on(joining.get().name(), facts));
+                var scenario = parseJoiningMember(
+                        joining.get().variableText(MEMBER_VARIABLE).orElseThrow());
+                return withModifiedFacts(
+                        healthy, facts -> scenario.applyTo(joining.get().name(), facts));
             }
-            return hosts.stream().anyMatch(host -> host.text(QUORUM).equals(Optional.of("lost")))
-                    ? with(healthy, LostQuorum::of)
+            return hosts.stream()
+                            .anyMatch(host -> host.variableText(QUORUM_VARIABLE).equals(Optional.of("lost")))
+                    ? withModifiedFacts(healthy, QuorumLossFacts::of)
                     : healthy;
         } catch (IllegalArgumentException e) {
-            throw new UsageError("these hosts cannot be simulated: " + e.getMessage());
+            throw new UsageException("these hosts cannot be simulated: " + e.getMessage());
         }
     }
 
-    private static JoiningMember joining(String value) throws UsageError {
-        for (var how : JoiningMember.values()) {
-            if (how.name().toLowerCase(Locale.ROOT).equals(value)) {
-                return how;
+    private static JoiningMember parseJoiningMember(String value) throws UsageException {
+        for (var scenario : JoiningMember.values()) {
+            if (scenario.name().toLowerCase(Locale.ROOT).equals(value)) {
+                return scenario;
             }
         }
-        throw new UsageError(MEMBER + " is lost, new or replacement, not " + value);
+        throw new UsageException(MEMBER_VARIABLE + " is lost, new or replacement, not " + value);
     }
 
-    private static SimFleet with(SimFleet healthy, UnaryOperator<ClusterFacts> change) {
-        return switch (ClusterSurvey.survey(
+    private static SimFleet withModifiedFacts(SimFleet healthy, UnaryOperator<ClusterFacts> change) {
+        return switch (ClusterFactCollector.collect(
                 new NodeSet(healthy.asNodes()), Map.of(), healthy.cluster().time())) {
-            case ClusterSurvey.Result.Surveyed(var facts) -> SimFleet.of(change.apply(facts), SimSnapshots.written());
-            case ClusterSurvey.Result.Unreachable(var problems, var _) ->
+            case ClusterFactCollector.Result.Collected(var facts) ->
+                SimFleet.of(change.apply(facts), SimSnapshots.withFileOutput());
+            case ClusterFactCollector.Result.Unreachable(var problems, var _) ->
                 throw new IllegalStateException("simulated nodes can be reached, but: " + problems);
         };
     }
 
     private static String address(Host host) {
-        return host.text("ip").or(() -> host.text("ansible_host")).orElse(host.name());
+        return host.variableText("ip")
+                .or(() -> host.variableText("ansible_host"))
+                .orElse(host.name());
     }
 
-    private static String version(List<Host> hosts) throws UsageError {
+    private static String findEtcdVersion(List<Host> hosts) throws UsageException {
         var versions = hosts.stream()
-                .flatMap(host -> host.text(VERSION).stream())
+                .flatMap(host -> host.variableText(VERSION_VARIABLE).stream())
                 .map(text -> text.startsWith("v") ? text.substring(1) : text)
                 .distinct()
                 .toList();
         if (versions.size() > 1) {
-            throw new UsageError(VERSION + " differs among hosts: " + String.join(", ", versions));
+            throw new UsageException(VERSION_VARIABLE + " differs among hosts: " + String.join(", ", versions));
         }
-        return versions.isEmpty() ? SimBlueprint.USUAL_VERSION : versions.getFirst();
+        return versions.isEmpty() ? SimBlueprint.DEFAULT_VERSION : versions.getFirst();
     }
 
     private static Stream<SimNode> simulated(NodeSet fleet) {
         return fleet.nodes().values().stream().filter(SimNode.class::isInstance).map(SimNode.class::cast);
     }
 
-    public static boolean of(NodeSet fleet) {
+    public static boolean isSimulated(NodeSet fleet) {
         return simulated(fleet).findFirst().isPresent();
     }
 
-    /** The same cluster without hosts that are declared to be down; real nodes are left as they are. */
-    public static NodeSet without(NodeSet fleet, Set<String> down, Map<String, List<String>> groups) {
-        if (!of(fleet) || fleet.nodes().keySet().stream().noneMatch(down::contains)) {
+    /**
+     * Returns the simulated cluster without the hosts that are declared unreachable. Real nodes are returned unchanged.
+     */
+    public static NodeSet withoutHosts(NodeSet fleet, Set<String> down, Map<String, List<String>> groups) {
+        if (!isSimulated(fleet) || fleet.nodes().keySet().stream().noneMatch(down::contains)) {
             return fleet;
         }
-        return switch (ClusterSurvey.survey(fleet, groups, clock(fleet, Clock.systemUTC()))) {
-            case ClusterSurvey.Result.Surveyed(var facts) ->
-                new NodeSet(
-                        SimFleet.of(facts.without(down), SimSnapshots.written()).asNodes());
-            case ClusterSurvey.Result.Unreachable(var problems, var _) ->
+        return switch (ClusterFactCollector.collect(fleet, groups, clock(fleet, Clock.systemUTC()))) {
+            case ClusterFactCollector.Result.Collected(var facts) ->
+                new NodeSet(SimFleet.of(facts.withUnreachableHosts(down), SimSnapshots.withFileOutput())
+                        .asNodes());
+            case ClusterFactCollector.Result.Unreachable(var problems, var _) ->
                 throw new IllegalStateException("simulated nodes cannot be reached: " + problems);
         };
     }
 
-    /** The clock of simulated nodes, so that all durations of a simulated run are virtual. */
-    public static Clock clock(NodeSet fleet, Clock otherwise) {
+    /**
+     * Returns the virtual clock of the simulated nodes, or the fallback clock for real nodes, so that all durations in
+     * a simulated run are virtual.
+     */
+    public static Clock clock(NodeSet fleet, Clock fallback) {
         return simulated(fleet)
                 .findFirst()
                 .map(node -> (Clock) node.cluster().time())
-                .orElse(otherwise);
+                .orElse(fallback);
     }
 
-    /** Announces simulated nodes first, so that the operator does not take the run for a real one. */
+    /** Prints a notice if the nodes are simulated, so that the operator does not mistake the run for a real one. */
     public static void announce(NodeSet fleet, Terminal terminal) {
-        if (of(fleet)) {
+        if (isSimulated(fleet)) {
             terminal.note("SIMULATED: " + String.join(", ", fleet.nodes().keySet())
                     + " are simulated nodes; no host is connected to. Times are virtual.");
         }
     }
 
-    /** Reports what the simulation assumed. */
-    public static void conclude(NodeSet fleet, Terminal terminal) {
-        simulated(fleet).forEach(node -> node.assumed().forEach(line -> terminal.note(node.name() + ": " + line)));
-        if (of(fleet)) {
+    /** Prints the assumptions that the simulation made. */
+    public static void reportAssumptions(NodeSet fleet, Terminal terminal) {
+        simulated(fleet).forEach(node -> node.assumptions().forEach(line -> terminal.note(node.name() + ": " + line)));
+        if (isSimulated(fleet)) {
             terminal.note("SIMULATED: no host was connected to.");
         }
     }

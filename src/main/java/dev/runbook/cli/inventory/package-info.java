@@ -1,7 +1,7 @@
 /**
- * Inventory hosts and how they are reached: connections, passwords, simulated nodes, and {@code runbook facts}.
+ * Inventory hosts and the means to reach them: connections, passwords, simulated nodes, and {@code runbook facts}.
  *
- * <p>May touch the options, the terminal, and the engine; knows no runs.
+ * <p>May depend on the options, the terminal and the engine, but not on runs.
  */
 @NullMarked
 package dev.runbook.cli.inventory;

@@ -5,20 +5,20 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The texts of commands and options as a reader sees them: picocli's are formats. */
+/** Converts picocli's descriptions of commands and options, which are format strings, to plain text. */
 final class CommandText {
     private CommandText() {}
 
     static String summary(CommandSpec command) {
-        return firstSentence(text(command.usageMessage().description()));
+        return firstSentence(joinLines(command.usageMessage().description()));
     }
 
     static String summary(ArgSpec argument) {
-        return firstSentence(text(argument.description()));
+        return firstSentence(joinLines(argument.description()));
     }
 
-    /** All lines as one text. */
-    static String text(String... lines) {
+    /** Formats the lines and joins them with spaces. */
+    static String joinLines(String... lines) {
         return Arrays.stream(lines).map(line -> String.format(line).strip()).collect(Collectors.joining(" "));
     }
 

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code runbook completion}. */
+/** The {@code runbook completion} command, which prints a shell completion script. */
 @Command(
         name = "completion",
         mixinStandardHelpOptions = true,
@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
             "bash and zsh: source <(runbook completion SHELL). fish: runbook completion fish | source"
         })
 public final class CompletionCommand implements Callable<Integer> {
-    /** Shells with a completion. */
+    /** The shells for which a completion script is available. */
     enum Shell {
         BASH,
         ZSH,

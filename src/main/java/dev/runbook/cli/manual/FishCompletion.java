@@ -9,22 +9,26 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Completion for fish: a line for each command and each option, valid where the words before it lead. */
+/**
+ * Generates the completion script for fish. The script has one line per command and option, conditional on the
+ * subcommands typed so far.
+ */
 final class FishCompletion {
     private FishCompletion() {}
 
     static String of(CommandSpec program) {
         var lines = new ArrayList<String>();
         lines.add("# Completion of " + program.name() + " for fish.");
-        add(program, program, List.of(), lines);
+        addCompletions(program, program, List.of(), lines);
         return String.join("\n", lines) + "\n";
     }
 
-    private static void add(CommandSpec program, CommandSpec command, List<String> path, List<String> lines) {
-        var start = "complete -c " + program.name() + " -n " + quoted(condition(command, path));
+    private static void addCompletions(
+            CommandSpec program, CommandSpec command, List<String> path, List<String> lines) {
+        var start = "complete -c " + program.name() + " -n " + quote(buildCondition(command, path));
         command.subcommands().forEach((name, child) -> {
             if (!child.getCommandSpec().usageMessage().hidden()) {
-                lines.add(start + " -f -a " + name + description(CommandText.summary(child.getCommandSpec())));
+                lines.add(start + " -f -a " + name + formatDescription(CommandText.summary(child.getCommandSpec())));
             }
         });
         var arguments = command.positionalParameters();
@@ -33,19 +37,23 @@ final class FishCompletion {
         }
         arguments.stream()
                 .filter(argument -> argument.completionCandidates() != null)
-                .forEach(argument -> lines.add(start + " -a " + values(argument)));
+                .forEach(argument -> lines.add(start + " -a " + formatCandidates(argument)));
         command.options().stream()
                 .filter(option -> !option.hidden())
-                .forEach(option -> lines.add(start + option(option) + description(CommandText.summary(option))));
+                .forEach(option ->
+                        lines.add(start + formatOption(option) + formatDescription(CommandText.summary(option))));
         command.subcommands().forEach((name, child) -> {
-            var longer = new ArrayList<>(path);
-            longer.add(name);
-            add(program, child.getCommandSpec(), longer, lines);
+            var childPath = new ArrayList<>(path);
+            childPath.add(name);
+            addCompletions(program, child.getCommandSpec(), childPath, lines);
         });
     }
 
-    /** The words of the path were typed, and none of a command below it. */
-    private static String condition(CommandSpec command, List<String> path) {
+    /**
+     * Returns a fish condition that is true if the subcommands in the path have been typed and no nested subcommand
+     * has.
+     */
+    private static String buildCondition(CommandSpec command, List<String> path) {
         if (path.isEmpty()) {
             return "__fish_use_subcommand";
         }
@@ -58,7 +66,7 @@ final class FishCompletion {
         return String.join("; and ", conditions);
     }
 
-    private static String option(OptionSpec option) {
+    private static String formatOption(OptionSpec option) {
         var text = new StringBuilder();
         for (var name : option.names()) {
             text.append(name.startsWith("--") ? " -l " + name.substring(2) : " -s " + name.substring(1));
@@ -68,7 +76,7 @@ final class FishCompletion {
         }
         text.append(" -r");
         if (option.completionCandidates() != null) {
-            return text + " -f -a " + values(option);
+            return text + " -f -a " + formatCandidates(option);
         }
         return isFile(option) ? text.append(" -F").toString() : text.toString();
     }
@@ -77,16 +85,16 @@ final class FishCompletion {
         return argument.auxiliaryTypes()[0].equals(Path.class);
     }
 
-    private static String values(ArgSpec argument) {
-        return quoted(StreamSupport.stream(argument.completionCandidates().spliterator(), false)
+    private static String formatCandidates(ArgSpec argument) {
+        return quote(StreamSupport.stream(argument.completionCandidates().spliterator(), false)
                 .collect(Collectors.joining(" ")));
     }
 
-    private static String description(String summary) {
-        return " -d " + quoted(summary);
+    private static String formatDescription(String summary) {
+        return " -d " + quote(summary);
     }
 
-    private static String quoted(String text) {
+    private static String quote(String text) {
         return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
     }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code runbook manual}, for packages. */
+/** The {@code runbook manual} command, which generates man pages for packaging. */
 @Command(
         name = "manual",
         hidden = true,
@@ -18,20 +18,20 @@ import picocli.CommandLine.Spec;
         description = "Writes the pages of the manual, one for each command, into a folder for man(1).")
 public final class ManualCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FOLDER", description = "The folder, such as share/man/man1; made if it is not there.")
-    Path folder = Path.of("man1");
+    Path directory = Path.of("man1");
 
     @Spec
     CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() throws IOException {
-        Files.createDirectories(folder);
+        Files.createDirectories(directory);
         write(spec.root());
         return ExitCode.DONE.number();
     }
 
     private void write(CommandSpec command) throws IOException {
-        Files.writeString(folder.resolve(ManualPage.name(command) + ".1"), ManualPage.of(command));
+        Files.writeString(directory.resolve(ManualPage.name(command) + ".1"), ManualPage.of(command));
         for (var child : command.subcommands().values()) {
             if (!child.getCommandSpec().usageMessage().hidden()) {
                 write(child.getCommandSpec());

@@ -9,7 +9,7 @@ import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** A command's page of the manual, in roff as man(7) describes it. */
+/** Renders the man page of a command in roff format, as described in man(7). */
 final class ManualPage {
     private static final String EXIT_CODES = "Exit codes: ";
 
@@ -20,121 +20,124 @@ final class ManualPage {
         this.command = command;
     }
 
-    /** {@code runbook-backups-list}, for the file's name. */
+    /** Returns the base name of the man page file, such as {@code runbook-backups-list}. */
     static String name(CommandSpec command) {
         return command.qualifiedName("-");
     }
 
     static String of(CommandSpec command) {
-        return new ManualPage(command).write();
+        return new ManualPage(command).render();
     }
 
-    private String write() {
-        line(".TH " + escaped(name(command).toUpperCase(Locale.ROOT)) + " 1 \"\" \"runbook " + ProgramVersion.number()
-                + "\" \"runbook\"");
-        // Neither stretched lines nor hyphens, because options and commands are copied from here.
-        line(".nh");
-        line(".ad l");
-        section("NAME");
-        line(escaped(name(command)) + " \\- " + escaped(CommandText.summary(command)));
-        section("SYNOPSIS");
+    private String render() {
+        appendLine(".TH " + escape(name(command).toUpperCase(Locale.ROOT)) + " 1 \"\" \"runbook "
+                + ProgramVersion.number() + "\" \"runbook\"");
+        // Disable justification and hyphenation, because users copy options and commands from the page.
+        appendLine(".nh");
+        appendLine(".ad l");
+        appendSection("NAME");
+        appendLine(escape(name(command)) + " \\- " + escape(CommandText.summary(command)));
+        appendSection("SYNOPSIS");
         var help = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF));
-        paragraph(help.synopsis(0).replaceAll("\\s+", " ").strip());
-        section("DESCRIPTION");
-        Arrays.stream(command.usageMessage().description()).forEach(line -> paragraph(String.format(line)));
-        arguments();
-        commands();
-        footer();
-        seeAlso();
+        appendParagraph(help.synopsis(0).replaceAll("\\s+", " ").strip());
+        appendSection("DESCRIPTION");
+        Arrays.stream(command.usageMessage().description()).forEach(line -> appendParagraph(String.format(line)));
+        appendArguments();
+        appendSubcommands();
+        appendFooter();
+        appendSeeAlso();
         return text.toString();
     }
 
-    private void arguments() {
+    private void appendArguments() {
         var positional = command.positionalParameters().stream()
                 .filter(parameter -> !parameter.hidden())
                 .toList();
         var options =
                 command.options().stream().filter(option -> !option.hidden()).toList();
         if (!positional.isEmpty()) {
-            section("ARGUMENTS");
-            positional.forEach(parameter -> item("\\fI" + escaped(parameter.paramLabel()) + "\\fR", parameter));
+            appendSection("ARGUMENTS");
+            positional.forEach(parameter -> appendItem("\\fI" + escape(parameter.paramLabel()) + "\\fR", parameter));
         }
         if (!options.isEmpty()) {
-            section("OPTIONS");
-            options.forEach(option -> item(
+            appendSection("OPTIONS");
+            options.forEach(option -> appendItem(
                     Arrays.stream(option.names())
-                                    .map(name -> "\\fB" + escaped(name) + "\\fR")
+                                    .map(name -> "\\fB" + escape(name) + "\\fR")
                                     .collect(Collectors.joining(", "))
-                            + (option.arity().max() == 0 ? "" : " \\fI" + escaped(option.paramLabel()) + "\\fR"),
+                            + (option.arity().max() == 0 ? "" : " \\fI" + escape(option.paramLabel()) + "\\fR"),
                     option));
         }
     }
 
-    private void item(String term, ArgSpec argument) {
-        line(".TP");
-        line(term);
-        paragraph(CommandText.text(argument.description()));
+    private void appendItem(String term, ArgSpec argument) {
+        appendLine(".TP");
+        appendLine(term);
+        appendParagraph(CommandText.joinLines(argument.description()));
     }
 
-    private void commands() {
+    private void appendSubcommands() {
         var children = command.subcommands().values().stream()
                 .map(child -> child.getCommandSpec())
                 .filter(child -> !child.usageMessage().hidden())
                 .toList();
         if (!children.isEmpty()) {
-            section("COMMANDS");
+            appendSection("COMMANDS");
             children.forEach(child -> {
-                line(".TP");
-                line("\\fB" + escaped(name(child)) + "\\fR(1)");
-                paragraph(CommandText.text(child.usageMessage().description()));
+                appendLine(".TP");
+                appendLine("\\fB" + escape(name(child)) + "\\fR(1)");
+                appendParagraph(CommandText.joinLines(child.usageMessage().description()));
             });
         }
     }
 
-    /** Indented lines are examples; exit codes are one line, with semicolons. */
-    private void footer() {
+    /**
+     * Renders the help footer. Indented lines are examples, and exit codes are listed on one line, separated by
+     * semicolons.
+     */
+    private void appendFooter() {
         var footer = List.of(command.usageMessage().footer());
         var examples = footer.stream().filter(line -> line.startsWith("  ")).toList();
         if (!examples.isEmpty()) {
-            section("EXAMPLES");
-            line(".nf");
-            examples.forEach(example -> paragraph(example.strip()));
-            line(".fi");
+            appendSection("EXAMPLES");
+            appendLine(".nf");
+            examples.forEach(example -> appendParagraph(example.strip()));
+            appendLine(".fi");
         }
         footer.stream().filter(line -> line.startsWith(EXIT_CODES)).forEach(line -> {
-            section("EXIT STATUS");
+            appendSection("EXIT STATUS");
             for (var code : line.substring(EXIT_CODES.length()).split("; ", -1)) {
                 var parts = code.split(" ", 2);
-                line(".TP");
-                line("\\fB" + parts[0] + "\\fR");
-                paragraph(parts[1]);
+                appendLine(".TP");
+                appendLine("\\fB" + parts[0] + "\\fR");
+                appendParagraph(parts[1]);
             }
         });
     }
 
-    private void seeAlso() {
+    private void appendSeeAlso() {
         var parent = command.parent();
         if (parent != null) {
-            section("SEE ALSO");
-            line("\\fB" + escaped(name(parent)) + "\\fR(1)");
+            appendSection("SEE ALSO");
+            appendLine("\\fB" + escape(name(parent)) + "\\fR(1)");
         }
     }
 
-    private void section(String title) {
-        line(".SH " + title);
+    private void appendSection(String title) {
+        appendLine(".SH " + title);
     }
 
-    private void paragraph(String words) {
-        var escaped = escaped(words);
-        // A line that begins with a dot or an apostrophe would be a request.
-        line(escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" + escaped : escaped);
+    private void appendParagraph(String content) {
+        var escaped = escape(content);
+        // roff treats a line that begins with a dot or an apostrophe as a control line.
+        appendLine(escaped.startsWith(".") || escaped.startsWith("'") ? "\\&" + escaped : escaped);
     }
 
-    private void line(String words) {
-        text.append(words).append('\n');
+    private void appendLine(String content) {
+        text.append(content).append('\n');
     }
 
-    private static String escaped(String words) {
-        return words.replace("\\", "\\e").replace("-", "\\-").replace("\n", " ");
+    private static String escape(String content) {
+        return content.replace("\\", "\\e").replace("-", "\\-").replace("\n", " ");
     }
 }

@@ -1,14 +1,15 @@
 package dev.runbook.cli.manual;
 
 /**
- * Completion for zsh, made from that for bash: to be sourced, or to be saved as {@code _runbook} in a folder of {@code fpath}, from
- * where zsh loads it at the first use.
+ * Generates the zsh completion script from the bash script. The result can be sourced, or saved as {@code _runbook} in
+ * an {@code fpath} directory, from which zsh loads it on first use.
  */
 final class ZshCompletion {
     private ZshCompletion() {}
 
     static String of(String program, String bash) {
-        // An alias counts only for functions that are read after it, and a file of fpath is read as a whole.
+        // Use a function instead of an alias. An alias applies only to code parsed later, and zsh parses an fpath file
+        // all at once.
         var functions = bash.replace("alias compopt=complete", "compopt() { :; }");
         return "#compdef " + program + "\n" + functions + """
 

@@ -1,7 +1,7 @@
 /**
- * The manual and the completions for shells, made from the commands themselves.
+ * Man pages and shell completion scripts, generated from the command definitions.
  *
- * <p>May touch the terminal and nothing of the engine; reaches no host.
+ * <p>May depend on the terminal, but not on the engine. Does not connect to any host.
  */
 @NullMarked
 package dev.runbook.cli.manual;

@@ -2,7 +2,7 @@ package dev.runbook.cli.options;
 
 import picocli.CommandLine.Option;
 
-/** Whether a run may leave out what it can do without. */
+/** The option that controls whether a run may skip hosts or members that are not essential. */
 public final class CompletenessOptions {
     @Option(
             names = "--strict",

@@ -2,14 +2,14 @@ package dev.runbook.cli.options;
 
 import picocli.CommandLine.Option;
 
-/** Whether a command asks the operator before it acts. */
+/** The option that controls whether a command asks the operator for confirmation. */
 public final class ConfirmOptions {
     @Option(
             names = {"-y", "--yes"},
             description = "Do not ask for confirmation.")
-    boolean yes;
+    boolean assumeYes;
 
-    public boolean yes() {
-        return yes;
+    public boolean assumeYes() {
+        return assumeYes;
     }
 }

@@ -11,11 +11,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Settings of connections to hosts, beyond those of the inventory. */
+/** The connection settings for hosts, in addition to those in the inventory. */
 public final class ConnectionOptions {
-    private final Map<String, Optional<Secret>> found = new HashMap<>();
+    private final Map<String, Optional<Secret>> cachedPasswords = new HashMap<>();
 
-    /** Asks the operator or a program for a password. */
+    /** Obtains a password from the operator or from an external command. */
     @FunctionalInterface
     public interface SecretSource<E extends Exception> {
         Optional<Secret> ask() throws E;
@@ -89,20 +89,28 @@ public final class ConnectionOptions {
     private boolean simulate;
     private Optional<Path> facts = Optional.empty();
 
-    /** The options of a command that connects to hosts of its own. */
-    public static ConnectionOptions trusting(Path knownHosts) {
+    /**
+     * Creates options that trust the given known_hosts file, for a command that connects to hosts that it provides
+     * itself.
+     */
+    public static ConnectionOptions withKnownHosts(Path knownHosts) {
         var options = new ConnectionOptions();
         options.knownHosts.add(knownHosts);
         return options;
     }
 
-    /** Simulates all hosts. No option of its own here, because some commands work on real hosts only. */
-    public ConnectionOptions simulate(boolean wanted) {
-        simulate = wanted;
+    /**
+     * Sets whether all hosts are simulated. This class declares no option for the setting, because some commands work
+     * only on real hosts.
+     */
+    public ConnectionOptions simulate(boolean enabled) {
+        simulate = enabled;
         return this;
     }
 
-    /** The recorded facts that simulated nodes are made from; if empty, kubeadm's defaults. */
+    /**
+     * Sets the file of recorded facts from which simulated nodes are created. If empty, kubeadm's defaults are used.
+     */
     public ConnectionOptions facts(Optional<Path> file) {
         facts = file;
         return this;
@@ -148,20 +156,23 @@ public final class ConnectionOptions {
         return askVaultPassword;
     }
 
-    /** A password that is typed once. */
-    public Optional<Secret> typed(String prompt, Console console) {
-        return once(
+    /** Prompts for a password on the console and caches the result. */
+    public Optional<Secret> promptForPassword(String prompt, Console console) {
+        return getOrObtainPassword(
                 prompt,
                 () -> Optional.ofNullable(console.readPassword(prompt))
                         .map(characters -> new Secret(new String(characters))));
     }
 
-    /** A password that is asked for once, although the command loads its inventory or connects several times. */
-    public <E extends Exception> Optional<Secret> once(String name, SecretSource<E> source) throws E {
-        if (!found.containsKey(name)) {
-            found.put(name, source.ask());
+    /**
+     * Returns the cached password, or obtains it from the source on first use. A command may load its inventory or
+     * connect several times, but asks only once.
+     */
+    public <E extends Exception> Optional<Secret> getOrObtainPassword(String name, SecretSource<E> source) throws E {
+        if (!cachedPasswords.containsKey(name)) {
+            cachedPasswords.put(name, source.ask());
         }
-        return found.getOrDefault(name, Optional.empty());
+        return cachedPasswords.getOrDefault(name, Optional.empty());
     }
 
     public int connectTimeoutSeconds() {

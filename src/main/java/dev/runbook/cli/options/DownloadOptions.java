@@ -2,16 +2,16 @@ package dev.runbook.cli.options;
 
 import picocli.CommandLine.Option;
 
-/** Whether databases come to this machine. */
+/** The option that controls whether databases are downloaded to the controller. */
 public final class DownloadOptions {
     @Option(
             names = "--no-download",
             description =
                     "For a slow link: hosts fetch a backup from its S3 store, the plan reads its manifest alone and so"
                             + " checks less, and the safety snapshot stays on its host.")
-    boolean none;
+    boolean noDownload;
 
-    public boolean wanted() {
-        return !none;
+    public boolean isDownloadEnabled() {
+        return !noDownload;
     }
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** An earlier run, and the source of its journal. */
+/** The options that identify an earlier run and the source of its journal. */
 public final class EarlierRunOptions {
     @Parameters(
             paramLabel = "RUN",
@@ -56,7 +56,7 @@ public final class EarlierRunOptions {
         return Optional.ofNullable(fromNode);
     }
 
-    /** Stop a live controller of this machine first. */
+    /** Returns whether to first stop another local process that is still executing the run. */
     public boolean takeOver() {
         return takeOver;
     }

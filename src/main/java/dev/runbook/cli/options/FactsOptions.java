@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Recorded facts that simulated nodes are made from. */
+/** The option that names the file of recorded facts from which simulated nodes are created. */
 public final class FactsOptions {
     @Option(
             names = "--facts",

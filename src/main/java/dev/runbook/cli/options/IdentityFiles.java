@@ -2,48 +2,51 @@ package dev.runbook.cli.options;
 
 import dev.runbook.load.age.AgeIdentities;
 import dev.runbook.model.Secret;
+import dev.runbook.seal.BackupCryptoException;
 import dev.runbook.seal.Identities;
-import dev.runbook.seal.SealFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The identities of age that are there for this user: the one for backups, and those of SOPS in the places where it looks. */
+/**
+ * Finds the current user's age identities: the identity for backups, and the SOPS identities in the locations that SOPS
+ * searches.
+ */
 final class IdentityFiles implements AgeIdentities {
     private static final String KEY = "SOPS_AGE_KEY";
 
     @Override
-    public Found find() throws SealFailure {
+    public SearchResult find() throws BackupCryptoException {
         var keys = new ArrayList<Secret>();
-        var places = new ArrayList<String>();
-        places.add(KEY);
-        var text = variable(KEY);
+        var locations = new ArrayList<String>();
+        locations.add(KEY);
+        var text = readEnvironmentVariable(KEY);
         if (text.isPresent()) {
-            // SOPS takes several on one line.
+            // SOPS accepts several keys on one line.
             var lines = text.get().replaceAll("\\s+(?=AGE-)", "\n");
             keys.addAll(Identities.of(lines, KEY, KEY).keys());
         }
         for (var name : List.of("SOPS_AGE_KEY_FILE", "RUNBOOK_AGE_IDENTITY")) {
-            places.add(name);
-            var file = variable(name);
+            locations.add(name);
+            var file = readEnvironmentVariable(name);
             if (file.isPresent()) {
                 keys.addAll(Identities.read(Path.of(file.get())).keys());
             }
         }
-        var usual = variable("XDG_CONFIG_HOME")
+        var defaultFile = readEnvironmentVariable("XDG_CONFIG_HOME")
                 .map(Path::of)
                 .orElse(Path.of(System.getProperty("user.home"), ".config"))
                 .resolve("sops/age/keys.txt");
-        places.add(usual.toString());
-        if (Files.exists(usual)) {
-            keys.addAll(Identities.read(usual).keys());
+        locations.add(defaultFile.toString());
+        if (Files.exists(defaultFile)) {
+            keys.addAll(Identities.read(defaultFile).keys());
         }
-        return new Found(new Identities(keys, Optional.empty()), places);
+        return new SearchResult(new Identities(keys, Optional.empty()), locations);
     }
 
-    private static Optional<String> variable(String name) {
+    private static Optional<String> readEnvironmentVariable(String name) {
         return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isBlank());
     }
 }

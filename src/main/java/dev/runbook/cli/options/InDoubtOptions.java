@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The operator's decisions on programs in doubt. */
+/** The options with which the operator declares whether an in-doubt command has completed. */
 public final class InDoubtOptions {
     private static final Pattern STEP_AND_HOST = Pattern.compile("(\\d{1,6}):(.+)");
 
@@ -30,12 +30,12 @@ public final class InDoubtOptions {
 
     public List<InDoubtAction.Decision> decisions() {
         var decisions = new ArrayList<InDoubtAction.Decision>();
-        done.forEach(text -> decisions.add(decision(text, true)));
-        notDone.forEach(text -> decisions.add(decision(text, false)));
+        done.forEach(text -> decisions.add(parseDecision(text, true)));
+        notDone.forEach(text -> decisions.add(parseDecision(text, false)));
         return decisions;
     }
 
-    private InDoubtAction.Decision decision(String text, boolean isDone) {
+    private InDoubtAction.Decision parseDecision(String text, boolean isDone) {
         var matcher = STEP_AND_HOST.matcher(text);
         if (!matcher.matches() || matcher.group(1).equals("0")) {
             throw new ParameterException(

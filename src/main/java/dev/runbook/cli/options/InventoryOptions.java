@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The inventories of a command line. */
+/** The option that lists the inventories to use. */
 public final class InventoryOptions {
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec = CommandSpec.create();
@@ -26,8 +26,8 @@ public final class InventoryOptions {
         return inventories.stream().map(ShippedFiles::resolveInventory).toList();
     }
 
-    /** For a command that has no other way to hosts. */
-    public List<Path> required() {
+    /** Returns the inventories, and fails if none were given. Used by commands that have no other source of hosts. */
+    public List<Path> requireInventories() {
         if (inventories.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "Missing required option: '--inventory=FILE'");
         }

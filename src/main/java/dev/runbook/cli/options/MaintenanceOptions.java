@@ -2,7 +2,7 @@ package dev.runbook.cli.options;
 
 import picocli.CommandLine.Mixin;
 
-/** How a command on earlier runs or their locks reaches hosts, shows its results, and is confirmed. */
+/** The connection, output and confirmation options for commands that operate on earlier runs or their locks. */
 public final class MaintenanceOptions {
     @Mixin
     ConnectionOptions connections = new ConnectionOptions();
@@ -21,7 +21,7 @@ public final class MaintenanceOptions {
         return output;
     }
 
-    public boolean yes() {
-        return confirmation.yes();
+    public boolean assumeYes() {
+        return confirmation.assumeYes();
     }
 }

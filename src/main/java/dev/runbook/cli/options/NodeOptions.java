@@ -2,7 +2,7 @@ package dev.runbook.cli.options;
 
 import picocli.CommandLine.Mixin;
 
-/** Connections to hosts, or simulated nodes in their place. */
+/** The options for connecting to hosts or replacing them with simulated nodes. */
 public final class NodeOptions {
     @Mixin
     ConnectionOptions connections = new ConnectionOptions();
@@ -10,7 +10,7 @@ public final class NodeOptions {
     @Mixin
     SimulateOptions simulation = new SimulateOptions();
 
-    /** Rejects {@code --facts} without {@code --simulate}. */
+    /** Returns the connection options. Rejects {@code --facts} without {@code --simulate}. */
     public ConnectionOptions connections() {
         return simulation.applyTo(connections);
     }

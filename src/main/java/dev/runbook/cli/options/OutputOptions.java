@@ -2,7 +2,7 @@ package dev.runbook.cli.options;
 
 import picocli.CommandLine.Option;
 
-/** How results are shown. */
+/** The options that control the output format. */
 public final class OutputOptions {
     @Option(names = "--json", description = "Print JSON Lines instead of text.")
     boolean json;
@@ -15,7 +15,7 @@ public final class OutputOptions {
     @Option(names = "--debug", description = "Show the stack trace of an internal error.")
     boolean debug;
 
-    /** Also prints JSON when another option asks for it. */
+    /** Enables JSON output if another option requires it. */
     public OutputOptions json(boolean requested) {
         json |= requested;
         return this;

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Report files for a CI server, and for people. */
+/** The options for writing report files for CI servers and for people. */
 public final class ReportOptions {
     @Option(
             names = "--junit",

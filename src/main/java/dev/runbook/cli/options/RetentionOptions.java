@@ -1,13 +1,13 @@
 package dev.runbook.cli.options;
 
-import dev.runbook.backup.retention.Interval;
+import dev.runbook.backup.retention.RetentionInterval;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which backups are kept, as restic's {@code forget} takes it. */
+/** The options that select which backups to retain, modeled on restic's {@code forget} command. */
 public final class RetentionOptions {
     @Option(names = "--keep-last", paramLabel = "N", description = "Keep the N newest backups.")
     @Nullable
@@ -50,18 +50,19 @@ public final class RetentionOptions {
     @Nullable
     Long gigabytes;
 
-    public Map<Interval, Integer> counts() {
-        var counts = new EnumMap<Interval, Integer>(Interval.class);
-        put(counts, Interval.LAST, last);
-        put(counts, Interval.HOURLY, hourly);
-        put(counts, Interval.DAILY, daily);
-        put(counts, Interval.WEEKLY, weekly);
-        put(counts, Interval.MONTHLY, monthly);
-        put(counts, Interval.YEARLY, yearly);
+    public Map<RetentionInterval, Integer> counts() {
+        var counts = new EnumMap<RetentionInterval, Integer>(RetentionInterval.class);
+        put(counts, RetentionInterval.LAST, last);
+        put(counts, RetentionInterval.HOURLY, hourly);
+        put(counts, RetentionInterval.DAILY, daily);
+        put(counts, RetentionInterval.WEEKLY, weekly);
+        put(counts, RetentionInterval.MONTHLY, monthly);
+        put(counts, RetentionInterval.YEARLY, yearly);
         return counts;
     }
 
-    private static void put(Map<Interval, Integer> counts, Interval interval, @Nullable Integer count) {
+    private static void put(
+            Map<RetentionInterval, Integer> counts, RetentionInterval interval, @Nullable Integer count) {
         if (count != null) {
             counts.put(interval, count);
         }

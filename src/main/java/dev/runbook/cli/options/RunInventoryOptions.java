@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Inventories in place of those that an earlier run recorded. */
+/** The option that overrides the inventories recorded by an earlier run. */
 public final class RunInventoryOptions {
     @Option(
             names = {"-i", "--inventory"},
@@ -13,7 +13,7 @@ public final class RunInventoryOptions {
             description = "Inventory with the run's hosts; may be given several times. If omitted, the run's own.")
     List<Path> inventories = new ArrayList<>();
 
-    /** Empty means those of the run. */
+    /** Returns the inventories, or an empty list to use those recorded by the run. */
     public List<Path> inventories() {
         return inventories;
     }

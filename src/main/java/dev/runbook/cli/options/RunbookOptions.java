@@ -3,7 +3,7 @@ package dev.runbook.cli.options;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 
-/** A runbook with its inputs and hosts, and how the results of a command on it are shown and reported. */
+/** The options that select a runbook, its inputs and its hosts, and that control output and reports. */
 public final class RunbookOptions {
     @Mixin
     TargetOptions target = new TargetOptions();

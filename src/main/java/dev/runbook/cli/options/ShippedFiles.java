@@ -7,19 +7,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The runbooks and inventories that come with the program. */
+/** Locates the runbooks and inventories that are bundled with the CLI. */
 public final class ShippedFiles {
     private static final String EXTENSION = ".yml";
 
     private ShippedFiles() {}
 
-    /** The folder that contains {@code runbooks/} and {@code inventory/}; the launcher names it. */
+    /**
+     * Returns the directory that contains {@code runbooks/} and {@code inventory/}. The launcher passes it in
+     * {@code RUNBOOK_HOME}.
+     */
     public static Path home() {
         return Path.of(Optional.ofNullable(System.getenv("RUNBOOK_HOME")).orElse("."));
     }
 
-    /** What starts the program, in a package or in a checkout. */
-    public static Path program() {
+    /** Returns the path of the launcher script, in an installed package or in a source checkout. */
+    public static Path launcher() {
         var packaged = home().resolve("bin/runbook");
         return Files.exists(packaged) ? packaged : home().resolve("runbook");
     }
@@ -45,8 +48,8 @@ public final class ShippedFiles {
     }
 
     /**
-     * Returns the shipped inventory of simulated nodes that a bare name selects, or else the argument. The other shipped
-     * inventories are examples whose addresses may belong to real hosts, so no name selects them.
+     * Returns the shipped inventory of simulated nodes that a bare name selects, or else the argument. The other
+     * shipped inventories are examples whose addresses may belong to real hosts, so no name selects them.
      */
     static Path resolveInventory(Path argument) {
         if (!isBareName(argument) || !argument.toString().startsWith("simulated") || Files.exists(argument)) {
@@ -58,7 +61,7 @@ public final class ShippedFiles {
 
     /** Returns the name of the shipped runbook that the user may have meant by a file that does not exist. */
     static Optional<String> suggestRunbook(Path missing) {
-        return DidYouMean.nearest(withoutExtension(String.valueOf(missing.getFileName())), runbookNames());
+        return DidYouMean.findNearest(withoutExtension(String.valueOf(missing.getFileName())), runbookNames());
     }
 
     private static boolean isBareName(Path argument) {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Simulated nodes in place of hosts. */
+/** The options that replace real hosts with simulated nodes. */
 public final class SimulateOptions {
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec = CommandSpec.create();
@@ -17,13 +17,13 @@ public final class SimulateOptions {
     boolean simulate;
 
     @Mixin
-    FactsOptions recorded = new FactsOptions();
+    FactsOptions factsOptions = new FactsOptions();
 
-    /** Sets whether these connections are simulated, and from which facts. */
+    /** Applies the simulation flag and the recorded facts to the connection options. */
     public ConnectionOptions applyTo(ConnectionOptions connections) {
-        if (recorded.facts().isPresent() && !simulate) {
+        if (factsOptions.facts().isPresent() && !simulate) {
             throw new ParameterException(spec.commandLine(), "--facts describes simulated nodes: give --simulate, too");
         }
-        return connections.simulate(simulate).facts(recorded.facts());
+        return connections.simulate(simulate).facts(factsOptions.facts());
     }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Keys for backups in stores. */
+/** The options that provide the keys for decrypting and verifying stored backups. */
 public final class StoreOptions {
     @Option(
             names = "--identity",

@@ -1,7 +1,7 @@
 package dev.runbook.cli.options;
 
-import dev.runbook.load.Request;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.LoadRequest;
+import dev.runbook.load.source.InvocationEnvironment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,12 +18,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** A runbook, the hosts that it runs on, and its inputs. */
+/** The options that select a runbook, its target hosts, and its inputs. */
 public final class TargetOptions {
     @Spec(Spec.Target.MIXEE)
     CommandSpec spec = CommandSpec.create();
 
-    // Not required for picocli, because `plan show` is a subcommand of `plan`.
+    // This parameter is optional in picocli, because `plan show` is a subcommand of `plan`.
     @Parameters(
             paramLabel = "RUNBOOK",
             arity = "0..1",
@@ -98,37 +98,42 @@ public final class TargetOptions {
         return values;
     }
 
-    /** Whether the command line sets inputs, or narrows hosts or steps. */
-    public boolean narrows() {
+    /** Returns whether the command line sets any inputs, or restricts the hosts or steps. */
+    public boolean hasInputsOrFilters() {
         return !values.isEmpty() || limit != null || unreachable != null || !tags.isEmpty();
     }
 
-    /** The request to the engine to load all this. */
-    public Request request() {
+    /** Builds the request to load the runbook, inventories and inputs that these options specify. */
+    public LoadRequest request() {
         return request(runbook(), inventories(), values, Optional.ofNullable(limit), tags)
-                .without(Optional.ofNullable(unreachable));
+                .withUnreachable(Optional.ofNullable(unreachable));
     }
 
-    /** A request for inventories without a runbook. */
-    public static Request inventoryRequest(List<Path> inventories) {
+    /** Builds a request that loads only inventories, without a runbook. */
+    public static LoadRequest inventoryRequest(List<Path> inventories) {
         return request(Path.of(""), inventories, List.of(), Optional.empty(), List.of());
     }
 
-    /** The same from plain values, for commands that choose their own. */
-    public static Request request(
+    /** Builds a load request from explicit values, for commands that do not take them from the command line. */
+    public static LoadRequest request(
             Path runbook, List<Path> inventories, List<String> values, Optional<String> limit, List<String> tags) {
-        return new Request(
+        return new LoadRequest(
                 runbook,
                 inventories,
-                values.stream().map(text -> new Request.GivenText(text, "-e")).toList(),
+                values.stream()
+                        .map(text -> new LoadRequest.InputArgument(text, "-e"))
+                        .toList(),
                 limit,
                 new LinkedHashSet<>(tags),
-                surroundings());
+                processEnvironment());
     }
 
-    /** This process's folder and user. */
-    public static Surroundings surroundings() {
-        return new Surroundings(
+    /**
+     * Returns the working directory, the user, the Ansible environment variables and the age identities of this
+     * process.
+     */
+    public static InvocationEnvironment processEnvironment() {
+        return new InvocationEnvironment(
                         Path.of("").toAbsolutePath(),
                         Path.of(System.getProperty("user.home")),
                         System.getProperty("user.name"))

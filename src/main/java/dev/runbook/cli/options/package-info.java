@@ -1,7 +1,7 @@
 /**
- * Groups of options that several commands share, each declared once.
+ * Option groups that several commands share.
  *
- * <p>May touch picocli and the engine's requests; acts on nothing.
+ * <p>May depend on picocli and the engine's request types. Has no side effects.
  */
 @NullMarked
 package dev.runbook.cli.options;

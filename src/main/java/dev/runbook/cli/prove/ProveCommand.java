@@ -1,7 +1,7 @@
 package dev.runbook.cli.prove;
 
-import dev.runbook.cli.apply.NewRun;
-import dev.runbook.cli.apply.PlanPreparation;
+import dev.runbook.cli.apply.PlanPreparer;
+import dev.runbook.cli.apply.RunIdentities;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.inventory.SimulatedNodes;
 import dev.runbook.cli.inventory.StoreAccess;
@@ -13,12 +13,12 @@ import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.snapshot.FetchedBackups;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.ScratchFolder;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.load.Request;
-import dev.runbook.prove.Proof;
+import dev.runbook.cli.terminal.ScratchDirectory;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.load.LoadRequest;
 import dev.runbook.prove.Prover;
-import dev.runbook.report.ProveText;
+import dev.runbook.prove.SimulationResults;
+import dev.runbook.report.SimulationResultsText;
 import dev.runbook.report.line.ProofLineMapper;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code runbook prove}. */
+/** The {@code runbook prove} command, which tests a plan against failure scenarios on simulated nodes. */
 @Command(
         name = "prove",
         mixinStandardHelpOptions = true,
@@ -45,7 +45,7 @@ public final class ProveCommand implements Callable<Integer> {
     RunbookOptions options = new RunbookOptions();
 
     @Mixin
-    FactsOptions recorded = new FactsOptions();
+    FactsOptions factsOptions = new FactsOptions();
 
     @Override
     public Integer call() throws Exception {
@@ -53,63 +53,65 @@ public final class ProveCommand implements Callable<Integer> {
         var reporting = ReportCollector.of(options, clock, "prove");
         return reporting
                 .run(() -> {
-                    try (var folder = ScratchFolder.create()) {
-                        return prove(reporting, clock, folder);
+                    try (var directory = ScratchDirectory.create()) {
+                        return prove(reporting, clock, directory);
                     }
                 })
                 .number();
     }
 
-    private ExitCode prove(ReportCollector reporting, Clock clock, ScratchFolder scratch)
-            throws UsageError, IOException {
-        var folder = scratch.path();
-        var connections = new ConnectionOptions().simulate(true).facts(recorded.facts());
+    private ExitCode prove(ReportCollector reporting, Clock clock, ScratchDirectory scratch)
+            throws UsageException, IOException {
+        var directory = scratch.path();
+        var connections = new ConnectionOptions().simulate(true).facts(factsOptions.facts());
         var terminal = reporting.terminal();
         var access = new StoreAccess(new StoreOptions(), connections);
         var request = options.target().request().with(new FetchedBackups(terminal, access, scratch));
         if (request.inventories().isEmpty()) {
             var shipped = ShippedFiles.home().resolve("inventory");
-            request = with(request, StartingCluster.of(request, shipped, folder), List.of());
+            request = withInventoriesAndValues(request, StartingCluster.of(request, shipped, directory), List.of());
         }
-        var placeholders = PlaceholderInputs.of(request, folder, hosts -> SimulatedNodes.fleet(hosts, connections));
+        var placeholders =
+                PlaceholderInputs.of(request, directory, hosts -> SimulatedNodes.createFleet(hosts, connections));
         placeholders.forEach(value -> terminal.note("placeholder for an input without a value: " + value.text()));
-        var run = NewRun.fresh(RunStore.at(folder.resolve("state")), clock);
-        return switch (new PlanPreparation(reporting, clock)
-                .prepare(with(request, request.inventories(), placeholders), connections, run)) {
-            case PlanPreparation.Result.Stopped(var code) -> code;
-            case PlanPreparation.Result.Lacking lacking -> PlanPreparation.refused(reporting, lacking.problems());
-            case PlanPreparation.Result.Ready ready -> {
+        var run = RunIdentities.create(RunStore.at(directory.resolve("state")), clock);
+        return switch (new PlanPreparer(reporting, clock)
+                .prepare(withInventoriesAndValues(request, request.inventories(), placeholders), connections, run)) {
+            case PlanPreparer.Result.Stopped(var code) -> code;
+            case PlanPreparer.Result.MissingInput lacking -> PlanPreparer.rejectInput(reporting, lacking.problems());
+            case PlanPreparer.Result.Ready ready -> {
                 try (var _ = ready.fleet()) {
                     long began = System.nanoTime();
                     var proof = new Prover(Runtime.getRuntime().availableProcessors()).prove(ready.plan(), _ -> {});
-                    show(reporting, proof, Duration.ofNanos(System.nanoTime() - began));
+                    printResult(reporting, proof, Duration.ofNanos(System.nanoTime() - began));
                     yield proof.failed().isEmpty() ? ExitCode.DONE : ExitCode.ROLLED_BACK;
                 }
             }
         };
     }
 
-    private void show(ReportCollector reporting, Proof proof, Duration took) {
+    private void printResult(ReportCollector reporting, SimulationResults proof, Duration elapsed) {
         var terminal = reporting.terminal();
-        reporting.proof(proof);
-        ProofLineMapper.of(options.runbook().toString(), proof, took).forEach(terminal::emit);
+        reporting.recordProof(proof);
+        ProofLineMapper.of(options.runbook().toString(), proof, elapsed).forEach(terminal::emit);
         if (!terminal.json()) {
-            terminal.lines(new ProveText(terminal.style()).lines(proof));
+            terminal.lines(new SimulationResultsText(terminal.style()).render(proof));
         }
-        terminal.note("%.1f s".formatted(took.toMillis() / 1000.0));
+        terminal.note("%.1f s".formatted(elapsed.toMillis() / 1000.0));
     }
 
-    private static Request with(Request request, List<Path> inventories, List<Request.GivenText> more) {
+    private static LoadRequest withInventoriesAndValues(
+            LoadRequest request, List<Path> inventories, List<LoadRequest.InputArgument> extraValues) {
         var values = new ArrayList<>(request.values());
-        values.addAll(more);
-        return new Request(
+        values.addAll(extraValues);
+        return new LoadRequest(
                 request.runbook(),
                 inventories,
                 values,
                 request.limit(),
                 request.tags(),
                 request.unreachable(),
-                request.surroundings(),
+                request.environment(),
                 request.sudoPassword());
     }
 }

@@ -1,7 +1,7 @@
 package dev.runbook.cli.prove;
 
+import dev.runbook.load.LoadRequest;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Request;
 import dev.runbook.load.Step;
 import dev.runbook.node.sim.files.JoiningMember;
 import dev.runbook.step.WrittenParameter.Absent;
@@ -15,17 +15,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The simulated cluster in which a runbook begins that is given no inventory: as its steps expect one. */
+/**
+ * Chooses the initial simulated cluster for a runbook that was given no inventory, based on the state that its steps
+ * expect.
+ */
 final class StartingCluster {
     private StartingCluster() {}
 
     /**
-     * Its inventories.
+     * Returns the inventory files that describe the initial cluster.
      *
-     * @param shipped the folder of those that ship
-     * @param scratch takes a file of variables
+     * @param shipped the directory of the bundled inventories
+     * @param scratch a directory in which a variables file may be written
      */
-    static List<Path> of(Request request, Path shipped, Path scratch) throws IOException {
+    static List<Path> of(LoadRequest request, Path shipped, Path scratch) throws IOException {
         for (var step : new Loader(StepTypes.ALL)
                 .check(request).loaded().stream()
                         .flatMap(loaded -> loaded.runbook().steps().stream())
@@ -34,7 +37,7 @@ final class StartingCluster {
                 return List.of(shipped.resolve("simulated-lost-quorum.yml"));
             }
             if (step.call().type() instanceof AddMember) {
-                var state = "all: {hosts: {etcd3: {etcd_member: " + joining(step) + "}}}\n";
+                var state = "all: {hosts: {etcd3: {etcd_member: " + joiningMemberState(step) + "}}}\n";
                 return List.of(
                         shipped.resolve("simulated-joining.yml"),
                         Files.writeString(scratch.resolve("joining.yml"), state));
@@ -43,11 +46,13 @@ final class StartingCluster {
         return List.of(shipped.resolve("simulated.yml"));
     }
 
-    private static String joining(Step step) {
-        var parameters = step.call().written(Map.of());
+    private static String joiningMemberState(Step step) {
+        var parameters = step.call().staticParameters(Map.of());
         var member = !(parameters.field("replaces") instanceof Absent)
                 ? JoiningMember.REPLACEMENT
-                : parameters.field("old_data").is(AddMember.OldData.MOVE) ? JoiningMember.LOST : JoiningMember.NEW;
+                : parameters.field("old_data").hasValue(AddMember.OldData.MOVE)
+                        ? JoiningMember.LOST
+                        : JoiningMember.NEW;
         return member.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -1,7 +1,8 @@
 /**
- * {@code runbook prove}: a plan tried in failure scenarios on simulated nodes.
+ * The {@code runbook prove} command, which tests a plan against failure scenarios on simulated nodes.
  *
- * <p>May touch {@code apply}, to prepare the plan, the inventory, the terminal, the options, and the engine; reaches no host.
+ * <p>May depend on {@code apply} (to prepare the plan), the inventory, the terminal, the options and the engine. Does
+ * not connect to any host.
  */
 @NullMarked
 package dev.runbook.cli.prove;

@@ -6,7 +6,7 @@ import dev.runbook.cli.options.MaintenanceOptions;
 import dev.runbook.cli.options.RunInventoryOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.step.Durations;
 import java.time.Clock;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook runs clean}. */
+/** The {@code runbook runs clean} command, which removes the retained artifacts of finished runs. */
 @Command(
         name = "clean",
         mixinStandardHelpOptions = true,
@@ -55,14 +55,14 @@ final class CleanCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.ofProcess(options.output());
-        var store = RunStore.ofEnvironment();
+        var terminal = Terminal.forCurrentProcess(options.output());
+        var store = RunStore.fromEnvironment();
         var clock = Clock.systemUTC();
-        var age = age();
-        int skipped = keep == null ? 0 : count(keep);
+        var age = parseMinimumAge();
+        int skipped = keep == null ? 0 : validateKeepCount(keep);
         var named = new ArrayList<String>();
         for (var run : runs) {
-            if (new DecryptedFiles(store, clock).removeOfSavedPlan(run)) {
+            if (new DecryptedFiles(store, clock).removeSavedPlanFiles(run)) {
                 terminal.line(
                         "Removed the decrypted files of the saved plan of run " + run + ". Plan again to apply it.");
             } else {
@@ -78,25 +78,26 @@ final class CleanCommand implements Callable<Integer> {
             return ExitCode.DONE.number();
         }
         return new RunCleanup(terminal, clock, store, inventory.inventories(), options.connections(), !runs.isEmpty())
-                .clean(selected, options.yes())
+                .clean(selected, options.assumeYes())
                 .number();
     }
 
-    private Optional<Duration> age() throws UsageError {
+    private Optional<Duration> parseMinimumAge() throws UsageException {
         if (runs.isEmpty() && olderThan == null && keep == null) {
-            throw new UsageError(
+            throw new UsageException(
                     "no runs selected: name them, or try --older-than or --keep; `runbook runs` lists them");
         }
         if (olderThan == null) {
             return Optional.empty();
         }
         return Optional.of(Durations.parse(olderThan)
-                .orElseThrow(() -> new UsageError("--older-than " + olderThan + " is not a duration; try 30d or 12h")));
+                .orElseThrow(
+                        () -> new UsageException("--older-than " + olderThan + " is not a duration; try 30d or 12h")));
     }
 
-    private static int count(int keep) throws UsageError {
+    private static int validateKeepCount(int keep) throws UsageException {
         if (keep < 0) {
-            throw new UsageError("--keep " + keep + " is negative; try 0 or more");
+            throw new UsageException("--keep " + keep + " is negative; try 0 or more");
         }
         return keep;
     }

@@ -1,19 +1,19 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.cli.apply.DecryptedFiles;
-import dev.runbook.cli.apply.NewRun;
+import dev.runbook.cli.apply.RunIdentities;
 import dev.runbook.cli.apply.RunLock;
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.apply.RunView;
-import dev.runbook.cli.inventory.RunHosts;
+import dev.runbook.cli.inventory.InventoryHostOpener;
 import dev.runbook.cli.terminal.ControllerName;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.MutationFlag;
 import dev.runbook.cli.terminal.Prompt;
 import dev.runbook.cli.terminal.Signals;
-import dev.runbook.cli.terminal.Touched;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.execute.Executor;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.execute.Interrupt;
+import dev.runbook.execute.RunExecutor;
 import dev.runbook.execute.RunOutcome;
 import dev.runbook.execute.Takeover;
 import dev.runbook.journal.JournalFile;
@@ -30,11 +30,12 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * An earlier run, which another process left, with its local journal.
+ * A run started by another process, together with its local journal.
  *
- * @param inventories of this command line; none means those of the run
- * @param claim of this controller if it took the run over already; the last event then is its beginning
- * @param lock of the run's folder if it was taken already
+ * @param inventories the inventories from the command line, or empty to use those recorded by the run
+ * @param claim this controller's claim if it has already taken over the run, in which case the last event records the
+ *     takeover
+ * @param lock the lock on the run directory, if already acquired
  */
 record EarlierRun(
         String run,
@@ -43,15 +44,15 @@ record EarlierRun(
         RunStore store,
         Optional<Claim> claim,
         Optional<RunLock> lock) {
-    RunEvent.RunBegan began() throws UsageError {
-        return beginnings().stream()
+    RunEvent.RunBegan startEvent() throws UsageException {
+        return startEvents().stream()
                 .findFirst()
-                .orElseThrow(() -> new UsageError("the journal of run " + run
+                .orElseThrow(() -> new UsageException("the journal of run " + run
                         + " does not record its beginning: its controller ended before it began, and no"
                         + " host was touched; nothing is left to do"));
     }
 
-    private List<RunEvent.RunBegan> beginnings() {
+    private List<RunEvent.RunBegan> startEvents() {
         return events.stream()
                 .filter(RunEvent.RunBegan.class::isInstance)
                 .map(RunEvent.RunBegan.class::cast)
@@ -59,10 +60,10 @@ record EarlierRun(
     }
 
     RunState state() {
-        return JournalFile.fold(events);
+        return JournalFile.replay(events);
     }
 
-    boolean committed() {
+    boolean isCommitted() {
         return nextSteps().isCommitted();
     }
 
@@ -70,23 +71,23 @@ record EarlierRun(
         return new NextSteps(run, events);
     }
 
-    /** Those of the run itself, whatever this command line gives. */
-    List<Path> ownInventories() throws UsageError {
-        return began().call().inventories().stream()
+    /** Returns the inventories recorded by the run, regardless of the command line. */
+    List<Path> recordedInventories() throws UsageException {
+        return startEvent().call().inventories().stream()
                 .map(file -> Path.of(file).toAbsolutePath().normalize())
                 .toList();
     }
 
-    List<Path> usedInventories() throws UsageError {
+    List<Path> effectiveInventories() throws UsageException {
         return inventories.isEmpty()
-                ? began().call().inventories().stream().map(Path::of).toList()
+                ? startEvent().call().inventories().stream().map(Path::of).toList()
                 : inventories;
     }
 
-    /** A later controller outranks every earlier one. */
+    /** Creates a claim whose epoch is higher than that of every previous controller. */
     private Claim nextClaim(Clock clock) {
         long epoch = 1
-                + beginnings().stream()
+                + startEvents().stream()
                         .mapToLong(RunEvent.RunBegan::epoch)
                         .max()
                         .orElse(0);
@@ -94,21 +95,21 @@ record EarlierRun(
     }
 
     /**
-     * Connects to the run's hosts and executes an operation on it.
+     * Connects to the run's hosts and executes an operation on the run.
      *
-     * @return empty when the inventory does not have the hosts, which is reported then
+     * @return the outcome, or empty after reporting that the inventory lacks the hosts
      */
     Optional<RunOutcome> execute(
-            EarlierRunCommand.Session session, RunView view, Function<Executor, RunOutcome> operation)
-            throws UsageError, IOException {
-        if (NewRun.isSimulated(run)) {
-            throw new UsageError(
+            EarlierRunCommand.Session session, RunView view, Function<RunExecutor, RunOutcome> operation)
+            throws UsageException, IOException {
+        if (RunIdentities.isSimulated(run)) {
+            throw new UsageException(
                     "run " + run + " was simulated: its nodes ended with their process, so it can be neither"
                             + " resumed nor rolled back");
         }
         var terminal = session.terminal();
         var clock = session.clock();
-        var began = began();
+        var began = startEvent();
         var opened = session.hosts(this).open(began.hosts());
         if (opened.isEmpty()) {
             return Optional.empty();
@@ -116,24 +117,24 @@ record EarlierRun(
         var interrupt = new Interrupt();
         view.replay(events);
         try (var fleet = opened.get();
-                var held = lock.isPresent()
+                var runLock = lock.isPresent()
                         ? lock.get()
-                        : RunLock.take(store, run, clock).orElseThrow(() -> RunLock.held(run));
-                var journal = JournalFile.open(store.journalOf(run));
+                        : RunLock.tryAcquire(store, run, clock).orElseThrow(() -> RunLock.alreadyHeldError(run));
+                var journal = JournalFile.open(store.journalPath(run));
                 var _ = Signals.watch(interrupt, terminal, view::phase)) {
             requireUnchanged();
-            Touched.mark();
-            held.watch(interrupt, terminal);
+            MutationFlag.mark();
+            runLock.watchForStopRequest(interrupt, terminal);
             var current = claim.orElseGet(() -> nextClaim(clock));
             if (claim.isEmpty()) {
-                journal.append(Takeover.again(began, current, clock));
+                journal.append(Takeover.createResumeEvent(began, current, clock));
             }
-            var operator = new Prompt(terminal, session.yes());
-            var executor =
-                    new Executor(fleet, journal, view, clock, interrupt, current, state(), store::hasEnded, operator);
+            var operator = new Prompt(terminal, session.assumeYes());
+            var executor = new RunExecutor(
+                    fleet, journal, view, clock, interrupt, current, state(), store::hasEnded, operator);
             RunOutcome outcome;
-            try (var _ = view.display(fleet, clock)) {
-                outcome = held.handedOver(operation.apply(executor));
+            try (var _ = view.startLiveDisplay(fleet, clock)) {
+                outcome = runLock.adjustForTakeover(operation.apply(executor));
             }
             view.setLockedHosts(executor.lockedHosts());
             new DecryptedFiles(store, clock).release(run, terminal::note);
@@ -141,34 +142,34 @@ record EarlierRun(
         }
     }
 
-    /** Between the question and the answer another process may have continued the run. */
-    private void requireUnchanged() throws UsageError {
-        if (store.events(run).map(List::size).orElse(0) != events.size()) {
-            throw new UsageError("another process has continued run " + run + " since its state was read here, and"
+    /** Fails if another process has continued the run, which can happen while the confirmation prompt is waiting. */
+    private void requireUnchanged() throws UsageException {
+        if (store.readEvents(run).map(List::size).orElse(0) != events.size()) {
+            throw new UsageException("another process has continued run " + run + " since its state was read here, and"
                     + " nothing was done; `runbook runs show " + run + "` shows its state now");
         }
     }
 
-    /** Releases the locks that a takeover acquired, because the command is refused. */
-    void releaseTakenLocks(EarlierRunCommand.Session session) throws UsageError {
+    /** Releases the locks acquired by a takeover after the command has been rejected. */
+    void releaseTakenLocks(EarlierRunCommand.Session session) throws UsageException {
         if (claim.isPresent()) {
             releaseLocks(session.hosts(this), session.clock());
         }
     }
 
-    /** Releases the locks of a run that has ended, in case its controller was lost before it released them. */
-    ExitCode releaseLocks(RunHosts hosts, Clock clock) throws UsageError {
-        if (NewRun.isSimulated(run)) {
+    /** Releases the locks of a finished run, in case its controller crashed before releasing them. */
+    ExitCode releaseLocks(InventoryHostOpener hosts, Clock clock) throws UsageException {
+        if (RunIdentities.isSimulated(run)) {
             return ExitCode.DONE;
         }
-        var opened = hosts.open(began().hosts());
+        var opened = hosts.open(startEvent().hosts());
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
         try (var fleet = opened.get()) {
-            var locked = Takeover.free(fleet, nextClaim(clock));
+            var locked = Takeover.releaseLocks(fleet, nextClaim(clock));
             var failures = new FailureText(hosts.terminal().style());
-            locked.forEach(left -> failures.leftover(left).forEach(hosts.terminal()::note));
+            locked.forEach(leftover -> failures.renderLeftover(leftover).forEach(hosts.terminal()::note));
             return locked.isEmpty() ? ExitCode.DONE : ExitCode.PREFLIGHT;
         }
     }

@@ -2,7 +2,7 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.cli.apply.RunLock;
 import dev.runbook.cli.apply.RunStore;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.journal.RunState;
@@ -14,57 +14,61 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs of this machine that have ended and have retained artifacts. */
+/** Finds the finished runs on this controller that still have retained artifacts. */
 record FinishedRuns(RunStore store, Clock clock) {
     /**
      * Selects the runs to clean, newest first.
      *
-     * @param named only these runs; none means all that have ended
-     * @param age only runs that ended at least this long ago
-     * @param keep how many of the newest finished runs to skip
-     * @throws UsageError with each named run that does not exist or has not ended
+     * @param named the IDs of the runs to select, or empty for all finished runs
+     * @param age the minimum time since a run finished
+     * @param keep the number of most recent finished runs to skip
+     * @throws UsageException if any named run does not exist or has not finished
      */
-    List<EarlierRun> select(List<String> named, Optional<Duration> age, int keep) throws UsageError, IOException {
+    List<EarlierRun> select(List<String> named, Optional<Duration> age, int keep) throws UsageException, IOException {
         var unsuitable = new ArrayList<String>();
         for (var run : named) {
-            problem(run).ifPresent(unsuitable::add);
+            checkCleanable(run).ifPresent(unsuitable::add);
         }
         if (!unsuitable.isEmpty()) {
-            throw new UsageError(String.join("; ", unsuitable));
+            throw new UsageException(String.join("; ", unsuitable));
         }
         var finished = new ArrayList<EarlierRun>();
-        for (var run : store.runs()) {
-            var events = readable(run);
+        for (var run : store.listRuns()) {
+            var events = readEventsOrEmpty(run);
             if (hasEnded(events)) {
                 finished.add(new EarlierRun(run, events, List.of(), store, Optional.empty(), Optional.empty()));
             }
         }
-        var until = age.map(clock.instant()::minus);
+        var cutoff = age.map(clock.instant()::minus);
         return finished.stream()
                 .skip(keep)
                 .filter(run -> named.isEmpty() || named.contains(run.run()))
-                .filter(run -> until.isEmpty() || run.events().getLast().at().isBefore(until.get()))
+                .filter(run -> cutoff.isEmpty() || run.events().getLast().at().isBefore(cutoff.get()))
                 .filter(run -> !store.isCleaned(run.run()))
                 .toList();
     }
 
-    /** A run whose journal cannot be read is not known to have ended; {@code runbook runs} says why. */
-    private List<RunEvent> readable(String run) {
+    /**
+     * Returns the run's events, or none if the journal is unreadable, so that the run is not treated as finished.
+     * {@code runbook runs} reports the read error.
+     */
+    private List<RunEvent> readEventsOrEmpty(String run) {
         try {
-            return store.events(run).orElse(List.of());
-        } catch (UsageError e) {
+            return store.readEvents(run).orElse(List.of());
+        } catch (UsageException e) {
             return List.of();
         }
     }
 
-    private Optional<String> problem(String run) throws UsageError, IOException {
-        var events = store.events(run);
+    private Optional<String> checkCleanable(String run) throws UsageException, IOException {
+        var events = store.readEvents(run);
         if (events.isEmpty()) {
             return Optional.of("this machine has no run " + run);
         }
-        var holder = RunLock.holder(store, run);
+        var holder = RunLock.findHolder(store, run);
         if (holder.isPresent()) {
-            return Optional.of(LiveController.active(store, run, holder.get()).summary());
+            return Optional.of(ActiveControllerCheck.runIsActiveProblem(store, run, holder.get())
+                    .summary());
         }
         return hasEnded(events.get())
                 ? Optional.empty()
@@ -73,6 +77,6 @@ record FinishedRuns(RunStore store, Clock clock) {
     }
 
     private static boolean hasEnded(List<RunEvent> events) {
-        return JournalFile.fold(events).phase() == RunState.Phase.ENDED;
+        return JournalFile.replay(events).phase() == RunState.Phase.ENDED;
     }
 }

@@ -1,12 +1,12 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.MutationFlag;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.Touched;
 import dev.runbook.node.Claim;
 import dev.runbook.node.NodeJournal;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.report.line.RunLine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Release of locks that other controllers hold. */
+/** Releases node locks held by other controllers. */
 final class LockRelease {
-    /** An id that no run has, because only the holder of the lock is queried. */
+    /** A placeholder run ID that matches no run. Only the lock holder is read from the node journal. */
     private static final String NO_RUN = "none";
 
     private final Terminal terminal;
@@ -29,11 +29,11 @@ final class LockRelease {
         this.fleet = fleet;
     }
 
-    private record Held(Claim holder, boolean connected) {}
+    private record HeldLock(Claim holder, boolean connected) {}
 
-    ExitCode unlock(boolean yes, boolean force) {
+    ExitCode unlock(boolean assumeYes, boolean force) {
         var unreachable = new TreeMap<String, String>();
-        var held = query(unreachable);
+        var held = queryLocks(unreachable);
         held.forEach((host, lock) -> {
             var holder = lock.holder();
             terminal.emit(new RunLine.Lock(host, holder.run(), holder.owner(), holder.since(), lock.connected()));
@@ -41,10 +41,10 @@ final class LockRelease {
         });
         unreachable.values().forEach(terminal::note);
         if (held.isEmpty()) {
-            terminal.line(free(unreachable.keySet()));
+            terminal.line(describeNoLocksFound(unreachable.keySet()));
             return unreachable.isEmpty() ? ExitCode.DONE : ExitCode.PREFLIGHT;
         }
-        if (!force && held.values().stream().anyMatch(Held::connected)) {
+        if (!force && held.values().stream().anyMatch(HeldLock::connected)) {
             terminal.note("A lock's owner is still connected, so its run may be active: no lock was released. Stop that"
                     + " process, or try --force if you know that it is dead.");
             return ExitCode.BAD_INPUT;
@@ -57,64 +57,66 @@ final class LockRelease {
                 + String.join(" and ", runs)
                 + " remain there; `runbook resume`, or `runbook rollback` before the commit, would end the run"
                 + " instead.";
-        if (!yes && !terminal.confirm(question)) {
+        if (!assumeYes && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }
-        Touched.mark();
+        MutationFlag.mark();
         var failed = release(held);
         failed.forEach(terminal::note);
         return failed.isEmpty() && unreachable.isEmpty() ? ExitCode.DONE : ExitCode.PREFLIGHT;
     }
 
-    /** A host that does not answer may be locked all the same. */
-    private String free(Set<String> unreachable) {
-        var away = String.join(", ", unreachable);
+    /** Returns the message for the case that no lock was found. An unreachable host may still be locked. */
+    private String describeNoLocksFound(Set<String> unreachable) {
+        var unreachableNames = String.join(", ", unreachable);
         if (unreachable.size() == fleet.nodes().size()) {
-            return "Not known whether any host is locked, because none answered: " + away + ".";
+            return "Not known whether any host is locked, because none answered: " + unreachableNames + ".";
         }
         return unreachable.isEmpty()
                 ? "No host is locked."
-                : "No host that answered is locked. Not known of the hosts that did not answer: " + away + ".";
+                : "No host that answered is locked. Not known of the hosts that did not answer: " + unreachableNames
+                        + ".";
     }
 
-    private Map<String, Held> query(Map<String, String> unreachable) {
-        var held = new LinkedHashMap<String, Held>();
-        var journals = NodeSet.onEach(fleet.nodes().keySet(), host -> {
+    private Map<String, HeldLock> queryLocks(Map<String, String> unreachable) {
+        var held = new LinkedHashMap<String, HeldLock>();
+        var journals = NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
             try {
                 return Optional.of(fleet.node(host).readJournal(NO_RUN));
-            } catch (NodeUnreachable e) {
+            } catch (NodeUnreachableException e) {
                 synchronized (unreachable) {
-                    unreachable.put(host, e.on(host) + "; " + e.next());
+                    unreachable.put(host, e.messageWithHost(host) + "; " + e.advice());
                 }
                 return Optional.<NodeJournal>empty();
             }
         });
         journals.forEach((host, found) -> found.ifPresent(journal ->
-                journal.holder().ifPresent(holder -> held.put(host, new Held(holder, journal.connected())))));
+                journal.holder().ifPresent(holder -> held.put(host, new HeldLock(holder, journal.connected())))));
         return held;
     }
 
-    private static String describe(String host, Held lock) {
+    private static String describe(String host, HeldLock lock) {
         return host + ": run " + lock.holder().run() + " of " + lock.holder().owner() + " since "
                 + lock.holder().since() + "; "
                 + (lock.connected() ? "its owner is connected" : "its owner is not connected");
     }
 
-    private List<String> release(Map<String, Held> held) {
+    private List<String> release(Map<String, HeldLock> held) {
         var failed = new ArrayList<String>();
-        NodeSet.onEach(held.keySet(), host -> {
+        NodeSet.runInParallel(held.keySet(), host -> {
                     try {
-                        // Only the lock of this holder: a controller that took the host meanwhile keeps its own.
+                        // Release the lock only for this holder. A controller that has locked the host in the meantime
+                        // keeps its lock.
                         fleet.node(host)
                                 .release(Optional.ofNullable(held.get(host))
                                         .orElseThrow()
                                         .holder());
                         return Optional.<String>empty();
-                    } catch (NodeUnreachable e) {
-                        return Optional.of(e.on(host) + "; " + e.next());
+                    } catch (NodeUnreachableException e) {
+                        return Optional.of(e.messageWithHost(host) + "; " + e.advice());
                     }
                 })
-                .forEach((_, why) -> why.ifPresent(failed::add));
+                .forEach((_, error) -> error.ifPresent(failed::add));
         return failed;
     }
 }

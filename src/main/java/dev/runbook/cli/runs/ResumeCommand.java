@@ -2,12 +2,12 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.cli.options.InDoubtOptions;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code runbook resume}. */
+/** The {@code runbook resume} command, which continues an unfinished run. */
 @Command(
         name = "resume",
         mixinStandardHelpOptions = true,
@@ -22,7 +22,7 @@ public final class ResumeCommand extends EarlierRunCommand {
     InDoubtOptions inDoubt = new InDoubtOptions();
 
     @Override
-    ExitCode end(Session session, EarlierRun run) throws UsageError, IOException {
+    ExitCode finishRun(Session session, EarlierRun run) throws UsageException, IOException {
         return new ResumeRun(session).resume(run, inDoubt.decisions());
     }
 }

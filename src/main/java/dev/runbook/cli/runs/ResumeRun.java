@@ -3,7 +3,7 @@ package dev.runbook.cli.runs;
 import dev.runbook.cli.apply.RunView;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.LocalFileHash;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.execute.InDoubtAction;
 import dev.runbook.journal.RunState;
 import dev.runbook.report.line.RunLineMapper;
@@ -12,9 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Resumption of an earlier run: forward, or backward if it was rolling back. */
+/** Resumes an earlier run. The run continues forward, or continues its rollback if it was rolling back. */
 record ResumeRun(EarlierRunCommand.Session session) {
-    ExitCode resume(EarlierRun earlier, List<InDoubtAction.Decision> decisions) throws UsageError, IOException {
+    ExitCode resume(EarlierRun earlier, List<InDoubtAction.Decision> decisions) throws UsageException, IOException {
         var terminal = session.terminal();
         var run = earlier.run();
         var state = earlier.state();
@@ -23,23 +23,23 @@ record ResumeRun(EarlierRunCommand.Session session) {
             terminal.line("Run " + run + " has ended; nothing is left to do.");
             return earlier.releaseLocks(session.hosts(earlier), session.clock());
         }
-        var successor = session.store().supersededBy(run);
+        var successor = session.store().findSupersedingRun(run);
         if (successor.isPresent()) {
             return new RollbackRun(session).rollBackSuperseded(earlier, successor.get());
         }
-        boolean back = state.phase() == RunState.Phase.BACKWARD;
-        if (!back) {
-            if (!earlier.committed()) {
-                // A committed run has no alternative to the plan in its journal.
+        boolean isRollingBack = state.phase() == RunState.Phase.BACKWARD;
+        if (!isRollingBack) {
+            if (!earlier.isCommitted()) {
+                // Skip this check after the commit, when the only option is to finish the plan in the journal.
                 requireSameRunbook(earlier);
             }
             RunTakeover.requireFiles(earlier);
         }
-        var hosts = String.join(", ", earlier.began().hosts());
-        var question = back
+        var hosts = String.join(", ", earlier.startEvent().hosts());
+        var question = isRollingBack
                 ? "Run " + run + " was rolling back. Continue the rollback on " + hosts + "?"
-                : "Resume run " + run + " on " + hosts + ", " + next(state) + "?";
-        if (!session.yes() && !terminal.confirm(question)) {
+                : "Resume run " + run + " on " + hosts + ", " + describeNextStep(state) + "?";
+        if (!session.assumeYes() && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }
         var view = new RunView(terminal, 0);
@@ -47,7 +47,7 @@ record ResumeRun(EarlierRunCommand.Session session) {
         return outcome.isEmpty() ? ExitCode.BAD_INPUT : view.finish(run, outcome.get());
     }
 
-    private static String next(RunState state) {
+    private static String describeNextStep(RunState state) {
         return state.plan().stream()
                 .flatMap(plan -> plan.steps().stream())
                 .filter(step -> !state.finished().contains(step.index()))
@@ -56,14 +56,17 @@ record ResumeRun(EarlierRunCommand.Session session) {
                 .orElse("which did nothing yet, because its plan was not written");
     }
 
-    /** The confirmed plan is in the journal; a runbook that was changed since needs another plan. */
-    private static void requireSameRunbook(EarlierRun earlier) throws UsageError {
-        var call = earlier.began().call();
+    /**
+     * Fails if the runbook has changed since the run was planned. The journal holds the confirmed plan, and a changed
+     * runbook requires a new plan.
+     */
+    private static void requireSameRunbook(EarlierRun earlier) throws UsageException {
+        var call = earlier.startEvent().call();
         var file = Path.of(call.runbookFile());
         if (call.runbookSha256().isPresent()
                 && Files.exists(file)
                 && !call.runbookSha256().get().equals(LocalFileHash.sha256(file))) {
-            throw new UsageError(
+            throw new UsageException(
                     file + " has changed since run " + earlier.run() + " was planned, and a run resumes only with the"
                             + " plan that was confirmed: restore the file to resume, or roll the run back with"
                             + " `runbook rollback " + earlier.run() + "` and apply the new runbook");

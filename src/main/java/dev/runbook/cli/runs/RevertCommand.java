@@ -1,7 +1,7 @@
 package dev.runbook.cli.runs;
 
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.report.NextSteps;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code runbook revert}. */
+/** The {@code runbook revert} command, which undoes a committed restore or etcd upgrade with a new run. */
 @Command(
         name = "revert",
         mixinStandardHelpOptions = true,
@@ -34,12 +34,12 @@ public final class RevertCommand extends EarlierRunCommand {
     String unreachable;
 
     @Override
-    void requireApplicable(NextSteps run) throws UsageError {
+    void requireApplicable(NextSteps run) throws UsageException {
         RevertRun.requireRevertible(run);
     }
 
     @Override
-    ExitCode end(Session session, EarlierRun run) throws UsageError, IOException {
+    ExitCode finishRun(Session session, EarlierRun run) throws UsageException, IOException {
         return new RevertRun(session, values, Optional.ofNullable(unreachable)).revert(run);
     }
 }

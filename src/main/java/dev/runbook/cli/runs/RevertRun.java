@@ -1,11 +1,11 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.cli.apply.ApplyRun;
-import dev.runbook.cli.apply.NewRun;
+import dev.runbook.cli.apply.ApplyWorkflow;
+import dev.runbook.cli.apply.RunIdentities;
 import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunPlan;
 import dev.runbook.journal.RunState;
@@ -20,26 +20,27 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Reverts a committed run. Clients have seen its result, so this is a new run with its own plan and confirmation.
+ * Reverts a committed run. Clients have already seen the run's result, so the revert is a new run with its own plan and
+ * confirmation.
  *
- * @param values more inputs of the new run, which override the derived ones
- * @param unreachable a pattern of hosts that are down
+ * @param values additional inputs for the new run, which override the derived inputs
+ * @param unreachable a pattern that matches the hosts that are down
  */
 record RevertRun(EarlierRunCommand.Session session, List<String> values, Optional<String> unreachable) {
     /** Rejects a run that is not committed, or that has no earlier state to return to. */
-    static void requireRevertible(NextSteps run) throws UsageError {
+    static void requireRevertible(NextSteps run) throws UsageException {
         if (!run.isCommitted()) {
-            boolean ended = JournalFile.fold(run.events()).phase() == RunState.Phase.ENDED;
-            throw new UsageError("run " + run.run() + " is not committed, so there is nothing to revert."
+            boolean ended = JournalFile.replay(run.events()).phase() == RunState.Phase.ENDED;
+            throw new UsageException("run " + run.run() + " is not committed, so there is nothing to revert."
                     + (ended ? "" : " If it is unfinished, `runbook rollback " + run.run() + "` undoes its changes."));
         }
         if (!run.canRevert()) {
-            throw new UsageError("run " + run.run() + " cannot be reverted: " + whyNot(run));
+            throw new UsageException("run " + run.run() + " cannot be reverted: " + explainWhyNotRevertible(run));
         }
     }
 
     /** Explains why a committed run cannot be reverted, and names the alternative. */
-    static String whyNot(NextSteps run) {
+    static String explainWhyNotRevertible(NextSteps run) {
         return run.hasActions("restore")
                 ? "the run took no snapshot before it began. Data that it replaced is on each member in"
                         + " <data-dir>.runbook-" + run.run()
@@ -48,10 +49,10 @@ record RevertRun(EarlierRunCommand.Session session, List<String> values, Optiona
                         + " membership, use `runbook apply remove-member` or `runbook apply rejoin`";
     }
 
-    ExitCode revert(EarlierRun earlier) throws UsageError, IOException {
+    ExitCode revert(EarlierRun earlier) throws UsageException, IOException {
         requireRevertible(earlier.nextSteps());
         var state = earlier.state();
-        // The new run starts only those components that it has stopped itself.
+        // The new run starts only the components that it stopped itself.
         var pendingStarts = steps(earlier).stream()
                 .filter(step -> step.type().equals("start-apiserver")
                         && !state.finished().contains(step.index())
@@ -59,15 +60,18 @@ record RevertRun(EarlierRunCommand.Session session, List<String> values, Optiona
                 .toList();
         if (pendingStarts.stream().anyMatch(step -> !state.steps().containsKey(step.index()))) {
             earlier.releaseTakenLocks(session);
-            throw new UsageError("run " + earlier.run() + " still holds the API servers stopped. Complete it with"
+            throw new UsageException("run " + earlier.run() + " still holds the API servers stopped. Complete it with"
                     + " `runbook resume " + earlier.run() + "`, then revert it.");
         }
         if (state.phase() != RunState.Phase.ENDED) {
-            // The locks of a killed controller would block the new run. That run reports hosts that stay locked.
+            // Locks left by a killed controller would block the new run. The new run reports any hosts that remain
+            // locked.
             earlier.releaseLocks(session.hosts(earlier), session.clock());
         }
-        var release = EarlierRelease.of(steps(earlier));
-        var code = release.isPresent() ? returnTo(release.get(), earlier) : restoreSafetySnapshot(earlier);
+        var previousVersion = PreviousEtcdVersion.of(steps(earlier));
+        var code = previousVersion.isPresent()
+                ? revertVersion(previousVersion.get(), earlier)
+                : restoreSafetySnapshot(earlier);
         if (code == ExitCode.DONE && !pendingStarts.isEmpty()) {
             session.terminal()
                     .note("The data is reverted, but run " + earlier.run() + " has not started all control"
@@ -81,12 +85,12 @@ record RevertRun(EarlierRunCommand.Session session, List<String> values, Optiona
         return earlier.state().plan().map(RunPlan::steps).orElse(List.of());
     }
 
-    private static Path safetySnapshot(EarlierRun earlier) throws UsageError {
-        return Path.of(earlier.began().call().artifacts()).resolve("snapshot.db");
+    private static Path safetySnapshot(EarlierRun earlier) throws UsageException {
+        return Path.of(earlier.startEvent().call().artifacts()).resolve("snapshot.db");
     }
 
     /** Returns {@code host:path} if the safety snapshot was saved on a host instead of the controller. */
-    private static Optional<String> savedOnHost(EarlierRun earlier) {
+    private static Optional<String> findSnapshotOnHost(EarlierRun earlier) {
         return steps(earlier).stream()
                 .takeWhile(step -> !step.type().equals("restore"))
                 .flatMap(step -> step.actions().entrySet().stream())
@@ -97,36 +101,41 @@ record RevertRun(EarlierRunCommand.Session session, List<String> values, Optiona
                 .findFirst();
     }
 
-    /** Changes the version back. The alternative that loses writes is only suggested, never started. */
-    private ExitCode returnTo(EarlierRelease release, EarlierRun earlier) throws UsageError, IOException {
+    /**
+     * Returns the cluster to the previous etcd version. Restoring the snapshot would lose writes, so that alternative
+     * is only suggested.
+     */
+    private ExitCode revertVersion(PreviousEtcdVersion previousVersion, EarlierRun earlier)
+            throws UsageException, IOException {
         var terminal = session.terminal();
-        var inputs = release.inputs(earlier.run());
-        terminal.line("Reverting run " + earlier.run() + ": the members return to etcd " + release.version()
+        var inputs = previousVersion.inputs(earlier.run());
+        terminal.line("Reverting run " + earlier.run() + ": the members return to etcd " + previousVersion.version()
                 + " one at a time, and no write is lost.");
-        var code = apply(release.runbook(), inputs, earlier);
+        var code = apply(previousVersion.runbook(), inputs, earlier);
         if (code == ExitCode.PREFLIGHT && Files.exists(safetySnapshot(earlier))) {
             terminal.note("If you cannot fix this, restore the snapshot from before the run. Everything written since"
                     + " is lost:");
-            terminal.note("  " + restoreWithRelease(earlier, inputs));
+            terminal.note("  " + formatRestoreCommand(earlier, inputs));
         }
         return code;
     }
 
-    private static String restoreWithRelease(EarlierRun earlier, List<String> inputs) throws UsageError {
+    private static String formatRestoreCommand(EarlierRun earlier, List<String> inputs) throws UsageException {
         return "runbook apply restore-before-upgrade -i INVENTORY -e snapshot=" + safetySnapshot(earlier) + " -e "
                 + String.join(" -e ", inputs);
     }
 
-    private ExitCode restoreSafetySnapshot(EarlierRun earlier) throws UsageError, IOException {
+    private ExitCode restoreSafetySnapshot(EarlierRun earlier) throws UsageException, IOException {
         var run = earlier.run();
         var before = safetySnapshot(earlier);
         if (session.store().isCleaned(run)) {
-            throw new UsageError("run " + run + " cannot be reverted: `runbook runs clean` removed the snapshot that"
-                    + " it took before it began. Restore a backup from that time instead.");
+            throw new UsageException(
+                    "run " + run + " cannot be reverted: `runbook runs clean` removed the snapshot that"
+                            + " it took before it began. Restore a backup from that time instead.");
         }
         if (!Files.exists(before)) {
-            throw new UsageError("the snapshot from before run " + run + " is not on this machine: copy "
-                    + savedOnHost(earlier)
+            throw new UsageException("the snapshot from before run " + run + " is not on this machine: copy "
+                    + findSnapshotOnHost(earlier)
                             .map(location -> location + ", which root can read,")
                             .orElse("it from the machine that started the run")
                     + " to " + before + ", and repeat this command");
@@ -139,24 +148,25 @@ record RevertRun(EarlierRunCommand.Session session, List<String> values, Optiona
         }
         if (earlier.nextSteps().hasActions("upgrade-etcd")) {
             inputs.addAll(List.of("retained_by=" + run, "version=VERSION"));
-            throw new UsageError(
+            throw new UsageException(
                     "run " + run + " changed the version of etcd. To revert it, give the previous version: "
-                            + restoreWithRelease(earlier, inputs));
+                            + formatRestoreCommand(earlier, inputs));
         }
         inputs.add("snapshot=" + before);
         session.terminal().line("Reverting run " + run + " restores the snapshot that it took before it began:");
         session.terminal().line("  everything written since then is lost, and every client has to list again.");
-        return apply(Path.of(earlier.began().call().runbookFile()), inputs, earlier);
+        return apply(Path.of(earlier.startEvent().call().runbookFile()), inputs, earlier);
     }
 
-    private ExitCode apply(Path runbook, List<String> inputs, EarlierRun earlier) throws UsageError, IOException {
-        if (NewRun.isSimulated(earlier.run())) {
+    private ExitCode apply(Path runbook, List<String> inputs, EarlierRun earlier) throws UsageException, IOException {
+        if (RunIdentities.isSimulated(earlier.run())) {
             session.connections().simulate(true);
         }
         var all = Stream.concat(inputs.stream(), values.stream()).toList();
-        var request = TargetOptions.request(runbook, earlier.usedInventories(), all, Optional.empty(), List.of())
-                .without(unreachable);
-        return new ApplyRun(ReportCollector.none(session.terminal(), session.clock()), session.clock(), session.store())
-                .apply(request, session.connections(), new ApplyRun.Settings(session.yes(), false, true));
+        var request = TargetOptions.request(runbook, earlier.effectiveInventories(), all, Optional.empty(), List.of())
+                .withUnreachable(unreachable);
+        return new ApplyWorkflow(
+                        ReportCollector.none(session.terminal(), session.clock()), session.clock(), session.store())
+                .apply(request, session.connections(), new ApplyWorkflow.Settings(session.assumeYes(), false, true));
     }
 }

@@ -2,13 +2,13 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.cli.options.InDoubtOptions;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.report.NextSteps;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code runbook rollback}. */
+/** The {@code runbook rollback} command, which undoes a run that has not been committed. */
 @Command(
         name = "rollback",
         mixinStandardHelpOptions = true,
@@ -21,12 +21,12 @@ public final class RollbackCommand extends EarlierRunCommand {
     InDoubtOptions inDoubt = new InDoubtOptions();
 
     @Override
-    void requireApplicable(NextSteps run) throws UsageError {
+    void requireApplicable(NextSteps run) throws UsageException {
         RollbackRun.requireUncommitted(run);
     }
 
     @Override
-    ExitCode end(Session session, EarlierRun run) throws UsageError, IOException {
+    ExitCode finishRun(Session session, EarlierRun run) throws UsageException, IOException {
         return new RollbackRun(session).rollBack(run, inDoubt.decisions());
     }
 }

@@ -2,7 +2,7 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.cli.apply.RunView;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.execute.InDoubtAction;
 import dev.runbook.execute.RunOutcome;
 import dev.runbook.execute.UnfinishedHosts;
@@ -17,25 +17,25 @@ import java.util.List;
 /** Rolls back an uncommitted run from its journal. */
 record RollbackRun(EarlierRunCommand.Session session) {
     /** Rejects a run that is committed, or that succeeded without a commit step. */
-    static void requireUncommitted(NextSteps run) throws UsageError {
-        boolean succeeded = RunText.ending(run.events())
-                .filter(RunEvent.Ending.SUCCEEDED::equals)
+    static void requireUncommitted(NextSteps run) throws UsageException {
+        boolean succeeded = RunText.findExitState(run.events())
+                .filter(RunEvent.ExitState.SUCCEEDED::equals)
                 .isPresent();
         if (run.isCommitted()) {
-            throw new UsageError("run " + run.run() + " is committed and cannot be rolled back. "
+            throw new UsageException("run " + run.run() + " is committed and cannot be rolled back. "
                     + (succeeded ? "" : "If it is unfinished, `runbook resume " + run.run() + "` completes it. ")
                     + (run.canRevert()
                             ? "Use `runbook revert " + run.run() + "` " + run.revertPurpose() + "."
-                            : "`runbook revert` does not apply either: " + RevertRun.whyNot(run)));
+                            : "`runbook revert` does not apply either: " + RevertRun.explainWhyNotRevertible(run)));
         }
         if (succeeded) {
-            throw new UsageError("run " + run.run()
+            throw new UsageException("run " + run.run()
                     + " succeeded, and only an unfinished run can be rolled back. Its changes are still in place.");
         }
     }
 
-    ExitCode rollBack(EarlierRun earlier, List<InDoubtAction.Decision> decisions) throws UsageError, IOException {
-        if (earlier.committed()) {
+    ExitCode rollBack(EarlierRun earlier, List<InDoubtAction.Decision> decisions) throws UsageException, IOException {
+        if (earlier.isCommitted()) {
             // The run committed during the takeover.
             earlier.releaseTakenLocks(session);
         }
@@ -47,39 +47,42 @@ record RollbackRun(EarlierRunCommand.Session session) {
             terminal.line("Run " + run + " is already rolled back.");
             return earlier.releaseLocks(session.hosts(earlier), session.clock());
         }
-        var successor = session.store().supersededBy(run);
+        var successor = session.store().findSupersedingRun(run);
         if (successor.isPresent()) {
             return rollBackSuperseded(earlier, successor.get());
         }
-        var hosts = String.join(", ", earlier.began().hosts());
-        if (!session.yes() && !terminal.confirm("Roll back run " + run + " on " + hosts + "?")) {
+        var hosts = String.join(", ", earlier.startEvent().hosts());
+        if (!session.assumeYes() && !terminal.confirm("Roll back run " + run + " on " + hosts + "?")) {
             return ExitCode.BAD_INPUT;
         }
         var view = new RunView(terminal, 0);
-        var asked = new RunEvent.Cause.Requested("`runbook rollback " + run + "`");
-        var outcome = earlier.execute(session, view, executor -> executor.rollBack(asked, decisions));
+        var cause = new RunEvent.Cause.Requested("`runbook rollback " + run + "`");
+        var outcome = earlier.execute(session, view, executor -> executor.rollBack(cause, decisions));
         if (outcome.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
         return outcome.get() instanceof RunOutcome.RolledBack rolledBack
-                ? view.rolledBack(run, rolledBack)
+                ? view.showRollbackResult(run, rolledBack)
                 : view.finish(run, outcome.get());
     }
 
-    /** Hosts that were down then have files and data as before; their members are alone until they join the new cluster. */
-    ExitCode rollBackSuperseded(EarlierRun earlier, String successor) throws UsageError, IOException {
+    /**
+     * Rolls back a superseded run on the hosts that were down. Their files and data are reverted, but their members
+     * stay isolated until they rejoin the new cluster.
+     */
+    ExitCode rollBackSuperseded(EarlierRun earlier, String successor) throws UsageException, IOException {
         var terminal = session.terminal();
         var run = earlier.run();
         var hosts = String.join(", ", UnfinishedHosts.of(earlier.state()));
         terminal.line("Run " + successor + " has restored the other hosts since, so the cluster from before run " + run
                 + " is gone: files and data of " + hosts
                 + " are rolled back, and nothing is awaited there. A member that starts on this data has no leader.");
-        if (!session.yes() && !terminal.confirm("Roll back run " + run + " on " + hosts + "?")) {
+        if (!session.assumeYes() && !terminal.confirm("Roll back run " + run + " on " + hosts + "?")) {
             return ExitCode.BAD_INPUT;
         }
         var view = new RunView(terminal, 0);
-        var asked = new RunEvent.Cause.Requested("`runbook rollback " + run + "`");
-        var outcome = earlier.execute(session, view, executor -> executor.rollBackSuperseded(asked));
+        var cause = new RunEvent.Cause.Requested("`runbook rollback " + run + "`");
+        var outcome = earlier.execute(session, view, executor -> executor.rollBackSuperseded(cause));
         if (outcome.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }

@@ -1,19 +1,19 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.cli.apply.NewRun;
+import dev.runbook.cli.apply.RunIdentities;
 import dev.runbook.cli.apply.RunLock;
 import dev.runbook.cli.apply.RunStore;
-import dev.runbook.cli.inventory.RunHosts;
+import dev.runbook.cli.inventory.InventoryHostOpener;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.MutationFlag;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.Touched;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.execute.RetainedFolders;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.execute.RetainedDirectories;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
-import dev.runbook.node.RetainedFolder;
+import dev.runbook.node.NodeUnreachableException;
+import dev.runbook.node.RetainedDirectory;
 import dev.runbook.report.RunText;
 import dev.runbook.report.line.RunLine;
 import dev.runbook.text.Sizes;
@@ -30,29 +30,33 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Removal of the retained artifacts of finished runs, on their hosts and on this machine. */
+/** Removes the retained artifacts of finished runs from their hosts and from the controller. */
 final class RunCleanup {
-    private static final Set<String> OWN_FILES = Set.of("cleaned", "lock", "controller", "stop");
+    private static final Set<String> MARKER_FILES = Set.of("cleaned", "lock", "controller", "stop");
 
     private final Terminal terminal;
     private final Clock clock;
     private final RunStore store;
     private final List<Path> inventories;
     private final ConnectionOptions connections;
-    private final boolean asked;
+    private final boolean namedExplicitly;
     private final List<String> unreachable = new ArrayList<>();
-    private final List<String> passedOver = new ArrayList<>();
-    private final Set<String> absent = new TreeSet<>();
+    private final List<String> skippedRuns = new ArrayList<>();
+    private final Set<String> missingHosts = new TreeSet<>();
 
-    /** @param asked whether the runs were named one by one, so that none may be passed over silently */
+    /**
+     * Creates a cleanup operation.
+     *
+     * @param namedExplicitly whether the runs were named explicitly, in which case skipping a run is an error
+     */
     RunCleanup(
             Terminal terminal,
             Clock clock,
             RunStore store,
             List<Path> inventories,
             ConnectionOptions connections,
-            boolean asked) {
-        this.asked = asked;
+            boolean namedExplicitly) {
+        this.namedExplicitly = namedExplicitly;
         this.terminal = terminal;
         this.clock = clock;
         this.store = store;
@@ -60,16 +64,16 @@ final class RunCleanup {
         this.connections = connections;
     }
 
-    /** A finished run with the nodes of its hosts. */
-    private record Target(EarlierRun run, NodeSet fleet, Map<String, List<String>> folders) {}
+    /** A finished run and the connections to its hosts. */
+    private record Target(EarlierRun run, NodeSet fleet, Map<String, List<String>> directories) {}
 
     private interface NodeOperation {
-        List<RetainedFolder> apply(Node node, List<String> folders) throws NodeUnreachable;
+        List<RetainedDirectory> apply(Node node, List<String> directories) throws NodeUnreachableException;
     }
 
-    ExitCode clean(List<EarlierRun> runs, boolean yes) throws UsageError, IOException {
+    ExitCode clean(List<EarlierRun> runs, boolean assumeYes) throws UsageException, IOException {
         if (!inventories.isEmpty()
-                && new RunHosts(terminal, inventories, connections)
+                && new InventoryHostOpener(terminal, inventories, connections)
                         .open(List.of())
                         .isEmpty()) {
             return ExitCode.BAD_INPUT;
@@ -77,104 +81,111 @@ final class RunCleanup {
         var targets = new ArrayList<Target>();
         try {
             for (var run : runs) {
-                var used = inventories.isEmpty() ? run.usedInventories() : inventories;
-                var folders = RetainedFolders.of(run.events());
-                if (NewRun.isSimulated(run.run())) {
-                    targets.add(new Target(run, none(), folders));
+                var used = inventories.isEmpty() ? run.effectiveInventories() : inventories;
+                var directories = RetainedDirectories.of(run.events());
+                if (RunIdentities.isSimulated(run.run())) {
+                    targets.add(new Target(run, emptyNodeSet(), directories));
                     continue;
                 }
-                var missing = new RunHosts(terminal, used, connections)
-                        .missing(run.began().hosts());
+                var missing = new InventoryHostOpener(terminal, used, connections)
+                        .findMissingHosts(run.startEvent().hosts());
                 if (missing.isEmpty()) {
-                    var fleet = new RunHosts(terminal, used, connections)
-                            .open(run.began().hosts());
+                    var fleet = new InventoryHostOpener(terminal, used, connections)
+                            .open(run.startEvent().hosts());
                     if (fleet.isEmpty()) {
                         return ExitCode.BAD_INPUT;
                     }
-                    targets.add(new Target(run, fleet.get(), folders));
-                } else if (folders.values().stream().allMatch(List::isEmpty)) {
-                    targets.add(new Target(run, none(), folders));
+                    targets.add(new Target(run, fleet.get(), directories));
+                } else if (directories.values().stream().allMatch(List::isEmpty)) {
+                    targets.add(new Target(run, emptyNodeSet(), directories));
                 } else {
-                    passedOver.add(run.run());
-                    absent.addAll(missing);
+                    skippedRuns.add(run.run());
+                    missingHosts.addAll(missing);
                 }
             }
-            var named = passedOver();
+            var named = reportSkippedRuns();
             if (targets.isEmpty()) {
                 return named ? ExitCode.BAD_INPUT : ExitCode.DONE;
             }
-            var code = showAndRemove(targets, yes);
+            var code = showAndRemove(targets, assumeYes);
             return named && code == ExitCode.DONE ? ExitCode.BAD_INPUT : code;
         } finally {
             targets.forEach(target -> target.fleet().close());
         }
     }
 
-    /** A simulated node ended with its process, and a run that made no folder has nothing on its hosts but its record. */
-    private static NodeSet none() {
+    /**
+     * Returns an empty node set for runs that need no host cleanup. Simulated nodes no longer exist, and a run that
+     * created no directories left only its node journal.
+     */
+    private static NodeSet emptyNodeSet() {
         return new NodeSet(new LinkedHashMap<>());
     }
 
-    /** Reports the runs whose hosts are in another inventory; whether one of them was asked for by its id. */
-    private boolean passedOver() {
-        if (passedOver.isEmpty()) {
+    /**
+     * Reports the runs that were skipped because their hosts are not in the inventory. Returns whether any of these
+     * runs was named explicitly.
+     */
+    private boolean reportSkippedRuns() {
+        if (skippedRuns.isEmpty()) {
             return false;
         }
-        terminal.note((passedOver.size() == 1 ? "1 run is" : passedOver.size() + " runs are")
-                + " passed over, because the inventory does not have " + String.join(", ", absent)
-                + "; give the inventory of these hosts with -i: " + String.join(", ", passedOver));
-        return asked;
+        terminal.note((skippedRuns.size() == 1 ? "1 run is" : skippedRuns.size() + " runs are")
+                + " passed over, because the inventory does not have " + String.join(", ", missingHosts)
+                + "; give the inventory of these hosts with -i: " + String.join(", ", skippedRuns));
+        return namedExplicitly;
     }
 
-    private ExitCode showAndRemove(List<Target> targets, boolean yes) throws UsageError, IOException {
+    private ExitCode showAndRemove(List<Target> targets, boolean assumeYes) throws UsageException, IOException {
         long bytes = 0;
         for (var target : List.copyOf(targets)) {
             var id = target.run().run();
-            int silent = unreachable.size();
-            var remains = onHosts(target, (node, folders) -> node.remains(id, folders));
-            if (unreachable.size() == silent && areOthers(target, remains)) {
-                // Two clusters may name their hosts alike, and what is here would be forgotten there.
+            int unreachableBefore = unreachable.size();
+            var remains = applyOnHosts(target, (node, directories) -> node.listRetainedDirectories(id, directories));
+            if (unreachable.size() == unreachableBefore && areDifferentMachines(target, remains)) {
+                // Two clusters may use the same host names. Cleaning up now would lose track of the artifacts on the
+                // run's real hosts.
                 terminal.note("Run " + id + " is passed over, because "
-                        + String.join(", ", target.run().began().hosts())
+                        + String.join(", ", target.run().startEvent().hosts())
                         + " have nothing of it: if they are other machines of the same names, give its own inventory.");
                 target.fleet().close();
                 targets.remove(target);
                 continue;
             }
-            terminal.line(RunText.summary(id, target.run().events()));
+            terminal.line(RunText.renderSummary(id, target.run().events()));
             for (var host : remains.entrySet()) {
                 for (var each : host.getValue()) {
-                    show(target, Optional.of(host.getKey()), each);
-                    bytes += each.user().isEmpty() ? each.bytes() : 0;
+                    printArtifact(target, Optional.of(host.getKey()), each);
+                    bytes += each.usedBy().isEmpty() ? each.bytes() : 0;
                 }
             }
-            for (var file : filesHere(target.run())) {
-                var here = new RetainedFolder(file.toString(), Files.size(file), Optional.empty());
-                show(target, Optional.empty(), here);
-                bytes += here.bytes();
+            for (var file : listLocalFiles(target.run())) {
+                var localArtifact = new RetainedDirectory(file.toString(), Files.size(file), Optional.empty());
+                printArtifact(target, Optional.empty(), localArtifact);
+                bytes += localArtifact.bytes();
             }
         }
         unreachable.forEach(terminal::note);
         if (targets.isEmpty()) {
-            return asked ? ExitCode.BAD_INPUT : ExitCode.DONE;
+            return namedExplicitly ? ExitCode.BAD_INPUT : ExitCode.DONE;
         }
-        var question = "Remove " + Sizes.of(bytes) + " of artifacts of "
+        var question = "Remove " + Sizes.format(bytes) + " of artifacts of "
                 + (targets.size() == 1 ? "this run" : targets.size() + " runs") + "? `runbook revert` cannot revert "
                 + (targets.size() == 1 ? "it" : "them") + " afterwards.";
-        if (!yes && !terminal.confirm(question)) {
+        if (!assumeYes && !terminal.confirm(question)) {
             return ExitCode.BAD_INPUT;
         }
         unreachable.clear();
         boolean active = false;
         for (var target : targets) {
             var run = target.run().run();
-            try (var lock = RunLock.take(store, run, clock).orElse(null)) {
+            try (var lock = RunLock.tryAcquire(store, run, clock).orElse(null)) {
                 if (lock == null) {
                     active = true;
-                    terminal.problems(List.of(LiveController.active(
-                            store, run, RunLock.holder(store, run).orElse("another process"))));
+                    terminal.printProblems(List.of(ActiveControllerCheck.runIsActiveProblem(
+                            store, run, RunLock.findHolder(store, run).orElse("another process"))));
                 } else {
-                    Touched.mark();
+                    MutationFlag.mark();
                     remove(target);
                 }
             }
@@ -183,25 +194,26 @@ final class RunCleanup {
         return unreachable.isEmpty() && !active ? ExitCode.DONE : ExitCode.PREFLIGHT;
     }
 
-    private boolean areOthers(Target target, Map<String, List<RetainedFolder>> remains) throws UsageError {
+    private boolean areDifferentMachines(Target target, Map<String, List<RetainedDirectory>> remains)
+            throws UsageException {
         return !inventories.isEmpty()
                 && !inventories.stream()
                         .map(path -> path.toAbsolutePath().normalize())
                         .toList()
-                        .equals(target.run().ownInventories())
+                        .equals(target.run().recordedInventories())
                 && !target.fleet().nodes().isEmpty()
-                && target.folders().values().stream().anyMatch(folders -> !folders.isEmpty())
+                && target.directories().values().stream().anyMatch(directories -> !directories.isEmpty())
                 && remains.values().stream().allMatch(List::isEmpty);
     }
 
-    private void show(Target target, Optional<String> host, RetainedFolder each) {
-        terminal.emit(new RunLine.Retained(target.run().run(), host, each.path(), each.bytes(), each.user(), false));
+    private void printArtifact(Target target, Optional<String> host, RetainedDirectory each) {
+        terminal.emit(new RunLine.Retained(target.run().run(), host, each.path(), each.bytes(), each.usedBy(), false));
         terminal.line("  %-12s %10s  %s%s"
                 .formatted(
                         host.orElse("(here)"),
-                        Sizes.of(each.bytes()),
+                        Sizes.format(each.bytes()),
                         each.path(),
-                        each.user()
+                        each.usedBy()
                                 .map(user -> "   retained: needed by " + user)
                                 .orElse("")));
     }
@@ -209,49 +221,49 @@ final class RunCleanup {
     private void remove(Target target) throws IOException {
         var run = target.run().run();
         int before = unreachable.size();
-        var left = onHosts(target, (node, folders) -> node.clean(run, folders));
-        left.forEach((host, remains) -> remains.forEach(each -> terminal.emit(
-                new RunLine.Retained(run, Optional.of(host), each.path(), each.bytes(), each.user(), false))));
+        var remaining = applyOnHosts(target, (node, directories) -> node.clean(run, directories));
+        remaining.forEach((host, remains) -> remains.forEach(each -> terminal.emit(
+                new RunLine.Retained(run, Optional.of(host), each.path(), each.bytes(), each.usedBy(), false))));
         if (unreachable.size() > before) {
-            // The local files record what is left on hosts, so they go only when all of that is gone.
+            // The local files record what remains on the hosts, so delete them only after every host has been cleaned.
             return;
         }
-        for (var file : filesHere(target.run())) {
+        for (var file : listLocalFiles(target.run())) {
             long bytes = Files.size(file);
             Files.delete(file);
             terminal.emit(new RunLine.Retained(run, Optional.empty(), file.toString(), bytes, Optional.empty(), true));
         }
-        boolean all = left.values().stream().allMatch(List::isEmpty);
+        boolean all = remaining.values().stream().allMatch(List::isEmpty);
         if (all) {
             store.markCleaned(run, clock.instant());
         }
         terminal.line(all ? "Cleaned run " + run + "." : "Cleaned run " + run + ", except for what is still needed.");
     }
 
-    private Map<String, List<RetainedFolder>> onHosts(Target target, NodeOperation operation) {
-        var found = new TreeMap<String, List<RetainedFolder>>();
-        NodeSet.onEach(target.fleet().nodes().keySet(), host -> {
+    private Map<String, List<RetainedDirectory>> applyOnHosts(Target target, NodeOperation operation) {
+        var found = new TreeMap<String, List<RetainedDirectory>>();
+        NodeSet.runInParallel(target.fleet().nodes().keySet(), host -> {
                     try {
                         return operation.apply(
-                                target.fleet().node(host), target.folders().getOrDefault(host, List.of()));
-                    } catch (NodeUnreachable e) {
+                                target.fleet().node(host), target.directories().getOrDefault(host, List.of()));
+                    } catch (NodeUnreachableException e) {
                         synchronized (unreachable) {
-                            unreachable.add(e.on(host) + "; " + e.next() + "; the artifacts of run "
+                            unreachable.add(e.messageWithHost(host) + "; " + e.advice() + "; the artifacts of run "
                                     + target.run().run() + " remain there");
                         }
-                        return List.<RetainedFolder>of();
+                        return List.<RetainedDirectory>of();
                     }
                 })
                 .forEach(found::put);
         return found;
     }
 
-    /** All files but the journals and this program's own marks. */
-    private List<Path> filesHere(EarlierRun run) throws IOException {
-        try (var files = Files.walk(store.folderOf(run.run()))) {
+    /** Lists the run's local files, except for the journals and the CLI's own marker files. */
+    private List<Path> listLocalFiles(EarlierRun run) throws IOException {
+        try (var files = Files.walk(store.runDirectory(run.run()))) {
             return files.filter(Files::isRegularFile)
                     .filter(path -> !path.getFileName().toString().startsWith("journal"))
-                    .filter(path -> !OWN_FILES.contains(path.getFileName().toString()))
+                    .filter(path -> !MARKER_FILES.contains(path.getFileName().toString()))
                     .sorted()
                     .toList();
         }

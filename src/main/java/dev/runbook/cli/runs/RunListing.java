@@ -3,13 +3,13 @@ package dev.runbook.cli.runs;
 import dev.runbook.cli.apply.DecryptedFiles;
 import dev.runbook.cli.apply.RunLock;
 import dev.runbook.cli.apply.RunStore;
-import dev.runbook.cli.inventory.RunHosts;
+import dev.runbook.cli.inventory.InventoryHostOpener;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.RunInventoryOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.Problem;
 import dev.runbook.report.RunPosition;
 import dev.runbook.report.RunText;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The list of the runs of this machine, or of those that a host keeps. */
+/** Lists the runs recorded on the controller or on a host. */
 abstract sealed class RunListing implements Callable<Integer> permits RunsCommand, RunsCommand.Listing {
     @Mixin
     OutputOptions output = new OutputOptions();
@@ -43,38 +43,39 @@ abstract sealed class RunListing implements Callable<Integer> permits RunsComman
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.ofProcess(output);
+        var terminal = Terminal.forCurrentProcess(output);
         if (fromNode != null) {
-            return new NodeRuns(terminal, new RunHosts(terminal, inventory.inventories(), connections))
+            return new NodeRunLister(terminal, new InventoryHostOpener(terminal, inventory.inventories(), connections))
                     .list(fromNode)
                     .number();
         }
         if (!inventory.inventories().isEmpty()) {
-            throw new UsageError("the runs of this machine need no inventory; try -i together with --from-node HOST");
+            throw new UsageException(
+                    "the runs of this machine need no inventory; try -i together with --from-node HOST");
         }
-        var store = RunStore.ofEnvironment();
-        for (var run : store.runs()) {
-            show(terminal, store, run);
+        var store = RunStore.fromEnvironment();
+        for (var run : store.listRuns()) {
+            printRun(terminal, store, run);
         }
         new DecryptedFiles(store, Clock.systemUTC()).describeAll().forEach(terminal::note);
         return ExitCode.DONE.number();
     }
 
-    /** One journal that cannot be read hides no other run. */
-    private static void show(Terminal terminal, RunStore store, String run) throws IOException {
+    /** Prints one run. An unreadable journal is reported without preventing other runs from being listed. */
+    private static void printRun(Terminal terminal, RunStore store, String run) throws IOException {
         try {
-            var events = store.events(run).orElse(List.of());
+            var events = store.readEvents(run).orElse(List.of());
             terminal.emit(RunLineMapper.of(run, events));
             if (!terminal.json()) {
-                terminal.line(RunText.summary(run, events));
+                terminal.line(RunText.renderSummary(run, events));
             }
-            var holder = RunLock.holder(store, run);
+            var holder = RunLock.findHolder(store, run);
             if (holder.isPresent() && !terminal.json()) {
-                terminal.line("  being carried out by " + holder.get() + ", " + RunPosition.of(events));
+                terminal.line("  being carried out by " + holder.get() + ", " + RunPosition.describe(events));
             }
-        } catch (UsageError e) {
-            var next = store.afterDamage(run);
-            terminal.problems(List.of(Problem.ofCall(
+        } catch (UsageException e) {
+            var next = store.corruptJournalHint(run);
+            terminal.printProblems(List.of(Problem.onCommandLine(
                     "unreadable-journal", String.valueOf(e.getMessage()).replace("; " + next, ""), next)));
         }
     }

@@ -2,17 +2,17 @@ package dev.runbook.cli.runs;
 
 import dev.runbook.cli.apply.RunLock;
 import dev.runbook.cli.apply.RunStore;
-import dev.runbook.cli.inventory.RunHosts;
+import dev.runbook.cli.inventory.InventoryHostOpener;
 import dev.runbook.cli.options.EarlierRunOptions;
 import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.ControllerName;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.LiveDisplay;
 import dev.runbook.cli.terminal.LocalFileHash;
+import dev.runbook.cli.terminal.MutationFlag;
 import dev.runbook.cli.terminal.SteadyClock;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.Touched;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.execute.PathRelocation;
 import dev.runbook.execute.RunOutcome;
 import dev.runbook.execute.Takeover;
@@ -22,10 +22,10 @@ import dev.runbook.load.inventory.HostList;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.report.FailureText;
 import dev.runbook.report.NextSteps;
-import dev.runbook.report.live.HostsWait;
+import dev.runbook.report.live.PendingHostsProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,15 +41,15 @@ final class RunTakeover {
     private final Terminal terminal;
     private final Clock clock;
     private final RunStore store;
-    private final RunHosts hosts;
+    private final InventoryHostOpener hosts;
     private final Precondition precondition;
 
-    /** Rejects a run before its controller is disturbed. */
+    /** A check that can reject a run before the run's current controller is interrupted. */
     interface Precondition {
-        void check(NextSteps run) throws UsageError;
+        void check(NextSteps run) throws UsageException;
     }
 
-    RunTakeover(Terminal terminal, Clock clock, RunStore store, RunHosts hosts, Precondition precondition) {
+    RunTakeover(Terminal terminal, Clock clock, RunStore store, InventoryHostOpener hosts, Precondition precondition) {
         this.precondition = precondition;
         this.terminal = terminal;
         this.clock = clock;
@@ -57,88 +57,94 @@ final class RunTakeover {
         this.hosts = hosts;
     }
 
-    /** Result of the search. */
-    sealed interface Found {
-        record Run(EarlierRun run) implements Found {}
+    /** The result of looking up a run. */
+    sealed interface LookupResult {
+        record Run(EarlierRun run) implements LookupResult {}
 
-        record Stopped(ExitCode code) implements Found {}
+        record Stopped(ExitCode code) implements LookupResult {}
     }
 
-    /** @param yes take the run over from its controller without asking for confirmation */
-    Found find(EarlierRunOptions options, boolean yes) throws UsageError, IOException {
+    /**
+     * Finds the run in the local store, or takes it over from its hosts.
+     *
+     * @param assumeYes whether to take over the run from its controller without asking for confirmation
+     */
+    LookupResult find(EarlierRunOptions options, boolean assumeYes) throws UsageException, IOException {
         if (options.fromNode().isEmpty()) {
-            precondition.check(new NextSteps(options.run(), RunsCommand.eventsOf(store, options.run())));
+            precondition.check(new NextSteps(options.run(), RunsCommand.loadEvents(store, options.run())));
         }
-        return switch (new LiveController(terminal, clock, store).find(options.run(), options.takeOver(), yes)) {
-            case LiveController.Result.Stopped(var code) -> new Found.Stopped(code);
-            case LiveController.Result.Free(var lock) ->
+        return switch (new ActiveControllerCheck(terminal, clock, store)
+                .checkOrTakeOver(options.run(), options.takeOver(), assumeYes)) {
+            case ActiveControllerCheck.Result.Stopped(var code) -> new LookupResult.Stopped(code);
+            case ActiveControllerCheck.Result.Free(var lock) ->
                 options.fromNode().isPresent()
-                        ? fromNode(options, options.fromNode().get(), yes, lock)
-                        : fromJournal(options, lock);
+                        ? takeOverFromNode(options, options.fromNode().get(), assumeYes, lock)
+                        : loadFromJournal(options, lock);
         };
     }
 
-    private Found fromJournal(EarlierRunOptions options, Optional<RunLock> lock) throws UsageError {
-        var events = RunsCommand.eventsOf(store, options.run());
+    private LookupResult loadFromJournal(EarlierRunOptions options, Optional<RunLock> lock) throws UsageException {
+        var events = RunsCommand.loadEvents(store, options.run());
         var run = new EarlierRun(options.run(), events, options.inventories(), store, Optional.empty(), lock);
-        var call = run.began().call();
-        var relocation =
-                new PathRelocation(Path.of(call.artifacts()), Path.of(call.artifacts()), bySha256(options.files()));
-        return new Found.Run(new EarlierRun(
+        var call = run.startEvent().call();
+        var relocation = new PathRelocation(
+                Path.of(call.artifacts()), Path.of(call.artifacts()), indexBySha256(options.files()));
+        return new LookupResult.Run(new EarlierRun(
                 run.run(),
-                events.stream().map(relocation::applied).toList(),
+                events.stream().map(relocation::relocate).toList(),
                 run.inventories(),
                 store,
                 Optional.empty(),
                 lock));
     }
 
-    private Found fromNode(EarlierRunOptions options, String host, boolean yes, Optional<RunLock> taken)
-            throws UsageError, IOException {
+    private LookupResult takeOverFromNode(
+            EarlierRunOptions options, String host, boolean assumeYes, Optional<RunLock> taken)
+            throws UsageException, IOException {
         var run = options.run();
-        var beginning = beginning(host, run);
-        if (beginning instanceof Beginning.Stopped(var code)) {
-            return new Found.Stopped(code);
+        var beginning = loadStoredPlan(host, run);
+        if (beginning instanceof StoredPlanResult.Stopped(var code)) {
+            return new LookupResult.Stopped(code);
         }
-        var planned = ((Beginning.Of) beginning).beginning();
+        var planned = ((StoredPlanResult.Available) beginning).beginning();
         var began = planned.began();
         var opened = hosts.open(began.hosts());
         if (opened.isEmpty()) {
-            return new Found.Stopped(ExitCode.BAD_INPUT);
+            return new LookupResult.Stopped(ExitCode.BAD_INPUT);
         }
         try (var fleet = opened.get()) {
             checkPrecondition(fleet, planned);
             var question = "Take over run " + run + ", " + began.runbook() + ", from its controller, on "
                     + String.join(", ", began.hosts()) + "?";
-            if (!yes && !terminal.confirm(question)) {
-                return new Found.Stopped(ExitCode.BAD_INPUT);
+            if (!assumeYes && !terminal.confirm(question)) {
+                return new LookupResult.Stopped(ExitCode.BAD_INPUT);
             }
             store.createForTakeover(run);
-            var lock = taken.isPresent() ? taken : RunLock.take(store, run, clock);
+            var lock = taken.isPresent() ? taken : RunLock.tryAcquire(store, run, clock);
             if (lock.isEmpty()) {
-                throw RunLock.held(run);
+                throw RunLock.alreadyHeldError(run);
             }
-            Touched.mark();
-            return switch (take(fleet, planned)) {
-                case Takeover.Result.Refused(var reasons) -> {
+            MutationFlag.mark();
+            return switch (takeOver(fleet, planned)) {
+                case Takeover.Result.Rejected(var reasons) -> {
                     terminal.note("Run " + run + " cannot be taken over:");
-                    report(reasons);
-                    yield new Found.Stopped(ExitCode.PREFLIGHT);
+                    reportLeftovers(reasons);
+                    yield new LookupResult.Stopped(ExitCode.PREFLIGHT);
                 }
-                case Takeover.Result.Taken all -> {
-                    if (!all.away().isEmpty()) {
+                case Takeover.Result.Acquired all -> {
+                    if (!all.unreachable().isEmpty()) {
                         terminal.note("These hosts do not answer, so an earlier controller may still act on them:");
-                        report(all.away());
+                        reportLeftovers(all.unreachable());
                     }
-                    yield new Found.Run(journal(options, all, lock));
+                    yield new LookupResult.Run(writeJournal(options, all, lock));
                 }
             };
         }
     }
 
-    private void checkPrecondition(NodeSet fleet, Takeover.Beginning planned) throws UsageError {
+    private void checkPrecondition(NodeSet fleet, Takeover.StoredPlan planned) throws UsageException {
         Optional<Boolean> committed;
-        try (var _ = waiting(fleet)) {
+        try (var _ = showWaitingDisplay(fleet)) {
             committed = Takeover.isCommitted(fleet, planned, clock);
         }
         if (committed.isPresent()) {
@@ -150,66 +156,73 @@ final class RunTakeover {
         }
     }
 
-    private Takeover.Result take(NodeSet fleet, Takeover.Beginning planned) {
-        try (var _ = waiting(fleet)) {
-            return Takeover.take(fleet, planned, ControllerName.owner(), clock);
+    private Takeover.Result takeOver(NodeSet fleet, Takeover.StoredPlan planned) {
+        try (var _ = showWaitingDisplay(fleet)) {
+            return Takeover.takeOver(fleet, planned, ControllerName.owner(), clock);
         }
     }
 
-    private LiveDisplay waiting(NodeSet fleet) {
+    private LiveDisplay showWaitingDisplay(NodeSet fleet) {
         return LiveDisplay.start(
-                terminal, new HostsWait(new SteadyClock(clock), fleet.nodes().keySet()));
+                terminal,
+                new PendingHostsProgress(new SteadyClock(clock), fleet.nodes().keySet()));
     }
 
-    private void report(List<RunOutcome.Leftover> leftovers) {
+    private void reportLeftovers(List<RunOutcome.UnresolvedAction> leftovers) {
         var failures = new FailureText(terminal.style());
-        leftovers.forEach(left -> failures.leftover(left).forEach(terminal::note));
+        leftovers.forEach(leftover -> failures.renderLeftover(leftover).forEach(terminal::note));
     }
 
-    /** What the named host keeps of the run. */
-    private sealed interface Beginning {
-        record Of(Takeover.Beginning beginning) implements Beginning {}
+    /** The result of reading the run's start record and plan from a host. */
+    private sealed interface StoredPlanResult {
+        record Available(Takeover.StoredPlan beginning) implements StoredPlanResult {}
 
-        record Stopped(ExitCode code) implements Beginning {}
+        record Stopped(ExitCode code) implements StoredPlanResult {}
     }
 
-    private Beginning beginning(String host, String run) throws UsageError {
+    private StoredPlanResult loadStoredPlan(String host, String run) throws UsageException {
         var opened = hosts.open(List.of(host));
         if (opened.isEmpty()) {
-            return new Beginning.Stopped(ExitCode.BAD_INPUT);
+            return new StoredPlanResult.Stopped(ExitCode.BAD_INPUT);
         }
         try (var fleet = opened.get()) {
-            var found = plan(fleet, host, run);
+            var found = readPlanFromHost(fleet, host, run);
             if (found.isEmpty()) {
-                throw new UsageError(host + " has no plan of run " + run
+                throw new UsageException(host + " has no plan of run " + run
                         + "; `runbook runs --from-node " + host
                         + " -i INVENTORY` lists the runs that it has. A run that"
                         + " was lost before it stored its plan has changed nothing: try `runbook unlock -i INVENTORY`"
                         + " to release its hosts");
             }
-            return new Beginning.Of(found.get());
-        } catch (NodeUnreachable e) {
-            terminal.problems(List.of(
-                    Problem.on(host, "unreachable", e.without(host), e.next() + ", or name another host of the run")));
-            return new Beginning.Stopped(ExitCode.PREFLIGHT);
+            return new StoredPlanResult.Available(found.get());
+        } catch (NodeUnreachableException e) {
+            terminal.printProblems(List.of(Problem.onHost(
+                    host,
+                    "unreachable",
+                    e.messageWithoutHost(host),
+                    e.advice() + ", or name another host of the run")));
+            return new StoredPlanResult.Stopped(ExitCode.PREFLIGHT);
         } catch (IOException e) {
-            throw new UsageError("the journal of run " + run + " on " + host + " cannot be used: " + e.getMessage()
+            throw new UsageException("the journal of run " + run + " on " + host + " cannot be used: " + e.getMessage()
                     + "; name another host of the run");
         }
     }
 
-    private Optional<Takeover.Beginning> plan(NodeSet fleet, String host, String run)
-            throws NodeUnreachable, IOException {
-        try (var _ = waiting(fleet)) {
-            return Takeover.plan(fleet, host, run);
+    private Optional<Takeover.StoredPlan> readPlanFromHost(NodeSet fleet, String host, String run)
+            throws NodeUnreachableException, IOException {
+        try (var _ = showWaitingDisplay(fleet)) {
+            return Takeover.readStoredPlan(fleet, host, run);
         }
     }
 
-    /** Writes the journal of a run that was taken over, so that it can be resumed without {@code --from-node}. */
-    private EarlierRun journal(EarlierRunOptions options, Takeover.Result.Taken taken, Optional<RunLock> lock)
-            throws IOException, UsageError {
+    /**
+     * Writes the local journal of a run that was taken over, so that the run can be resumed without
+     * {@code --from-node}.
+     */
+    private EarlierRun writeJournal(EarlierRunOptions options, Takeover.Result.Acquired taken, Optional<RunLock> lock)
+            throws IOException, UsageException {
         var run = options.run();
-        var journal = store.journalOf(run);
+        var journal = store.journalPath(run);
         if (Files.exists(journal)) {
             Files.move(
                     journal,
@@ -217,15 +230,15 @@ final class RunTakeover {
                             "journal.before-epoch-" + taken.claim().epoch() + ".jsonl"));
         }
         var began = (RunEvent.RunBegan) taken.events().getFirst();
-        var relocation =
-                new PathRelocation(Path.of(began.call().artifacts()), store.folderOf(run), bySha256(options.files()));
-        var here = new RunEvent.Call(
+        var relocation = new PathRelocation(
+                Path.of(began.call().artifacts()), store.runDirectory(run), indexBySha256(options.files()));
+        var localCall = new RunEvent.Invocation(
                 began.call().runbookFile(),
                 options.inventories().stream()
-                        .map(path -> HostList.recorded(path, TargetOptions.surroundings()))
+                        .map(path -> HostList.toAbsoluteArgument(path, TargetOptions.processEnvironment()))
                         .toList(),
                 began.call().inputs(),
-                store.folderOf(run).toString(),
+                store.runDirectory(run).toString(),
                 began.call().runbookSha256(),
                 began.call().inventorySha256());
         var events = taken.events().stream()
@@ -236,9 +249,9 @@ final class RunTakeover {
                                 each.runbook(),
                                 each.hosts(),
                                 each.epoch(),
-                                here,
+                                localCall,
                                 each.controller())
-                        : relocation.applied(event))
+                        : relocation.relocate(event))
                 .toList();
         try (var file = JournalFile.open(journal)) {
             events.forEach(file::append);
@@ -246,7 +259,7 @@ final class RunTakeover {
         return new EarlierRun(run, events, options.inventories(), store, Optional.of(taken.claim()), lock);
     }
 
-    private static Map<String, Path> bySha256(List<Path> files) throws UsageError {
+    private static Map<String, Path> indexBySha256(List<Path> files) throws UsageException {
         var found = new HashMap<String, Path>();
         for (var file : files) {
             found.put(LocalFileHash.sha256(file), file.toAbsolutePath());
@@ -254,19 +267,19 @@ final class RunTakeover {
         return found;
     }
 
-    /** A run that continues forward needs all files that it may still have to send. */
-    static void requireFiles(EarlierRun run) throws UsageError {
-        for (var send : PathRelocation.toBeSent(run.state())) {
+    /** Checks that every file that the run may still have to upload is available locally and unchanged. */
+    static void requireFiles(EarlierRun run) throws UsageException {
+        for (var send : PathRelocation.findPendingTransfers(run.state())) {
             if (!Files.isReadable(send.source())
                     || !LocalFileHash.sha256(send.source()).equals(send.sha256())) {
-                throw new UsageError(missing(run, send));
+                throw new UsageException(describeMissingFile(run, send));
             }
         }
     }
 
-    private static String missing(EarlierRun run, TransferAction.SendFile send) {
+    private static String describeMissingFile(EarlierRun run, TransferAction.SendFile send) {
         return "run " + run.run() + " may still have to send " + send.source() + " (" + send.size() + " bytes, SHA-256 "
                 + send.sha256() + "), which this machine does not have at that path: try --file FILE"
-                + (run.committed() ? "" : ", or roll the run back with `runbook rollback " + run.run() + "`");
+                + (run.isCommitted() ? "" : ", or roll the run back with `runbook rollback " + run.run() + "`");
     }
 }

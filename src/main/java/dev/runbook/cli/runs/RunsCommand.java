@@ -6,7 +6,7 @@ import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HtmlPage;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.report.RunText;
@@ -20,18 +20,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook runs} and {@code runbook runs show}. */
+/** The {@code runbook runs} command, which lists runs, and its subcommands. */
 @Command(
         name = "runs",
         mixinStandardHelpOptions = true,
         description = "Lists the runs of this machine, or with --from-node those that a host keeps, newest first.",
         subcommands = {RunsCommand.Listing.class, RunsCommand.Show.class, CleanCommand.class})
 public final class RunsCommand extends RunListing {
-    /** {@code runbook runs list}, the same. */
+    /** The {@code runbook runs list} command, which is equivalent to {@code runbook runs}. */
     @Command(name = "list", mixinStandardHelpOptions = true, description = "The same as runs alone: lists the runs.")
     static final class Listing extends RunListing {}
 
-    /** {@code runbook runs show RUN}. */
+    /** The {@code runbook runs show RUN} command, which prints the actions and the state of a run. */
     @Command(name = "show", mixinStandardHelpOptions = true, description = "Shows what a run did, and its state.")
     static final class Show implements Callable<Integer> {
         @Parameters(paramLabel = "RUN", description = "The run's id, as `runbook runs` lists it.")
@@ -50,29 +50,30 @@ public final class RunsCommand extends RunListing {
 
         @Override
         public Integer call() throws Exception {
-            var terminal = Terminal.ofProcess(output);
-            var store = RunStore.ofEnvironment();
+            var terminal = Terminal.forCurrentProcess(output);
+            var store = RunStore.fromEnvironment();
             if (html != null) {
-                HtmlPage.write(terminal, html, JournaledRunPage.of(store, run, eventsOf(store, run)));
+                HtmlPage.write(terminal, html, JournaledRunPage.render(store, run, loadEvents(store, run)));
                 return ExitCode.DONE.number();
             }
-            if (store.isDamaged(run)) {
-                var left = store.beforeDamage(run);
-                terminal.lines(new RunText(terminal.style()).lines(run, left, JournalFile.fold(left)));
+            if (store.isJournalCorrupt(run)) {
+                var intactEvents = store.readEventsBeforeCorruption(run);
+                terminal.lines(
+                        new RunText(terminal.style()).render(run, intactEvents, JournalFile.replay(intactEvents)));
                 terminal.note("This is the state before the damage. What followed is not in this journal.");
             }
-            var events = eventsOf(store, run);
+            var events = loadEvents(store, run);
             events.forEach(event -> terminal.emit(RunLineMapper.of(event)));
             if (!terminal.json()) {
-                terminal.lines(new RunText(terminal.style()).lines(run, events, JournalFile.fold(events)));
+                terminal.lines(new RunText(terminal.style()).render(run, events, JournalFile.replay(events)));
             }
             return ExitCode.DONE.number();
         }
     }
 
-    static List<RunEvent> eventsOf(RunStore store, String run) throws UsageError {
-        return store.events(run)
-                .orElseThrow(() -> new UsageError("this machine has no run " + run
+    static List<RunEvent> loadEvents(RunStore store, String run) throws UsageException {
+        return store.readEvents(run)
+                .orElseThrow(() -> new UsageException("this machine has no run " + run
                         + "; `runbook runs` lists the runs that it has, and `runbook runs"
                         + " --from-node HOST -i INVENTORY` those that a host keeps"));
     }

@@ -1,6 +1,6 @@
 package dev.runbook.cli.runs;
 
-import dev.runbook.cli.inventory.RunHosts;
+import dev.runbook.cli.inventory.InventoryHostOpener;
 import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.MaintenanceOptions;
 import dev.runbook.cli.terminal.ExitCode;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook unlock}. */
+/** The {@code runbook unlock} command, which shows and releases the locks on hosts. */
 @Command(
         name = "unlock",
         mixinStandardHelpOptions = true,
@@ -37,14 +37,16 @@ public final class UnlockCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var terminal = Terminal.ofProcess(options.output());
-        var hosts = new RunHosts(terminal, inventory.inventories(), options.connections());
+        var terminal = Terminal.forCurrentProcess(options.output());
+        var hosts = new InventoryHostOpener(terminal, inventory.inventories(), options.connections());
         var opened = names.isEmpty() ? hosts.openAll() : hosts.open(names);
         if (opened.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
         try (var fleet = opened.get()) {
-            return new LockRelease(terminal, fleet).unlock(options.yes(), force).number();
+            return new LockRelease(terminal, fleet)
+                    .unlock(options.assumeYes(), force)
+                    .number();
         }
     }
 }

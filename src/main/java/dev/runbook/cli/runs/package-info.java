@@ -1,7 +1,7 @@
 /**
- * Earlier runs: list, resume, roll back, clean, and unlock their hosts.
+ * Commands that list, resume, roll back and clean up earlier runs, and that unlock their hosts.
  *
- * <p>May touch {@code apply}, because a revert is a new run, and all that {@code apply} may touch.
+ * <p>May depend on {@code apply}, because a revert is a new run, and on all dependencies of {@code apply}.
  */
 @NullMarked
 package dev.runbook.cli.runs;

@@ -1,13 +1,13 @@
 package dev.runbook.cli.schedule;
 
 import dev.runbook.backup.BackupName;
-import dev.runbook.cli.options.SealOptions;
+import dev.runbook.cli.options.BackupEncryptionOptions;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.schedule.InClusterSchedule;
-import dev.runbook.schedule.InvalidSchedule;
+import dev.runbook.schedule.InvalidScheduleException;
+import dev.runbook.seal.BackupCryptoException;
 import dev.runbook.seal.Recipients;
-import dev.runbook.seal.SealFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +17,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook schedule in-cluster}. */
+/**
+ * The {@code runbook schedule in-cluster} command, which prints a CronJob that backs up etcd from inside the cluster.
+ */
 @Command(
         name = "in-cluster",
         mixinStandardHelpOptions = true,
@@ -47,7 +49,7 @@ final class InClusterCommand implements Callable<Integer> {
             defaultValue = "/etc/kubernetes/pki/etcd/ca.crt",
             paramLabel = "FILE",
             description = "On the control plane: the authority of etcd's certificates (default: ${DEFAULT-VALUE}).")
-    String authority = "";
+    String caCertificate = "";
 
     @Option(
             names = "--cert",
@@ -64,36 +66,37 @@ final class InClusterCommand implements Callable<Integer> {
     String key = "";
 
     @Mixin
-    SealOptions sealing = new SealOptions();
+    BackupEncryptionOptions encryption = new BackupEncryptionOptions();
 
     @Mixin
     ScheduleOptions schedule = new ScheduleOptions();
 
     @Override
-    public Integer call() throws UsageError, SealFailure {
-        var recipients = sealing.recipients();
+    public Integer call() throws UsageException, BackupCryptoException {
+        var recipients = encryption.recipients();
         Recipients.of(recipients);
         var files = new LinkedHashMap<String, String>();
-        files.put("--cacert", authority);
+        files.put("--cacert", caCertificate);
         files.put("--cert", certificate);
         files.put("--key", key);
         try {
             BackupName.checkStore(store);
             schedule.files(schedule.terminal())
                     .write(new InClusterSchedule(
-                                    schedule.name(ScheduledCall.name("backup-" + BackupName.cluster(store))),
+                                    schedule.name(
+                                            ScheduledCommandLine.buildName("backup-" + BackupName.cluster(store))),
                                     image,
                                     store,
                                     endpoints.isEmpty() ? List.of("https://127.0.0.1:2379") : endpoints,
                                     files,
                                     recipients,
-                                    sealing.signingKey().map(ScheduledCall::absolute),
+                                    encryption.signingKey().map(ScheduledCommandLine::toAbsolute),
                                     schedule.times(),
                                     schedule.zone(),
-                                    schedule.limit())
+                                    schedule.runTimeout())
                             .render());
-        } catch (InvalidSchedule | IllegalArgumentException e) {
-            throw new UsageError(String.valueOf(e.getMessage()));
+        } catch (InvalidScheduleException | IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
         return ExitCode.DONE.number();
     }

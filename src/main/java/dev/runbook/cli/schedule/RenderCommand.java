@@ -5,12 +5,12 @@ import dev.runbook.cli.options.ShippedFiles;
 import dev.runbook.cli.options.TargetOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.load.Loaded;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.load.LoadResult;
 import dev.runbook.load.Loader;
 import dev.runbook.load.SourceRunbook;
 import dev.runbook.schedule.CronSchedule;
-import dev.runbook.schedule.InvalidSchedule;
+import dev.runbook.schedule.InvalidScheduleException;
 import dev.runbook.schedule.KubernetesSchedule;
 import dev.runbook.schedule.ScheduledRun;
 import dev.runbook.schedule.SystemdSchedule;
@@ -27,7 +27,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook schedule render}. */
+/**
+ * The {@code runbook schedule render} command, which generates systemd, cron or Kubernetes configuration for a
+ * recurring run.
+ */
 @Command(
         name = "render",
         mixinStandardHelpOptions = true,
@@ -36,7 +39,7 @@ import picocli.CommandLine.Option;
                         + " to apply it again and again. Installs nothing.")
 final class RenderCommand implements Callable<Integer> {
     @ArgGroup(multiplicity = "1")
-    Form form = new Form();
+    SchedulerChoice scheduler = new SchedulerChoice();
 
     @Mixin
     TargetOptions target = new TargetOptions();
@@ -63,8 +66,8 @@ final class RenderCommand implements Callable<Integer> {
     @Nullable
     Path clusters;
 
-    /** What starts the runs; exactly one. */
-    static final class Form {
+    /** The scheduler that starts the runs. Exactly one must be selected. */
+    static final class SchedulerChoice {
         @Option(names = "--systemd", required = true, description = "Render a service and its timer.")
         boolean systemd;
 
@@ -76,38 +79,43 @@ final class RenderCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws UsageError {
-        if (form.kubernetes != (image != null) || (clusters != null && !form.kubernetes)) {
-            throw new UsageError(
-                    form.kubernetes
+    public Integer call() throws UsageException {
+        if (scheduler.kubernetes != (image != null) || (clusters != null && !scheduler.kubernetes)) {
+            throw new UsageException(
+                    scheduler.kubernetes
                             ? "--kubernetes needs --image IMAGE, a container image with runbook on its path"
                             : "--image and --clusters are for --kubernetes; elsewhere render a schedule for each"
                                     + " inventory");
         }
         var terminal = schedule.terminal();
-        var each = clusters == null ? List.<Path>of() : RenderedFiles.in(clusters);
-        var loaded = load(terminal, each);
+        var clusterInventories = clusters == null ? List.<Path>of() : RenderedFiles.listInventories(clusters);
+        var loaded = load(terminal, clusterInventories);
         if (loaded.isEmpty()) {
             return ExitCode.BAD_INPUT.number();
         }
         try {
             schedule.files(terminal)
                     .write(render(
-                            run(loaded.get()),
-                            each.stream().map(ScheduledCall::absolute).toList()));
-        } catch (InvalidSchedule e) {
-            throw new UsageError(String.valueOf(e.getMessage()));
+                            buildScheduledRun(loaded.get()),
+                            clusterInventories.stream()
+                                    .map(ScheduledCommandLine::toAbsolute)
+                                    .toList()));
+        } catch (InvalidScheduleException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
         return ExitCode.DONE.number();
     }
 
-    /** Checks the call as the runs will make it, for every cluster; empty when one has an error. */
-    private Optional<Loaded.Ok> load(Terminal terminal, List<Path> each) {
+    /**
+     * Loads and validates the runbook for every cluster, as the scheduled runs will. Returns empty if any cluster has
+     * an error.
+     */
+    private Optional<LoadResult.Ok> load(Terminal terminal, List<Path> clusterInventories) {
         var request = target.request();
-        Optional<Loaded.Ok> last = Optional.empty();
-        for (int index = 0; index < Math.max(1, each.size()); index++) {
+        Optional<LoadResult.Ok> last = Optional.empty();
+        for (int index = 0; index < Math.max(1, clusterInventories.size()); index++) {
             var inventories = new ArrayList<>(target.inventories());
-            inventories.addAll(each.isEmpty() ? List.of() : List.of(each.get(index)));
+            inventories.addAll(clusterInventories.isEmpty() ? List.of() : List.of(clusterInventories.get(index)));
             var loaded = new Loader(StepTypes.ALL)
                     .load(TargetOptions.request(
                                     request.runbook(),
@@ -115,16 +123,16 @@ final class RenderCommand implements Callable<Integer> {
                                     target.values(),
                                     request.limit(),
                                     List.copyOf(request.tags()))
-                            .without(request.unreachable()));
+                            .withUnreachable(request.unreachable()));
             switch (loaded) {
-                case Loaded.Ok ok -> {
-                    terminal.problems(ok.warnings());
+                case LoadResult.Ok ok -> {
+                    terminal.printProblems(ok.warnings());
                     last = Optional.of(ok);
                 }
-                case Loaded.Failed failed
-                when SourceRunbook.needed(request, failed).isPresent() -> last = failed.readable();
-                case Loaded.Failed(var problems, var _) -> {
-                    terminal.problems(problems);
+                case LoadResult.Failed failed
+                when SourceRunbook.findRequired(request, failed).isPresent() -> last = failed.partialResult();
+                case LoadResult.Failed(var problems, var _) -> {
+                    terminal.printProblems(problems);
                     return Optional.empty();
                 }
             }
@@ -132,28 +140,31 @@ final class RenderCommand implements Callable<Integer> {
         return last;
     }
 
-    private ScheduledRun run(Loaded.Ok loaded) throws UsageError {
+    private ScheduledRun buildScheduledRun(LoadResult.Ok loaded) throws UsageException {
         return new ScheduledRun(
-                schedule.name(ScheduledCall.name(
+                schedule.name(ScheduledCommandLine.buildName(
                         target.runbook(),
                         clusters != null
                                 ? Optional.of(clusters)
                                 : target.inventories().stream().findFirst())),
                 loaded.runbook().name().replaceAll("\\s+", " "),
-                ScheduledCall.absolute(ShippedFiles.program()),
-                ScheduledCall.absolute(target.runbook()),
-                target.inventories().stream().map(ScheduledCall::absolute).toList(),
-                ScheduledCall.values(target.values(), loaded),
-                ScheduledCall.options(target.request(), completeness.strict()),
-                form.systemd ? schedule.systemdTimes() : schedule.times(),
+                ScheduledCommandLine.toAbsolute(ShippedFiles.launcher()),
+                ScheduledCommandLine.toAbsolute(target.runbook()),
+                target.inventories().stream()
+                        .map(ScheduledCommandLine::toAbsolute)
+                        .toList(),
+                ScheduledCommandLine.resolveValues(target.values(), loaded),
+                ScheduledCommandLine.buildOptions(target.request(), completeness.strict()),
+                scheduler.systemd ? schedule.systemdTimes() : schedule.times(),
                 schedule.zone(),
-                schedule.limit());
+                schedule.runTimeout());
     }
 
-    private Map<String, String> render(ScheduledRun run, List<String> each) throws InvalidSchedule {
+    private Map<String, String> render(ScheduledRun run, List<String> clusterInventories)
+            throws InvalidScheduleException {
         if (image != null) {
-            return new KubernetesSchedule(run, image, each).render();
+            return new KubernetesSchedule(run, image, clusterInventories).render();
         }
-        return form.systemd ? SystemdSchedule.render(run) : CronSchedule.render(run);
+        return scheduler.systemd ? SystemdSchedule.render(run) : CronSchedule.render(run);
     }
 }

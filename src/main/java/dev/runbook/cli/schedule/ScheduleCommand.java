@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code runbook schedule}. */
+/** The {@code runbook schedule} command, which groups the subcommands for recurring runs. */
 @Command(
         name = "schedule",
         mixinStandardHelpOptions = true,

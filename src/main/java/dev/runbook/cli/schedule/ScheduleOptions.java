@@ -2,7 +2,7 @@ package dev.runbook.cli.schedule;
 
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** When runs start, what they are called, and where the rendered texts go. */
+/** The options that set the times and the name of a schedule, and the destination of the rendered files. */
 final class ScheduleOptions {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(
             names = "--at",
@@ -52,7 +52,7 @@ final class ScheduleOptions {
             paramLabel = "DIR",
             description = "Write files into this folder instead of printing them; none is replaced.")
     @Nullable
-    Path folder;
+    Path directory;
 
     @Mixin
     OutputOptions output = new OutputOptions();
@@ -61,22 +61,24 @@ final class ScheduleOptions {
         return times.strip();
     }
 
-    /** Lets systemd check the times, where it is installed. */
-    String systemdTimes() throws UsageError {
+    /** Returns the calendar expression after validating it with systemd-analyze, if that command is installed. */
+    String systemdTimes() throws UsageException {
         try {
             var check = new ProcessBuilder("systemd-analyze", "calendar", "--", times())
                     .redirectErrorStream(true)
                     .start();
-            if (!check.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!check.waitFor(VALIDATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 check.destroyForcibly();
                 return times();
             }
-            var said = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            var message = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (check.exitValue() != 0) {
-                throw new UsageError("--at: systemd says: " + said.strip() + "; try `Mon..Fri 02:30` or `daily`");
+                throw new UsageException(
+                        "--at: systemd says: " + message.strip() + "; try `Mon..Fri 02:30` or `daily`");
             }
         } catch (IOException notInstalled) {
-            // Nor is a check that hangs a reason to stop: systemd says the same when the timer is installed.
+            // Skip validation if systemd-analyze is missing or hangs. systemd reports the same error when the timer is
+            // installed.
             return times();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -88,19 +90,19 @@ final class ScheduleOptions {
         return Optional.ofNullable(zone);
     }
 
-    Duration limit() {
+    Duration runTimeout() {
         return Duration.ofMinutes(minutes);
     }
 
-    String name(String usual) throws UsageError {
-        return name == null ? usual : ScheduledCall.checked(name);
+    String name(String defaultName) throws UsageException {
+        return name == null ? defaultName : ScheduledCommandLine.validateName(name);
     }
 
     Terminal terminal() {
-        return Terminal.ofProcess(output);
+        return Terminal.forCurrentProcess(output);
     }
 
     RenderedFiles files(Terminal terminal) {
-        return new RenderedFiles(terminal, Optional.ofNullable(folder));
+        return new RenderedFiles(terminal, Optional.ofNullable(directory));
     }
 }

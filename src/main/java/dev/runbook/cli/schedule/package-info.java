@@ -1,7 +1,7 @@
 /**
- * {@code runbook schedule}: texts for what starts runs by the clock.
+ * The {@code runbook schedule} command, which generates scheduler configuration for recurring runs.
  *
- * <p>May touch the options, the terminal, and the engine; reaches no host.
+ * <p>May depend on the options, the terminal and the engine. Does not connect to any host.
  */
 @NullMarked
 package dev.runbook.cli.schedule;

@@ -1,7 +1,7 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.atrest.CannotDecrypt;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.atrest.DecryptionException;
 import dev.runbook.etcd.atrest.EncryptionConfiguration;
 import dev.runbook.etcd.store.StoredKey;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Keys for values that the API servers encrypted. */
+/** The option that provides the keys for values that the API servers encrypted. */
 public final class DecryptionOptions {
     @Option(
             names = "--encryption-config",
@@ -23,46 +23,49 @@ public final class DecryptionOptions {
 
     private @Nullable EncryptionConfiguration configuration;
 
-    /** A key's value, decrypted where a configuration is given. */
-    byte[] valueOf(StoredKey key) throws UsageError {
+    /** Returns the value of a key, decrypted if an EncryptionConfiguration was provided. */
+    byte[] decryptedValue(StoredKey key) throws UsageException {
         try {
-            return opened(key);
-        } catch (CannotDecrypt e) {
-            throw new UsageError(
+            return decrypt(key);
+        } catch (DecryptionException e) {
+            throw new UsageException(
                     key.nameText() + " " + e.getMessage() + "; use the configuration of the time when it was written");
         }
     }
 
-    /** The same, and the value as it is stored where it cannot be decrypted: its envelope says by which key it is encrypted. */
-    byte[] valueWherePossible(StoredKey key) throws UsageError {
+    /**
+     * Returns the decrypted value of a key, or the stored value if decryption fails. The stored value's prefix
+     * identifies the encryption key.
+     */
+    byte[] decryptedOrStoredValue(StoredKey key) throws UsageException {
         try {
-            return opened(key);
-        } catch (CannotDecrypt encrypted) {
+            return decrypt(key);
+        } catch (DecryptionException encrypted) {
             return key.valueBytes();
         }
     }
 
-    private byte[] opened(StoredKey key) throws UsageError, CannotDecrypt {
+    private byte[] decrypt(StoredKey key) throws UsageException, DecryptionException {
         if (file == null) {
             return key.valueBytes();
         }
         if (configuration == null) {
             configuration = read(file);
         }
-        return configuration.open(key.nameBytes(), key.valueBytes());
+        return configuration.decrypt(key.nameBytes(), key.valueBytes());
     }
 
-    public Optional<EncryptionConfiguration> configuration() throws UsageError {
+    public Optional<EncryptionConfiguration> configuration() throws UsageException {
         return file == null ? Optional.empty() : Optional.of(read(file));
     }
 
-    private static EncryptionConfiguration read(Path file) throws UsageError {
+    private static EncryptionConfiguration read(Path file) throws UsageException {
         try {
             return EncryptionConfiguration.parse(Files.readString(file));
         } catch (IOException e) {
-            throw new UsageError("cannot read " + file + "; check its name, and who may read it");
+            throw new UsageException("cannot read " + file + "; check its name, and who may read it");
         } catch (IllegalArgumentException e) {
-            throw new UsageError(file + " " + e.getMessage());
+            throw new UsageException(file + " " + e.getMessage());
         }
     }
 }

@@ -6,10 +6,10 @@ import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.SoFar;
+import dev.runbook.cli.terminal.ProgressTicker;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.MirrorPods;
 import dev.runbook.etcd.objects.StoreDiff;
 import dev.runbook.etcd.snapshot.StoreView;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook snapshot diff}. */
+/** The {@code runbook snapshot diff} command, which shows what restoring a snapshot would change. */
 @Command(
         name = "diff",
         mixinStandardHelpOptions = true,
@@ -41,7 +41,7 @@ final class DiffCommand implements Callable<Integer> {
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "NOW", description = "The later snapshot to compare with.")
     @Nullable
-    String now;
+    String laterSnapshot;
 
     @Mixin
     StoreOptions keys = new StoreOptions();
@@ -76,24 +76,27 @@ final class DiffCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws BadSnapshot, UsageError, IOException {
-        if (live == (now != null)) {
-            throw new UsageError("nothing to compare with; try a second snapshot, or --live with -i INVENTORY");
+    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
+        if (live == (laterSnapshot != null)) {
+            throw new UsageException("nothing to compare with; try a second snapshot, or --live with -i INVENTORY");
         }
-        var terminal = Terminal.ofProcess(output);
+        var terminal = Terminal.forCurrentProcess(output);
         var view = new DiffView(terminal, summary, objects, failIfLost);
         try (var before = new SnapshotArgument(file).open(terminal, keys)) {
             var old = StoreView.latest(before);
             view.start(old, file);
-            return (now == null ? compareLive(terminal, view, old) : compare(terminal, view, old, now)).number();
+            return (laterSnapshot == null
+                            ? compareLive(terminal, view, old)
+                            : compare(terminal, view, old, laterSnapshot))
+                    .number();
         }
     }
 
-    private ExitCode compare(Terminal terminal, DiffView view, StoreView old, String now)
-            throws BadSnapshot, UsageError, IOException {
-        try (var after = new SnapshotArgument(now).open(terminal, keys)) {
+    private ExitCode compare(Terminal terminal, DiffView view, StoreView old, String laterSnapshot)
+            throws InvalidSnapshotException, UsageException, IOException {
+        try (var after = new SnapshotArgument(laterSnapshot).open(terminal, keys)) {
             var current = StoreView.latest(after);
-            StoreDiff.between(old, current, view);
+            StoreDiff.compareStores(old, current, view);
             return view.showTotals(key -> isMirror(current, key)) ? ExitCode.CHANGES : ExitCode.DONE;
         }
     }
@@ -101,34 +104,35 @@ final class DiffCommand implements Callable<Integer> {
     private static boolean isMirror(StoreView current, String key) {
         try {
             return current.find(key.getBytes(StandardCharsets.UTF_8))
-                    .filter(found -> MirrorPods.isOne(found.valueBytes()))
+                    .filter(found -> MirrorPods.isMirrorPod(found.valueBytes()))
                     .isPresent();
-        } catch (BadSnapshot damaged) {
-            // The same pages were read for the comparison, which reports them.
+        } catch (InvalidSnapshotException damaged) {
+            // The comparison has read the same pages and reports the corruption.
             return false;
         }
     }
 
-    private ExitCode compareLive(Terminal terminal, DiffView view, StoreView old) throws BadSnapshot, UsageError {
+    private ExitCode compareLive(Terminal terminal, DiffView view, StoreView old)
+            throws InvalidSnapshotException, UsageException {
         var cluster = LiveCluster.open(terminal, inventory.inventories(), connections);
         if (cluster.isEmpty()) {
             return ExitCode.BAD_INPUT;
         }
         var read = new LongAdder();
         try (var opened = cluster.get();
-                var _ = SoFar.comparing(terminal, read)) {
+                var _ = ProgressTicker.startForComparison(terminal, read)) {
             return switch (LiveDiff.compare(opened.fleet(), opened.facts(), old, read, view)) {
                 case LiveDiff.Result.Compared(var host, var revision, var mirrorPods) -> {
                     boolean lost = view.showTotals(mirrorPods::contains);
                     terminal.note("compared with " + host + " at revision " + revision);
                     yield lost ? ExitCode.CHANGES : ExitCode.DONE;
                 }
-                case LiveDiff.Result.NoMemberAnswers none -> {
+                case LiveDiff.Result.NoReachableMember none -> {
                     terminal.note("runbook: no member answers, so the current keys are unknown; compare with a copy of"
                             + " a stopped member's member/snap/db instead");
                     yield ExitCode.PREFLIGHT;
                 }
-                case LiveDiff.Result.Lost(var host, var reason) -> {
+                case LiveDiff.Result.ConnectionLost(var host, var reason) -> {
                     terminal.note("runbook: " + host + ": " + reason + "; the comparison above is incomplete");
                     yield ExitCode.PREFLIGHT;
                 }

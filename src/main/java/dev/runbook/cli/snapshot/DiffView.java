@@ -3,7 +3,7 @@ package dev.runbook.cli.snapshot;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.etcd.aftercare.Consequence;
 import dev.runbook.etcd.aftercare.ConsequenceFinder;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.DiffCounts;
 import dev.runbook.etcd.objects.KeyChange;
 import dev.runbook.etcd.objects.SnapshotAge;
@@ -22,12 +22,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The view of what a restore would delete, restore and revert. */
+/** Prints the objects that a restore would delete, restore and revert. */
 public final class DiffView implements Consumer<KeyChange> {
-    /** Kinds in a line of the overview. */
-    private static final int NAMED = 5;
+    /** The maximum number of kinds on a line of the overview. */
+    private static final int MAX_KINDS_PER_LINE = 5;
 
-    /** The most numerous, and the least missed: they come last. */
+    /** Kinds that are listed last, because they are the most numerous and their loss matters least. */
     private static final Set<String> RECREATED =
             Set.of("events", "leases", "masterleases", "pods", "replicasets", "endpoints", "endpointslices");
 
@@ -37,7 +37,7 @@ public final class DiffView implements Consumer<KeyChange> {
     private final List<String> failIfLost;
     private final DiffCounts counts = new DiffCounts();
     private final DiffCounts lost = new DiffCounts();
-    private @Nullable ConsequenceFinder aftercare;
+    private @Nullable ConsequenceFinder consequenceFinder;
 
     DiffView(Terminal terminal, boolean summary, ObjectOptions objects, List<String> failIfLost) {
         this.terminal = terminal;
@@ -46,28 +46,29 @@ public final class DiffView implements Consumer<KeyChange> {
         this.failIfLost = failIfLost;
     }
 
-    /** Shows the age of the snapshot, by its youngest object. */
-    void start(StoreView snapshot, String file) throws BadSnapshot {
-        aftercare = new ConsequenceFinder(snapshot);
+    /** Starts the comparison and prints the snapshot's age, estimated from its newest object. */
+    void start(StoreView snapshot, String file) throws InvalidSnapshotException {
+        consequenceFinder = new ConsequenceFinder(snapshot);
         if (terminal.json()) {
-            terminal.emit(new SnapshotDiffLine.SnapshotAge(file, snapshot.revision(), SnapshotAge.youngest(snapshot)));
+            terminal.emit(new SnapshotDiffLine.SnapshotAge(
+                    file, snapshot.revision(), SnapshotAge.newestCreationTime(snapshot)));
         } else {
-            terminal.line(age(snapshot, file));
+            terminal.line(describeAge(snapshot, file));
         }
     }
 
     /**
-     * One line with the age of a snapshot.
+     * Returns a line that describes the age of a snapshot.
      *
-     * @throws BadSnapshot when the file proves to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public static String age(StoreView snapshot, String file) throws BadSnapshot {
+    public static String describeAge(StoreView snapshot, String file) throws InvalidSnapshotException {
         return file + ": revision " + snapshot.revision() + ", "
-                + SnapshotAge.youngest(snapshot)
+                + SnapshotAge.newestCreationTime(snapshot)
                         .map(instant -> "taken after " + instant + ", when its youngest object was created ("
                                 + (instant.isAfter(Instant.now())
                                         ? "in the future, so a clock is or was wrong"
-                                        : HumanText.age(Duration.between(instant, Instant.now())) + " ago")
+                                        : HumanText.formatAge(Duration.between(instant, Instant.now())) + " ago")
                                 + ")")
                         .orElse("of unknown age, because its newest keys have no creation time");
     }
@@ -75,8 +76,8 @@ public final class DiffView implements Consumer<KeyChange> {
     @Override
     public void accept(KeyChange change) {
         var object = change.object();
-        if (aftercare != null) {
-            aftercare.accept(change);
+        if (consequenceFinder != null) {
+            consequenceFinder.accept(change);
         }
         if (!objects.matches(object)) {
             return;
@@ -87,7 +88,7 @@ public final class DiffView implements Consumer<KeyChange> {
         }
         if (terminal.json() && !summary) {
             terminal.emit(new SnapshotDiffLine.DiffObject(
-                    effect(change.effect()),
+                    toLineEffect(change.effect()),
                     object.resource(),
                     object.namespace(),
                     object.name(),
@@ -104,34 +105,36 @@ public final class DiffView implements Consumer<KeyChange> {
     }
 
     /**
-     * Shows the totals.
+     * Prints the totals.
      *
-     * @param isMirror whether a key of the current store is that of a static pod
-     * @return whether an object is lost that must not be
+     * @param isMirror tests whether a key in the current store belongs to a mirror pod
+     * @return whether the restore would cause a loss listed in {@code --fail-if-lost}
      */
-    boolean showTotals(Predicate<String> isMirror) throws BadSnapshot {
+    boolean showTotals(Predicate<String> isMirror) throws InvalidSnapshotException {
         if (terminal.json()) {
             counts.byResource()
-                    .forEach((place, effects) -> terminal.emit(new SnapshotDiffLine.DiffSum(
-                            place.resource(),
-                            place.namespace(),
+                    .forEach((group, effects) -> terminal.emit(new SnapshotDiffLine.DiffSum(
+                            group.resource(),
+                            group.namespace(),
                             effects.getOrDefault(KeyChange.Effect.DELETED, 0L),
                             effects.getOrDefault(KeyChange.Effect.RESTORED, 0L),
                             effects.getOrDefault(KeyChange.Effect.REVERTED, 0L))));
         } else {
             terminal.lines(lines(counts));
         }
-        var consequences = aftercare == null ? Map.<Consequence, List<String>>of() : aftercare.consequences(isMirror);
+        var consequences = consequenceFinder == null
+                ? Map.<Consequence, List<String>>of()
+                : consequenceFinder.consequences(isMirror);
         if (terminal.json()) {
-            consequences.forEach((consequence, names) ->
-                    terminal.emit(new SnapshotDiffLine.DiffConsequence(consequence.code(), names, consequence.next())));
+            consequences.forEach((consequence, names) -> terminal.emit(
+                    new SnapshotDiffLine.DiffConsequence(consequence.code(), names, consequence.advice())));
         } else {
-            terminal.lines(AftercareText.lines(consequences));
+            terminal.lines(ConsequenceText.lines(consequences));
         }
         lost.byResource()
-                .forEach((place, effects) -> terminal.note("runbook: a restore would delete "
-                        + effects.getOrDefault(KeyChange.Effect.DELETED, 0L) + " " + place.resource()
-                        + (place.namespace().isEmpty() ? "" : " in " + place.namespace())));
+                .forEach((group, effects) -> terminal.note("runbook: a restore would delete "
+                        + effects.getOrDefault(KeyChange.Effect.DELETED, 0L) + " " + group.resource()
+                        + (group.namespace().isEmpty() ? "" : " in " + group.namespace())));
         var refused = consequences.keySet().stream()
                 .filter(consequence -> failIfLost.contains(consequence.code()))
                 .toList();
@@ -139,20 +142,20 @@ public final class DiffView implements Consumer<KeyChange> {
         return lost.total(KeyChange.Effect.DELETED) > 0 || !refused.isEmpty();
     }
 
-    /** A table by kind and namespace, and the totals. */
+    /** Returns a table of the changes by kind and namespace, followed by the totals. */
     public static List<String> lines(DiffCounts counts) {
         List<String> lines = new ArrayList<>();
         if (!counts.byResource().isEmpty()) {
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("RESOURCE", "NAMESPACE", "DELETED", "RESTORED", "REVERTED"));
-            counts.byResource().forEach((place, effects) -> {
-                List<String> row = new ArrayList<>(List.of(place.resource(), place.namespace()));
+            counts.byResource().forEach((group, effects) -> {
+                List<String> row = new ArrayList<>(List.of(group.resource(), group.namespace()));
                 for (var effect : KeyChange.Effect.values()) {
                     row.add(Long.toString(effects.getOrDefault(effect, 0L)));
                 }
                 rows.add(row);
             });
-            lines.addAll(HumanText.columns(rows));
+            lines.addAll(HumanText.alignColumns(rows));
         }
         lines.add("A restore would delete " + counts.total(KeyChange.Effect.DELETED) + " objects, restore "
                 + counts.total(KeyChange.Effect.RESTORED) + " and revert "
@@ -160,19 +163,19 @@ public final class DiffView implements Consumer<KeyChange> {
         return lines;
     }
 
-    /** A line for each effect, however many namespaces there are. */
+    /** Returns one line for each type of change, summed over all namespaces. */
     public static List<String> overview(DiffCounts counts) {
         return List.of(
-                "A restore would delete " + byKind(counts, KeyChange.Effect.DELETED) + ",",
-                "  restore " + byKind(counts, KeyChange.Effect.RESTORED) + ",",
-                "  and revert " + byKind(counts, KeyChange.Effect.REVERTED) + ".");
+                "A restore would delete " + summarizeByKind(counts, KeyChange.Effect.DELETED) + ",",
+                "  restore " + summarizeByKind(counts, KeyChange.Effect.RESTORED) + ",",
+                "  and revert " + summarizeByKind(counts, KeyChange.Effect.REVERTED) + ".");
     }
 
-    private static String byKind(DiffCounts counts, KeyChange.Effect effect) {
+    private static String summarizeByKind(DiffCounts counts, KeyChange.Effect effect) {
         var kinds = new TreeMap<String, Long>();
         counts.byResource()
-                .forEach((place, effects) -> kinds.merge(
-                        place.resource().isEmpty() ? "other keys" : place.resource(),
+                .forEach((group, effects) -> kinds.merge(
+                        group.resource().isEmpty() ? "other keys" : group.resource(),
                         effects.getOrDefault(effect, 0L),
                         Long::sum));
         var all = kinds.entrySet().stream()
@@ -183,11 +186,13 @@ public final class DiffView implements Consumer<KeyChange> {
                 .toList();
         return all.isEmpty()
                 ? "nothing"
-                : String.join(", ", all.subList(0, Math.min(NAMED, all.size())))
-                        + (all.size() > NAMED ? " and other kinds: " + counts.total(effect) + " objects" : "");
+                : String.join(", ", all.subList(0, Math.min(MAX_KINDS_PER_LINE, all.size())))
+                        + (all.size() > MAX_KINDS_PER_LINE
+                                ? " and other kinds: " + counts.total(effect) + " objects"
+                                : "");
     }
 
-    private static LineVocabulary.Effect effect(KeyChange.Effect effect) {
+    private static LineVocabulary.Effect toLineEffect(KeyChange.Effect effect) {
         return switch (effect) {
             case DELETED -> LineVocabulary.Effect.DELETED;
             case RESTORED -> LineVocabulary.Effect.RESTORED;

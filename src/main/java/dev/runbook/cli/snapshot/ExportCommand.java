@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.store.StoredKey;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook snapshot export}. */
+/** The {@code runbook snapshot export} command, which writes all keys and values as JSON Lines. */
 @Command(
         name = "export",
         mixinStandardHelpOptions = true,
@@ -45,11 +45,11 @@ final class ExportCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws BadSnapshot, UsageError, IOException {
-        var terminal = Terminal.ofProcess(output);
+    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
+        var terminal = Terminal.forCurrentProcess(output);
         try (var opened = source.open(terminal)) {
             var view = source.view(opened);
-            NewFile.create(out);
+            SnapshotOutputFile.create(out);
             try (BufferedWriter writer = Files.newBufferedWriter(out)) {
                 view.forEach(key -> write(writer, key));
             }
@@ -57,16 +57,16 @@ final class ExportCommand implements Callable<Integer> {
             try (var written = Files.lines(out)) {
                 lines = written.count();
             }
-            if (lines != view.restored().liveKeys()) {
-                throw new UsageError(
-                        out + " has " + lines + " lines for " + view.restored().liveKeys() + " keys; do not use it");
+            if (lines != view.restoredStore().liveKeys()) {
+                throw new UsageException(out + " has " + lines + " lines for "
+                        + view.restoredStore().liveKeys() + " keys; do not use it");
             }
             terminal.note(lines + " keys at revision " + view.revision() + " written to " + out
                     + ", and counted there; the file has the values of Secrets");
         } catch (IOException failure) {
-            throw NewFile.failed(out, failure);
+            throw SnapshotOutputFile.writeError(out, failure);
         } catch (UncheckedIOException failure) {
-            throw NewFile.failed(out, failure);
+            throw SnapshotOutputFile.writeError(out, failure);
         }
         return ExitCode.DONE.number();
     }
@@ -80,7 +80,7 @@ final class ExportCommand implements Callable<Integer> {
         line.put("lease", key.lease());
         put(line, "value", key.valueBytes());
         try {
-            writer.write(HumanText.json(line));
+            writer.write(HumanText.toJson(line));
             writer.write('\n');
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
-import dev.runbook.etcd.objects.ControllerOwned;
-import dev.runbook.etcd.objects.ObjectExtraction;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.objects.ObjectExtractor;
 import dev.runbook.etcd.objects.ObjectKey;
+import dev.runbook.etcd.objects.SkippableObjectFilter;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.store.StoredKey;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook snapshot extract}. */
+/** The {@code runbook snapshot extract} command, which writes the objects of a namespace as YAML files. */
 @Command(
         name = "extract",
         mixinStandardHelpOptions = true,
@@ -53,7 +53,7 @@ final class ExtractCommand implements Callable<Integer> {
             required = true,
             paramLabel = "DIR",
             description = "A folder that does not exist yet.")
-    Path folder = Path.of("");
+    Path directory = Path.of("");
 
     @Option(names = "--all", description = "Also write objects that controllers recreate, and finished ones.")
     boolean all;
@@ -65,43 +65,43 @@ final class ExtractCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     private int written;
-    private boolean itself;
+    private boolean hasNamespaceObject;
     private final List<String> partial = new ArrayList<>();
     private final Map<String, Map<String, Integer>> omitted = new TreeMap<>();
     private final List<String> claims = new ArrayList<>();
 
     @Override
-    public Integer call() throws BadSnapshot, UsageError, IOException {
-        var terminal = Terminal.ofProcess(output);
+    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
+        var terminal = Terminal.forCurrentProcess(output);
         try (var opened = source.open(terminal)) {
             var view = source.view(opened);
             List<StoredKey> keys = new ArrayList<>();
             view.forEach(key -> {
-                if (belongs(ObjectKey.of(key.nameText()))) {
+                if (belongsToNamespace(ObjectKey.of(key.nameText()))) {
                     keys.add(key);
                 }
             });
             if (keys.isEmpty()) {
-                throw new UsageError(source.file() + " has no objects in namespace " + namespace + " at revision "
+                throw new UsageException(source.file() + " has no objects in namespace " + namespace + " at revision "
                         + view.revision());
             }
-            if (Files.exists(folder)) {
-                throw new UsageError(folder + " already exists; try another name, or move it away");
+            if (Files.exists(directory)) {
+                throw new UsageException(directory + " already exists; try another name, or move it away");
             }
             Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            ControllerOwned controllerOwned = new ControllerOwned();
+                    directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            SkippableObjectFilter controllerOwned = new SkippableObjectFilter();
             for (StoredKey key : keys) {
-                controllerOwned.add(StoredObject.of(decryption.valueWherePossible(key)));
+                controllerOwned.add(StoredObject.of(decryption.decryptedOrStoredValue(key)));
             }
             for (StoredKey key : keys) {
                 write(key, controllerOwned);
             }
         } catch (IOException failure) {
-            throw NewFile.failed(folder, failure);
+            throw SnapshotOutputFile.writeError(directory, failure);
         }
-        terminal.note(written + " objects written to " + folder + " for `kubectl apply -f " + folder + "`");
-        if (!itself) {
+        terminal.note(written + " objects written to " + directory + " for `kubectl apply -f " + directory + "`");
+        if (!hasNamespaceObject) {
             terminal.note(
                     "the snapshot does not have the namespace itself: where it is gone, `kubectl create namespace "
                             + namespace + "` first");
@@ -118,28 +118,28 @@ final class ExtractCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
-    private boolean belongs(ObjectKey key) {
+    private boolean belongsToNamespace(ObjectKey key) {
         return key.namespace().equals(namespace)
                 || (key.resource().equals("namespaces") && key.name().equals(namespace));
     }
 
-    private void write(StoredKey key, ControllerOwned controllerOwned) throws IOException, UsageError {
+    private void write(StoredKey key, SkippableObjectFilter controllerOwned) throws IOException, UsageException {
         var object = ObjectKey.of(key.nameText());
-        var value = decryption.valueWherePossible(key);
+        var value = decryption.decryptedOrStoredValue(key);
         var stored = StoredObject.of(value);
-        var reason = all ? Optional.<String>empty() : controllerOwned.reason(stored);
+        var reason = all ? Optional.<String>empty() : controllerOwned.skipReason(stored);
         if (reason.isPresent()) {
             omitted.computeIfAbsent(reason.get(), any -> new TreeMap<>()).merge(object.plural(), 1, Integer::sum);
             return;
         }
-        var file = ObjectExtraction.extract(stored, value);
-        // The namespace comes first, because kubectl reads the folder by name.
-        itself |= object.resource().equals("namespaces");
+        var file = ObjectExtractor.extract(stored, value);
+        // The namespace's file must sort first, because kubectl applies the files of a directory in name order.
+        hasNamespaceObject |= object.resource().equals("namespaces");
         var name = (object.resource().equals("namespaces") ? "00-" : "")
                 + URLEncoder.encode(object.resource() + "." + object.name(), UTF_8)
                 + (file.complete() ? ".yaml" : ".partial");
-        var path = folder.resolve(name);
-        NewFile.create(path);
+        var path = directory.resolve(name);
+        SnapshotOutputFile.create(path);
         Files.writeString(path, file.yaml());
         if (file.complete()) {
             written++;

@@ -1,12 +1,12 @@
 package dev.runbook.cli.snapshot;
 
-import dev.runbook.backup.catalogue.BackupFetch;
+import dev.runbook.backup.catalogue.BackupFetcher;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.text.Sizes;
 import java.time.Duration;
 
-/** Notes how far a fetch is, for those that last. */
-public final class FetchProgress implements BackupFetch.Progress {
+/** Reports the progress of a long backup download every five seconds. */
+public final class FetchProgress implements BackupFetcher.Progress {
     private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
 
     private final Terminal terminal;
@@ -17,11 +17,11 @@ public final class FetchProgress implements BackupFetch.Progress {
     }
 
     @Override
-    public void fetched(String object, long bytes, long total) {
+    public void onProgress(String object, long bytes, long total) {
         long now = System.nanoTime();
         if (now - last >= INTERVAL) {
             last = now;
-            terminal.note(object + ": " + Sizes.of(bytes) + " of " + Sizes.of(total));
+            terminal.note(object + ": " + Sizes.format(bytes) + " of " + Sizes.format(total));
         }
     }
 }

@@ -2,24 +2,24 @@ package dev.runbook.cli.snapshot;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.catalogue.Backup;
-import dev.runbook.backup.catalogue.BackupFailure;
-import dev.runbook.backup.catalogue.BackupFetch;
+import dev.runbook.backup.catalogue.BackupException;
+import dev.runbook.backup.catalogue.BackupFetcher;
 import dev.runbook.backup.catalogue.BackupFinder;
 import dev.runbook.backup.catalogue.BackupLocation;
 import dev.runbook.backup.catalogue.ManifestSignature;
 import dev.runbook.cli.inventory.StoreAccess;
-import dev.runbook.cli.terminal.ScratchFolder;
+import dev.runbook.cli.terminal.ScratchDirectory;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.model.Problem;
 import dev.runbook.model.StoredFile;
+import dev.runbook.seal.BackupCryptoException;
+import dev.runbook.seal.DecodingStreams;
 import dev.runbook.seal.LimitedInput;
-import dev.runbook.seal.SealFailure;
-import dev.runbook.seal.SealedInput;
 import dev.runbook.step.RemoteFiles;
 import dev.runbook.step.SignatureStatus;
 import dev.runbook.step.SnapshotFacts;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import dev.runbook.text.Sizes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,86 +36,93 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Snapshots of backups in stores, and compressed ones: each is fetched or decompressed into a scratch directory when it is first read. */
+/**
+ * Provides local copies of stored backups and compressed snapshots. Each snapshot is downloaded or decompressed into a
+ * scratch directory when it is first read.
+ */
 public final class FetchedBackups implements RemoteFiles {
     private final Terminal terminal;
     private final StoreAccess access;
-    private final ScratchFolder scratch;
-    private final Path folder;
-    private final Map<Path, String> places = new LinkedHashMap<>();
-    /** Of those that hosts can fetch themselves. */
+    private final ScratchDirectory scratch;
+    private final Path directory;
+    private final Map<Path, String> backupUrls = new LinkedHashMap<>();
+    /** The store locations of the snapshots that hosts can download themselves. */
     private final Map<Path, StoredFile> origins = new HashMap<>();
-    /** As they were found: another one may be the latest by now. */
+    /** The backups that were resolved earlier. They are cached because the latest backup may change in the meantime. */
     private final Map<Path, Backup> backups = new HashMap<>();
 
-    /** Decompressed copies by their files. */
-    private final Map<Path, Path> unpacked = new HashMap<>();
+    /** The decompressed copies, keyed by the path of the compressed file. */
+    private final Map<Path, Path> decompressedCopies = new HashMap<>();
 
-    /** Of those that stay in their store. */
-    private final Map<Path, SnapshotFacts> described = new HashMap<>();
+    /** The facts of snapshots that are not downloaded, taken from their manifests. */
+    private final Map<Path, SnapshotFacts> manifestFacts = new HashMap<>();
 
     private final boolean downloads;
 
-    /** Fetches into a scratch directory, which the caller closes. */
-    public FetchedBackups(Terminal terminal, StoreAccess access, ScratchFolder scratch) {
+    /** Creates an instance that downloads into a scratch directory. The caller must close the directory. */
+    public FetchedBackups(Terminal terminal, StoreAccess access, ScratchDirectory scratch) {
         this(terminal, access, scratch, true);
     }
 
-    /** @param downloads as {@link #downloads} */
-    public FetchedBackups(Terminal terminal, StoreAccess access, ScratchFolder scratch, boolean downloads) {
+    /**
+     * Creates an instance that uses the given scratch directory.
+     *
+     * @param downloads whether backups are downloaded to the controller
+     */
+    public FetchedBackups(Terminal terminal, StoreAccess access, ScratchDirectory scratch, boolean downloads) {
         this.downloads = downloads;
         this.terminal = terminal;
         this.access = access;
         this.scratch = scratch;
-        this.folder = scratch.path();
+        this.directory = scratch.path();
     }
 
     @Override
-    public synchronized Optional<Path> localOf(String text) {
-        if (BackupLocation.find(text).isEmpty()) {
+    public synchronized Optional<Path> localPathOf(String text) {
+        if (BackupLocation.tryParse(text).isEmpty()) {
             return Optional.empty();
         }
-        for (var place : places.entrySet()) {
-            if (place.getValue().equals(text)) {
-                return Optional.of(place.getKey());
+        for (var entry : backupUrls.entrySet()) {
+            if (entry.getValue().equals(text)) {
+                return Optional.of(entry.getKey());
             }
         }
-        var local = folder.resolve("backup-" + (places.size() + 1) + ".db");
-        places.put(local, text);
+        var local = directory.resolve("backup-" + (backupUrls.size() + 1) + ".db");
+        backupUrls.put(local, text);
         return Optional.of(local);
     }
 
     @Override
     public synchronized Optional<Problem> fetch(Path local) {
-        var text = places.get(local);
+        var text = backupUrls.get(local);
         if (text == null) {
-            return unpack(local);
+            return decompress(local);
         }
-        if (Files.exists(local) || described.containsKey(local)) {
+        if (Files.exists(local) || manifestFacts.containsKey(local)) {
             return Optional.empty();
         }
         var location = BackupLocation.parse(text);
         try (var store = access.open(location.store())) {
             var found = BackupFinder.find(store, location.choice(), Instant.now());
             found.notes().forEach(terminal::note);
-            var fetch = access.fetch(store, new FetchProgress(terminal));
-            var manifest = fetch.manifest(found.backup(), location.part());
-            var object = BackupFetch.objectOf(found.backup(), manifest);
+            var fetch = access.createFetcher(store, new FetchProgress(terminal));
+            var manifest = fetch.fetchManifest(found.backup(), location.part());
+            var object = BackupFetcher.dataObjectName(found.backup(), manifest);
             if (manifest.stored().recipients().isEmpty()
-                    && store.address(object).isPresent()) {
+                    && store.presign(object).isPresent()) {
                 origins.put(local, new StoredFile(location.store(), object, Optional.of(downloads)));
             }
             var name = found.backup().name().stem();
             if (downloads) {
                 terminal.note("Fetching the backup " + name + " from " + store.url());
                 scratch.ensureExists();
-                fetch.toFile(found.backup(), location.part(), local);
+                fetch.fetchToFile(found.backup(), location.part(), local);
             } else if (origins.containsKey(local) && manifest.content() instanceof BackupManifest.Snapshot snapshot) {
                 terminal.note("The backup " + name + " stays in " + store.url() + ": revision " + snapshot.revision()
-                        + ", " + Sizes.of(manifest.stored().plainSize()));
-                described.put(local, facts(local, manifest.stored(), snapshot));
+                        + ", " + Sizes.format(manifest.stored().plainSize()));
+                manifestFacts.put(local, factsFromManifest(local, manifest.stored(), snapshot));
             } else {
-                return Optional.of(Problem.ofCall(
+                return Optional.of(Problem.onCommandLine(
                         "not-downloaded",
                         "hosts cannot fetch the backup " + name
                                 + " themselves: that needs a snapshot in S3 that is not encrypted",
@@ -123,14 +130,17 @@ public final class FetchedBackups implements RemoteFiles {
             }
             backups.put(local, found.backup());
             return Optional.empty();
-        } catch (IOException | UsageError e) {
-            return Optional.of(
-                    Problem.ofCall("no-backup", "the backup " + text + " cannot be used: " + e.getMessage(), next(e)));
+        } catch (IOException | UsageException e) {
+            return Optional.of(Problem.onCommandLine(
+                    "no-backup", "the backup " + text + " cannot be used: " + e.getMessage(), hintFor(e)));
         }
     }
 
-    /** What a manifest does not tell is taken for absent. */
-    private static SnapshotFacts facts(Path local, BackupManifest.Stored stored, BackupManifest.Snapshot snapshot) {
+    /**
+     * Builds snapshot facts from a backup manifest. Anything that the manifest does not record is treated as absent.
+     */
+    private static SnapshotFacts factsFromManifest(
+            Path local, BackupManifest.StoredData stored, BackupManifest.Snapshot snapshot) {
         return new SnapshotFacts(
                 local,
                 stored.plainSize(),
@@ -149,114 +159,114 @@ public final class FetchedBackups implements RemoteFiles {
     }
 
     @Override
-    public boolean downloads() {
+    public boolean downloadsDatabases() {
         return downloads;
     }
 
     @Override
-    public synchronized Optional<SnapshotFacts> described(Path local) {
-        return Optional.ofNullable(described.get(local));
+    public synchronized Optional<SnapshotFacts> factsFromManifest(Path local) {
+        return Optional.ofNullable(manifestFacts.get(local));
     }
 
     @Override
-    public synchronized SortedMap<String, byte[]> archivesBeside(Path local) throws IOException {
+    public synchronized SortedMap<String, byte[]> readHostArchives(Path local) throws IOException {
         var archives = new TreeMap<String, byte[]>();
         var backup = backups.get(local);
         if (backup == null) {
             return archives;
         }
-        try (var store = access.open(
-                BackupLocation.parse(Objects.requireNonNull(places.get(local))).store())) {
-            access.fetch(store, new FetchProgress(terminal))
-                    .hostParts(backup)
+        try (var store = access.open(BackupLocation.parse(Objects.requireNonNull(backupUrls.get(local)))
+                .store())) {
+            access.createFetcher(store, new FetchProgress(terminal))
+                    .fetchHostParts(backup)
                     .forEach((host, part) -> archives.put(host, part.tar().array()));
-        } catch (SealFailure e) {
-            throw new IOException(e.getMessage() + "; " + e.next(), e);
-        } catch (UsageError e) {
+        } catch (BackupCryptoException e) {
+            throw new IOException(e.getMessage() + "; " + e.hint(), e);
+        } catch (UsageException e) {
             throw new IOException(e.getMessage(), e);
         }
         return archives;
     }
 
     @Override
-    public synchronized SignatureStatus signatureOf(Path local) {
+    public synchronized SignatureStatus checkSignature(Path local) {
         try {
             var signers = access.signers();
             if (signers.isEmpty()) {
                 return new SignatureStatus.NotChecked();
             }
             // The parts of a backup in a store are verified when they are fetched.
-            if (!places.containsKey(local)) {
+            if (!backupUrls.containsKey(local)) {
                 ManifestSignature.verifyArchive(signers.get(), local);
             }
             return new SignatureStatus.Valid();
         } catch (IOException e) {
-            return new SignatureStatus.Invalid(String.valueOf(e.getMessage()), next(e));
+            return new SignatureStatus.Invalid(String.valueOf(e.getMessage()), hintFor(e));
         }
     }
 
     @Override
-    public synchronized Path writePrivately(String name, byte[] content) throws IOException {
+    public synchronized Path writePrivateFile(String name, byte[] content) throws IOException {
         scratch.ensureExists();
-        var file = Files.createTempDirectory(folder, "file").resolve(name);
+        var file = Files.createTempDirectory(directory, "file").resolve(name);
         return Files.write(
                 Files.createFile(
                         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
                 content);
     }
 
-    private static String next(Exception cause) {
+    private static String hintFor(Exception cause) {
         return switch (cause) {
-            case StoreFailure failure -> failure.next();
-            case SealFailure failure -> failure.next();
-            case BackupFailure failure -> failure.next();
+            case StoreException failure -> failure.hint();
+            case BackupCryptoException failure -> failure.hint();
+            case BackupException failure -> failure.hint();
             default -> "";
         };
     }
 
     @Override
-    public synchronized Path plain(Path local) {
-        return unpacked.getOrDefault(local, local);
+    public synchronized Path uncompressedPath(Path local) {
+        return decompressedCopies.getOrDefault(local, local);
     }
 
     @Override
-    public synchronized Optional<StoredFile> storedAt(Path local) {
+    public synchronized Optional<StoredFile> findStoredFile(Path local) {
         return Optional.ofNullable(origins.get(local));
     }
 
-    /** Decompresses a file of this machine, if it is compressed. */
-    private Optional<Problem> unpack(Path file) {
-        if (unpacked.containsKey(file) || !Files.isRegularFile(file)) {
+    /** Decompresses a local file if it is compressed. */
+    private Optional<Problem> decompress(Path file) {
+        if (decompressedCopies.containsKey(file) || !Files.isRegularFile(file)) {
             return Optional.empty();
         }
         try {
-            if (!SealedInput.isSealed(file)) {
+            if (!DecodingStreams.isEncoded(file)) {
                 return Optional.empty();
             }
             terminal.note("Decompressing " + file);
             scratch.ensureExists();
-            var place = Files.createTempDirectory(folder, "snapshot");
-            var copy = place.resolve(file.getFileName().toString().replaceFirst("(\\.(zst|gz|age))+$", ""));
-            // The file does not state its size. A tenth of the free space stays free, so that journals can still be
+            var tempDirectory = Files.createTempDirectory(directory, "snapshot");
+            var copy = tempDirectory.resolve(file.getFileName().toString().replaceFirst("(\\.(zst|gz|age))+$", ""));
+            // The decompressed size is unknown. Keep a tenth of the free space available, so that journals can still be
             // written.
-            long limit = Files.getFileStore(place).getUsableSpace() / 10 * 9;
+            long limit = Files.getFileStore(tempDirectory).getUsableSpace() / 10 * 9;
             try (var source = Files.newInputStream(file);
                     var plain = new LimitedInput(
-                            SealedInput.openAny(file.toString(), source, access.identities()),
+                            DecodingStreams.openAny(file.toString(), source, access.identities()),
                             limit,
-                            () -> new IOException(
-                                    "it expands to more than " + Sizes.of(limit) + ", which would fill the disk"))) {
+                            () -> new IOException("it expands to more than " + Sizes.format(limit)
+                                    + ", which would fill the disk"))) {
                 Files.copy(plain, copy, StandardCopyOption.REPLACE_EXISTING);
             }
-            unpacked.put(file, copy);
+            decompressedCopies.put(file, copy);
             return Optional.empty();
-        } catch (IOException | UsageError e) {
-            return Optional.of(Problem.ofCall(
+        } catch (IOException | UsageException e) {
+            return Optional.of(Problem.onCommandLine(
                     "bad-snapshot",
-                    e instanceof SealFailure
+                    e instanceof BackupCryptoException
                             ? String.valueOf(e.getMessage())
-                            : file + " cannot be decompressed into " + folder + ": " + e.getMessage(),
-                    e instanceof SealFailure ? next(e) : "free space there, or decompress it yourself"));
+                            : file + " cannot be decompressed into " + directory + ": " + e.getMessage(),
+                    e instanceof BackupCryptoException ? hintFor(e) : "free space there, or decompress it yourself"));
         }
     }
 }

@@ -3,11 +3,11 @@ package dev.runbook.cli.snapshot;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectKey;
-import dev.runbook.etcd.objects.ObjectManifest;
 import dev.runbook.etcd.objects.ObjectReference;
+import dev.runbook.etcd.objects.ObjectYamlRenderer;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.store.StoredKey;
 import java.io.IOException;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook snapshot get}. */
+/** The {@code runbook snapshot get} command, which prints one object from a snapshot as YAML. */
 @Command(
         name = "get",
         mixinStandardHelpOptions = true,
@@ -43,24 +43,25 @@ final class GetCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws BadSnapshot, UsageError, IOException {
-        var terminal = Terminal.ofProcess(output);
-        var wanted = ObjectReference.parse(object)
-                .orElseThrow(() -> new UsageError(object + " is not an object; try KIND/NAMESPACE/NAME, or KIND/NAME"));
+    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
+        var terminal = Terminal.forCurrentProcess(output);
+        var reference = ObjectReference.parse(object)
+                .orElseThrow(
+                        () -> new UsageException(object + " is not an object; try KIND/NAMESPACE/NAME, or KIND/NAME"));
         try (var opened = source.open(terminal)) {
             var view = source.view(opened);
-            var found = wanted.find(view);
+            var found = reference.find(view);
             if (found.isEmpty()) {
-                throw new UsageError(source.file() + " has no " + object + " at revision " + view.revision()
+                throw new UsageException(source.file() + " has no " + object + " at revision " + view.revision()
                         + "; `runbook snapshot ls " + source.file() + "` lists what it has");
             }
             if (found.size() > 1) {
-                throw new UsageError(object + " matches several objects: "
+                throw new UsageException(object + " matches several objects: "
                         + found.stream().map(StoredKey::nameText).collect(Collectors.joining(", "))
                         + "; try one of these keys");
             }
-            var value = decryption.valueOf(found.getFirst());
-            terminal.document(yaml(found.getFirst(), value).stripTrailing() + "\n");
+            var value = decryption.decryptedValue(found.getFirst());
+            terminal.printDocument(renderYaml(found.getFirst(), value).stripTrailing() + "\n");
             if (StoredObject.of(value) instanceof StoredObject.Encrypted) {
                 terminal.note("--encryption-config FILE decrypts it");
             }
@@ -68,15 +69,15 @@ final class GetCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
-    private String yaml(StoredKey key, byte[] value) throws UsageError {
+    private String renderYaml(StoredKey key, byte[] value) throws UsageException {
         try {
-            return ObjectManifest.yaml(
+            return ObjectYamlRenderer.toYaml(
                     ObjectKey.of(key.nameText()),
                     StoredObject.of(value),
                     value,
-                    showSecrets ? ObjectManifest.Secrets.SHOWN : ObjectManifest.Secrets.HIDDEN);
+                    showSecrets ? ObjectYamlRenderer.Secrets.SHOWN : ObjectYamlRenderer.Secrets.HIDDEN);
         } catch (IOException damaged) {
-            throw new UsageError(
+            throw new UsageException(
                     source.file() + ": the value of " + key.nameText() + " is damaged: " + damaged.getMessage());
         }
     }

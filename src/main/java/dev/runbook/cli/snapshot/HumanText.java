@@ -6,20 +6,23 @@ import java.util.List;
 import java.util.OptionalLong;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Values formatted for the operator. */
+/** Formats values for display to the operator. */
 public final class HumanText {
     private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private HumanText() {}
 
-    static String json(Object value) {
+    static String toJson(Object value) {
         return JSON.writeValueAsString(value);
     }
 
-    /** Returns the two largest units of an age, such as {@code 3 d 4 h}. A negative age, which clock skew causes, counts as zero. */
-    public static String age(Duration age) {
+    /**
+     * Returns the two largest units of an age, such as {@code 3 d 4 h}. A negative age, which clock skew causes, counts
+     * as zero.
+     */
+    public static String formatAge(Duration age) {
         if (age.isNegative()) {
-            return age(Duration.ZERO);
+            return formatAge(Duration.ZERO);
         }
         return age.toDays() > 0
                 ? age.toDays() + " d " + age.toHoursPart() + " h"
@@ -28,12 +31,12 @@ public final class HumanText {
                         : age.toMinutes() + " min " + age.toSecondsPart() + " s";
     }
 
-    static String orNone(OptionalLong value) {
+    static String formatOrDash(OptionalLong value) {
         return value.isPresent() ? Long.toString(value.getAsLong()) : "-";
     }
 
-    /** Columns as wide as their widest cell; the last one is not padded. */
-    public static List<String> columns(List<List<String>> rows) {
+    /** Aligns rows in columns that are as wide as their widest cell. The last column is not padded. */
+    public static List<String> alignColumns(List<List<String>> rows) {
         List<Integer> widths = new ArrayList<>();
         for (List<String> row : rows) {
             for (int column = 0; column < row.size(); column++) {
@@ -45,10 +48,10 @@ public final class HumanText {
                 }
             }
         }
-        return rows.stream().map(row -> line(row, widths)).toList();
+        return rows.stream().map(row -> formatRow(row, widths)).toList();
     }
 
-    private static String line(List<String> row, List<Integer> widths) {
+    private static String formatRow(List<String> row, List<Integer> widths) {
         StringBuilder line = new StringBuilder();
         for (int column = 0; column < row.size() - 1; column++) {
             String cell = row.get(column);

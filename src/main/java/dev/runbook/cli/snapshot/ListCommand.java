@@ -3,8 +3,8 @@ package dev.runbook.cli.snapshot;
 import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectKey;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.store.StoredKey;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code runbook snapshot ls}. */
+/** The {@code runbook snapshot ls} command, which lists or counts the objects in a snapshot. */
 @Command(
         name = "ls",
         mixinStandardHelpOptions = true,
@@ -40,12 +40,12 @@ final class ListCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             description = "${COMPLETION-CANDIDATES}; default: TABLE. JSON prints a line for each object.")
-    SnapshotFormat form = SnapshotFormat.TABLE;
+    SnapshotFormat format = SnapshotFormat.TABLE;
 
     @Mixin
     OutputOptions output = new OutputOptions();
 
-    /** A count of keys, and the bytes of their names and values. */
+    /** A number of keys and the total size of their names and values, in bytes. */
     private record Sum(long count, long bytes) {
         Sum plus(Sum other) {
             return new Sum(count + other.count, bytes + other.bytes);
@@ -53,21 +53,21 @@ final class ListCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws BadSnapshot, UsageError, IOException {
-        var terminal = Terminal.ofProcess(output.json(form == SnapshotFormat.JSON));
+    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
+        var terminal = Terminal.forCurrentProcess(output.json(format == SnapshotFormat.JSON));
         boolean json = terminal.json();
         SortedMap<String, Sum> sums = new TreeMap<>();
         try (var opened = source.open(terminal)) {
             var view = source.view(opened);
             if (!summary && !json) {
-                terminal.line(row("NAMESPACE", "RESOURCE", "KIND", "REVISION", "BYTES", "ENCODING", "NAME"));
+                terminal.line(formatRow("NAMESPACE", "RESOURCE", "KIND", "REVISION", "BYTES", "ENCODING", "NAME"));
             }
             view.forEach(key -> {
                 var object = ObjectKey.of(key.nameText());
                 if (objects.matches(object)) {
                     sums.merge(object.resource() + "\t" + object.namespace(), new Sum(1, key.size()), Sum::plus);
                     if (!summary) {
-                        show(terminal, json, object, key);
+                        printObject(terminal, json, object, key);
                     }
                 }
             });
@@ -76,7 +76,7 @@ final class ListCommand implements Callable<Integer> {
         return ExitCode.DONE.number();
     }
 
-    private static void show(Terminal terminal, boolean json, ObjectKey object, StoredKey key) {
+    private static void printObject(Terminal terminal, boolean json, ObjectKey object, StoredKey key) {
         var value = StoredObject.of(key.valueBytes());
         if (json) {
             terminal.emit(new SnapshotLine.SnapshotObject(
@@ -92,7 +92,7 @@ final class ListCommand implements Callable<Integer> {
                     key.size(),
                     key.nameText()));
         } else {
-            terminal.line(row(
+            terminal.line(formatRow(
                     object.namespace(),
                     object.resource(),
                     value.kind(),
@@ -103,32 +103,32 @@ final class ListCommand implements Callable<Integer> {
         }
     }
 
-    /** A row with fixed columns, because objects are printed as they are read. */
-    private static String row(String... cells) {
+    /** Formats a row with fixed column widths, because objects are printed as they are read. */
+    private static String formatRow(String... cells) {
         return "%-20s %-32s %-24s %10s %8s %-10s %s".formatted((Object[]) cells).stripTrailing();
     }
 
     private void showTotals(Terminal terminal, boolean json, long revision, SortedMap<String, Sum> sums) {
         var total = sums.values().stream().reduce(new Sum(0, 0), Sum::plus);
         if (summary && json) {
-            sums.forEach((place, sum) -> terminal.emit(line(place, sum)));
+            sums.forEach((group, sum) -> terminal.emit(toSummaryLine(group, sum)));
         } else if (summary) {
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("RESOURCE", "NAMESPACE", "OBJECTS", "BYTES"));
-            sums.forEach((place, sum) -> rows.add(List.of(
-                    place.substring(0, place.indexOf('\t')),
-                    place.substring(place.indexOf('\t') + 1),
+            sums.forEach((group, sum) -> rows.add(List.of(
+                    group.substring(0, group.indexOf('\t')),
+                    group.substring(group.indexOf('\t') + 1),
                     Long.toString(sum.count()),
                     Long.toString(sum.bytes()))));
-            terminal.lines(HumanText.columns(rows));
+            terminal.lines(HumanText.alignColumns(rows));
         }
-        terminal.note(total.count() + " objects, " + Sizes.of(total.bytes()) + ", at revision " + revision);
+        terminal.note(total.count() + " objects, " + Sizes.format(total.bytes()) + ", at revision " + revision);
     }
 
-    private static Line line(String place, Sum sum) {
+    private static Line toSummaryLine(String group, Sum sum) {
         return new SnapshotLine.SnapshotSum(
-                place.substring(0, place.indexOf('\t')),
-                place.substring(place.indexOf('\t') + 1),
+                group.substring(0, group.indexOf('\t')),
+                group.substring(group.indexOf('\t') + 1),
                 sum.count(),
                 sum.bytes());
     }

@@ -4,7 +4,7 @@ import dev.runbook.etcd.objects.ObjectKey;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A filter of the objects of a snapshot. */
+/** The options that filter the objects of a snapshot by kind and namespace. */
 final class ObjectOptions {
     @Option(
             names = "--kind",

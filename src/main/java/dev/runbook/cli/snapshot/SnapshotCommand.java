@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code runbook snapshot}. */
+/** The {@code runbook snapshot} command, which groups the subcommands that read snapshot files. */
 @Command(
         name = "snapshot",
         mixinStandardHelpOptions = true,

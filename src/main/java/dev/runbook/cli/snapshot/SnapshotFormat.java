@@ -2,7 +2,7 @@ package dev.runbook.cli.snapshot;
 
 import java.util.Locale;
 
-/** Output format of a result. */
+/** The output format of a snapshot command. */
 enum SnapshotFormat {
     TABLE,
     JSON;

@@ -2,8 +2,8 @@ package dev.runbook.cli.snapshot;
 
 import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.snapshot.StoreView;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A snapshot file, and the revision of it that a command reads. */
+/** The options that select a snapshot file and the revision to read. */
 final class SnapshotSource {
     @Parameters(index = "0", paramLabel = "FILE", description = SnapshotArgument.DESCRIPTION)
     String file = "";
@@ -24,16 +24,16 @@ final class SnapshotSource {
     @Nullable
     Long at;
 
-    /** As the operator wrote it. */
+    /** Returns the snapshot argument as the operator typed it. */
     String file() {
         return file;
     }
 
-    SnapshotFile open(Terminal terminal) throws BadSnapshot, UsageError, IOException {
+    SnapshotFile open(Terminal terminal) throws InvalidSnapshotException, UsageException, IOException {
         return new SnapshotArgument(file).open(terminal, keys);
     }
 
-    StoreView view(SnapshotFile opened) throws BadSnapshot {
+    StoreView view(SnapshotFile opened) throws InvalidSnapshotException {
         return at == null ? StoreView.latest(opened) : StoreView.at(opened, at);
     }
 }

@@ -4,8 +4,8 @@ import dev.runbook.cli.options.OutputOptions;
 import dev.runbook.cli.options.StoreOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.Terminal;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.Trailer;
 import dev.runbook.etcd.snapshot.HashPrediction;
 import dev.runbook.etcd.snapshot.SnapshotSummary;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code runbook snapshot status}. */
+/** The {@code runbook snapshot status} command, which verifies and describes a snapshot. */
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
@@ -35,7 +35,7 @@ final class StatusCommand implements Callable<Integer> {
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             description = "${COMPLETION-CANDIDATES}; default: TABLE.")
-    SnapshotFormat form = SnapshotFormat.TABLE;
+    SnapshotFormat format = SnapshotFormat.TABLE;
 
     @Option(
             names = "--at",
@@ -55,12 +55,12 @@ final class StatusCommand implements Callable<Integer> {
     OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() throws BadSnapshot, UsageError, IOException {
-        var terminal = Terminal.ofProcess(output.json(form == SnapshotFormat.JSON));
+    public Integer call() throws InvalidSnapshotException, UsageException, IOException {
+        var terminal = Terminal.forCurrentProcess(output.json(format == SnapshotFormat.JSON));
         try (var opened = new SnapshotArgument(file).open(terminal, keys)) {
-            SnapshotSummary summary = skipHashCheck ? opened.summarizeUnhashed() : opened.summarize();
+            SnapshotSummary summary = skipHashCheck ? opened.summarizeWithoutChecksum() : opened.summarize();
             Optional<HashPrediction> hash = at == null ? Optional.empty() : Optional.of(opened.hashKv(at));
-            terminal.emit(StatusView.line(summary, hash));
+            terminal.emit(StatusView.toJsonLine(summary, hash));
             if (!terminal.json()) {
                 terminal.lines(StatusView.lines(summary, hash));
             }

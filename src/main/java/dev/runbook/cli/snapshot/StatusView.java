@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The output of {@code snapshot status}. */
+/** Formats the output of {@code snapshot status}. */
 final class StatusView {
     private StatusView() {}
 
@@ -29,7 +29,8 @@ final class StatusView {
                         + (revisions.lastBump().isPresent()
                                 ? " (etcdutl 3.6; the record of the bump is one)"
                                 : " (etcdutl 3.6)")));
-        rows.add(List.of("total size", Sizes.of(status.totalSize()) + " (" + status.totalSize() + " bytes in use)"));
+        rows.add(
+                List.of("total size", Sizes.format(status.totalSize()) + " (" + status.totalSize() + " bytes in use)"));
         rows.add(List.of(
                 "file",
                 summary.storage().fileSize() + " bytes"
@@ -37,39 +38,39 @@ final class StatusView {
                                 .sha256()
                                 .map(hash256 -> ", SHA-256 " + hash256)
                                 .orElse("")));
-        rows.add(List.of("trailing SHA-256", trailer(summary.storage().trailer())));
-        rows.add(List.of("etcd version", version(summary)));
+        rows.add(List.of("trailing SHA-256", formatTrailer(summary.storage().trailer())));
+        rows.add(List.of("etcd version", formatVersion(summary)));
         rows.add(List.of(
                 "compaction",
-                "scheduled " + HumanText.orNone(revisions.scheduledCompact()) + ", finished "
-                        + HumanText.orNone(revisions.finishedCompact())));
-        rows.add(List.of("last bump", HumanText.orNone(revisions.lastBump())));
+                "scheduled " + HumanText.formatOrDash(revisions.scheduledCompact()) + ", finished "
+                        + HumanText.formatOrDash(revisions.finishedCompact())));
+        rows.add(List.of("last bump", HumanText.formatOrDash(revisions.lastBump())));
         rows.add(List.of("consistent index", Long.toString(summary.progress().consistentIndex())));
-        rows.add(List.of("term", HumanText.orNone(summary.progress().term())));
+        rows.add(List.of("term", HumanText.formatOrDash(summary.progress().term())));
         for (Member member : summary.members()) {
-            rows.add(List.of("member", member(member)));
+            rows.add(List.of("member", formatMember(member)));
         }
         summary.alarms().forEach(alarm -> rows.add(List.of("alarm", alarm.type() + " of member " + alarm.member())));
         hash.ifPresent(at -> rows.add(List.of(
                 "HashKV",
                 at.hash() + " at revision " + at.revision() + ", compacted "
                         + (at.compactRevision() < 0 ? "-" : at.compactRevision()))));
-        return HumanText.columns(rows);
+        return HumanText.alignColumns(rows);
     }
 
-    private static String member(Member member) {
+    private static String formatMember(Member member) {
         return member.id() + " " + (member.name().isEmpty() ? "(never started)" : member.name()) + " "
                 + String.join(",", member.peerUrls()) + (member.learner() ? " learner" : "");
     }
 
-    private static String version(SnapshotSummary summary) {
+    private static String formatVersion(SnapshotSummary summary) {
         return summary.storageVersion()
                 .or(summary::clusterVersion)
                 .map(version -> version + (summary.storageVersion().isPresent() ? " (storage)" : " (cluster)"))
                 .orElse("- (before 3.5)");
     }
 
-    private static String trailer(Trailer trailer) {
+    private static String formatTrailer(Trailer trailer) {
         return switch (trailer) {
             case Trailer.TrailerVerified verified -> "matches";
             case Trailer.NoTrailer none ->
@@ -81,8 +82,8 @@ final class StatusView {
         };
     }
 
-    /** The first four field names are those of etcdctl and etcdutl. */
-    static Line line(SnapshotSummary summary, Optional<HashPrediction> hash) {
+    /** Returns the status as a JSON line. The first four fields have the same names as in etcdctl and etcdutl. */
+    static Line toJsonLine(SnapshotSummary summary, Optional<HashPrediction> hash) {
         var revisions = summary.revisions();
         return new SnapshotLine.SnapshotStatus(
                 summary.status().hash(),

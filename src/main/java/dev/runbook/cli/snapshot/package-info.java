@@ -1,8 +1,9 @@
 /**
- * {@code runbook snapshot}: what a snapshot file holds, and what a restore of it would change.
+ * The {@code runbook snapshot} commands, which show the content of a snapshot and the changes that restoring it would
+ * make.
  *
- * <p>May touch the options, the terminal, the inventory, and the engine. Reads files and queries members; writes only the
- * files that an option names.
+ * <p>May depend on the options, the terminal, the inventory and the engine. Reads files and queries members, and writes
+ * only files named by an option.
  */
 @NullMarked
 package dev.runbook.cli.snapshot;

@@ -5,27 +5,28 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The CI server that runs this job, as its environment variables describe it.
+ * The CI server that runs this job, as described by its environment variables.
  *
- * @param root of the repository; the current folder if no server names one
- * @param annotations of problems, which GitHub Actions shows beside their lines
- * @param stepSummary a file that GitHub Actions shows as a page; earlier steps may have written to it
+ * @param root the repository root, or the current directory if no CI server is detected
+ * @param annotations the formatter for problems that GitHub Actions shows next to source lines
+ * @param stepSummary the file that GitHub Actions shows as the job summary, which earlier steps may already have
+ *     written to
  */
 record CiServer(Path root, Optional<Annotations> annotations, Optional<Path> stepSummary) {
-    static CiServer ofEnvironment() {
-        var here = Path.of("").toAbsolutePath();
-        var root = variable("GITHUB_WORKSPACE")
-                .or(() -> variable("CI_PROJECT_DIR"))
-                .map(folder -> here.resolve(folder).normalize())
-                .orElse(here);
-        boolean github = variable("GITHUB_ACTIONS").isPresent();
+    static CiServer fromEnvironment() {
+        var workingDirectory = Path.of("").toAbsolutePath();
+        var root = readEnvironmentVariable("GITHUB_WORKSPACE")
+                .or(() -> readEnvironmentVariable("CI_PROJECT_DIR"))
+                .map(directory -> workingDirectory.resolve(directory).normalize())
+                .orElse(workingDirectory);
+        boolean github = readEnvironmentVariable("GITHUB_ACTIONS").isPresent();
         return new CiServer(
                 root,
-                github ? Optional.of(new Annotations(root, here)) : Optional.empty(),
-                github ? variable("GITHUB_STEP_SUMMARY").map(Path::of) : Optional.empty());
+                github ? Optional.of(new Annotations(root, workingDirectory)) : Optional.empty(),
+                github ? readEnvironmentVariable("GITHUB_STEP_SUMMARY").map(Path::of) : Optional.empty());
     }
 
-    private static Optional<String> variable(String name) {
+    private static Optional<String> readEnvironmentVariable(String name) {
         return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
     }
 }

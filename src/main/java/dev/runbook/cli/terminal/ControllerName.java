@@ -6,32 +6,36 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The name under which this process, as a controller, locks hosts. */
+/** Provides the name that identifies this controller process in host locks. */
 public final class ControllerName {
-    private static final Path KERNEL = Path.of("/proc/sys/kernel/hostname");
+    private static final Path KERNEL_HOSTNAME_FILE = Path.of("/proc/sys/kernel/hostname");
 
     private ControllerName() {}
 
     public static String owner() {
-        // With the process, because the lock's epoch distinguishes controllers only when no two of them share a name.
+        // Include the process ID, because the lock's epoch distinguishes controllers only if their names are unique.
         return System.getProperty("user.name") + "@" + hostName() + ", process "
                 + ProcessHandle.current().pid();
     }
 
-    /** This machine's name, of which Linux is asked: Java asks DNS for its address too, and a name server may be slow. */
+    /**
+     * Returns the local host name. The name is read from the Linux kernel, because Java's lookup also queries DNS,
+     * which may be slow.
+     */
     public static String hostName() {
         try {
-            return Files.readString(KERNEL).strip();
+            return Files.readString(KERNEL_HOSTNAME_FILE).strip();
         } catch (IOException notLinux) {
-            return resolvedName();
+            return resolveHostName();
         }
     }
 
-    private static String resolvedName() {
+    private static String resolveHostName() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
-            // A machine that cannot resolve its own name still has one to show to the operator who is refused.
+            // If the host cannot resolve its own name, take the name from the exception, so that lock errors can still
+            // show it.
             return String.valueOf(e.getMessage()).split(":", 2)[0];
         }
     }

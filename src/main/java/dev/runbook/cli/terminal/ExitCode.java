@@ -1,22 +1,22 @@
 package dev.runbook.cli.terminal;
 
-/** The exit code of the process; documented in docs/operations.md. */
+/** The exit codes of the process, as documented in docs/operations.md. */
 public enum ExitCode {
-    /** Done, or nothing to change. */
+    /** The command succeeded, or there was nothing to change. */
     DONE(0),
-    /** Failed and rolled back. */
+    /** The run failed and was rolled back. */
     ROLLED_BACK(1),
-    /** The input is invalid; nothing was changed. */
+    /** The input is invalid. Nothing was changed. */
     BAD_INPUT(2),
-    /** Manual intervention required, or a decision of the operator. */
+    /** The run requires manual intervention or a decision by the operator. */
     STUCK(3),
-    /** Interrupted; the run can be resumed or rolled back. */
+    /** The run was interrupted and can be resumed or rolled back. */
     INTERRUPTED(4),
-    /** Hosts unreachable or pre-flight checks failed; nothing was changed. */
+    /** Hosts are unreachable or pre-flight checks failed. Nothing was changed. */
     PREFLIGHT(5),
-    /** {@code plan --detailed-exitcode}: changes are pending. */
+    /** {@code plan --detailed-exitcode} found pending changes. */
     CHANGES(6),
-    /** An internal error before anything was touched (sysexits.h: EX_SOFTWARE). */
+    /** An internal error occurred before anything was changed (EX_SOFTWARE in sysexits.h). */
     INTERNAL(70);
 
     private final int number;

@@ -4,11 +4,11 @@ import dev.runbook.report.line.InvocationLine;
 import dev.runbook.report.line.LineVocabulary;
 import java.nio.file.Path;
 
-/** Writer of an HTML page that was asked for by its file. */
+/** Writes an HTML page to a file named on the command line. */
 public final class HtmlPage {
     private HtmlPage() {}
 
-    public static void write(Terminal terminal, Path file, String page) throws UsageError {
+    public static void write(Terminal terminal, Path file, String page) throws UsageException {
         ReportFile.check(file);
         if (ReportFile.write(terminal, file, page)) {
             terminal.emit(new InvocationLine.Written(file.toString(), LineVocabulary.Content.PAGE));

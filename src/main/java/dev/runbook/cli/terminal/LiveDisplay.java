@@ -1,28 +1,28 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.report.line.ProgressLineMapper;
-import dev.runbook.report.live.HostsWait;
-import dev.runbook.report.live.Live;
-import dev.runbook.report.live.Notice;
+import dev.runbook.report.live.LiveProgress;
+import dev.runbook.report.live.PendingHostsProgress;
+import dev.runbook.report.live.ProgressNotice;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Shows what lasts while it lasts: on a terminal as a block of rows that is redrawn, elsewhere as a line now and then, and for
- * a program as JSON.
+ * Displays the progress of a long operation: as redrawn rows on a terminal, as periodic log lines without a terminal,
+ * or as JSON.
  */
 public final class LiveDisplay implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(250);
 
     private final Terminal terminal;
-    private final Live live;
+    private final LiveProgress live;
     private final Consumer<String> log;
     private final Thread thread;
     private volatile boolean open = true;
 
-    private LiveDisplay(Terminal terminal, Live live, Consumer<String> log) {
+    private LiveDisplay(Terminal terminal, LiveProgress live, Consumer<String> log) {
         this.terminal = terminal;
         this.live = live;
         this.log = log;
@@ -30,24 +30,27 @@ public final class LiveDisplay implements AutoCloseable {
     }
 
     /**
-     * Shows it until the display is closed.
+     * Starts displaying progress until the display is closed.
      *
-     * @param log prints a line where there is no terminal
+     * @param log prints a progress line when there is no terminal
      */
-    public static LiveDisplay start(Terminal terminal, Live live, Consumer<String> log) {
+    public static LiveDisplay start(Terminal terminal, LiveProgress live, Consumer<String> log) {
         var display = new LiveDisplay(terminal, live, log);
-        terminal.show(live::block);
+        terminal.show(live::renderRows);
         display.thread.start();
         return display;
     }
 
-    /** Shows nothing. */
+    /** Returns a display that shows nothing. */
     public static LiveDisplay none(Terminal terminal) {
-        return new LiveDisplay(terminal, new HostsWait(Clock.systemUTC(), List.of()), _ -> {});
+        return new LiveDisplay(terminal, new PendingHostsProgress(Clock.systemUTC(), List.of()), _ -> {});
     }
 
-    /** Shows which of the hosts are waited for; its lines are no result, so they go to standard error. */
-    public static LiveDisplay start(Terminal terminal, HostsWait wait) {
+    /**
+     * Starts displaying the hosts that have not responded yet. These lines are not results, so they go to standard
+     * error.
+     */
+    public static LiveDisplay start(Terminal terminal, PendingHostsProgress wait) {
         return start(terminal, wait, terminal::note);
     }
 
@@ -56,32 +59,32 @@ public final class LiveDisplay implements AutoCloseable {
             try {
                 Thread.sleep(TICK);
             } catch (InterruptedException e) {
-                // It is closed.
+                // The display has been closed.
                 return;
             }
             tick(terminal, live, log);
         }
     }
 
-    /** Shows what has changed or is due. */
-    static void tick(Terminal terminal, Live live, Consumer<String> log) {
+    /** Displays any changes and any notices that are due. */
+    static void tick(Terminal terminal, LiveProgress live, Consumer<String> log) {
         if (terminal.json()) {
-            live.due().forEach(notice -> terminal.emit(ProgressLineMapper.of(notice)));
+            live.pollDueNotices().forEach(notice -> terminal.emit(ProgressLineMapper.of(notice)));
         } else if (terminal.isLive()) {
-            warn(terminal, live.warnings(), terminal::line);
+            printNotices(terminal, live.pollDeadlineWarnings(), terminal::line);
             terminal.redraw();
         } else {
-            var due = live.due();
-            warn(terminal, due, log);
+            var due = live.pollDueNotices();
+            printNotices(terminal, due, log);
             if (!due.isEmpty()) {
-                live.outage().ifPresent(text -> log.accept("        " + text));
+                live.describeOutage().ifPresent(text -> log.accept("        " + text));
             }
         }
     }
 
-    private static void warn(Terminal terminal, List<Notice> notices, Consumer<String> log) {
-        notices.forEach(
-                notice -> log.accept(notice.nearsDeadline() ? terminal.style().yellow(notice.line()) : notice.line()));
+    private static void printNotices(Terminal terminal, List<ProgressNotice> notices, Consumer<String> log) {
+        notices.forEach(notice ->
+                log.accept(notice.nearsDeadline() ? terminal.style().yellow(notice.toLogLine()) : notice.toLogLine()));
     }
 
     @Override
@@ -92,7 +95,7 @@ public final class LiveDisplay implements AutoCloseable {
         }
         thread.interrupt();
         try {
-            // Nothing is drawn after it.
+            // Wait for the thread, so that nothing is drawn after the display is closed.
             thread.join(TICK.multipliedBy(4));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -11,30 +11,30 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** SHA-256 of local files of any size. */
+/** Computes the SHA-256 hash of local files of any size. */
 public final class LocalFileHash {
     private LocalFileHash() {}
 
-    /** Of the files' bytes, one file after the other; empty where one of them is no file, such as a folder. */
-    public static Optional<String> ofFiles(List<Path> files) throws UsageError {
+    /** Returns the hash of the concatenated files, or empty if there are none or any path is not a regular file. */
+    public static Optional<String> hashFiles(List<Path> files) throws UsageException {
         return files.isEmpty() || !files.stream().allMatch(Files::isRegularFile)
                 ? Optional.empty()
                 : Optional.of(sha256(files));
     }
 
-    /** In hex. */
-    public static String sha256(Path file) throws UsageError {
+    /** Returns the SHA-256 hash of a file in hexadecimal. */
+    public static String sha256(Path file) throws UsageException {
         return sha256(List.of(file));
     }
 
-    private static String sha256(List<Path> files) throws UsageError {
+    private static String sha256(List<Path> files) throws UsageException {
         try (var out = new DigestOutputStream(OutputStream.nullOutputStream(), MessageDigest.getInstance("SHA-256"))) {
             for (var file : files) {
                 Files.copy(file, out);
             }
             return HexFormat.of().formatHex(out.getMessageDigest().digest());
         } catch (IOException e) {
-            throw new UsageError("cannot read " + files.getFirst() + ": " + e.getMessage());
+            throw new UsageException("cannot read " + files.getFirst() + ": " + e.getMessage());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java has SHA-256", e);
         }

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Atomic writer of files that only their owner may read: writes to another name, then renames. */
+/** Atomically writes files that only their owner can read, by writing a temporary file and renaming it. */
 public final class PrivateFile {
     private PrivateFile() {}
 
-    public static void write(Path file, String text) throws UsageError {
+    public static void write(Path file, String text) throws UsageException {
         var target = file.toAbsolutePath();
         try {
             var part = Files.createTempFile(
@@ -26,7 +26,7 @@ public final class PrivateFile {
                 Files.deleteIfExists(part);
             }
         } catch (IOException e) {
-            throw new UsageError(file + " cannot be written: " + e);
+            throw new UsageException(file + " cannot be written: " + e);
         }
     }
 }

@@ -3,19 +3,22 @@ package dev.runbook.cli.terminal;
 import dev.runbook.text.Style;
 import java.util.List;
 
-/** The screen of this process's terminal: it follows the terminal's size, and leaves nothing behind. */
+/**
+ * Creates the screen for this process's terminal. The screen tracks the terminal size and is cleared when the process
+ * exits.
+ */
 final class ProcessScreen {
     private ProcessScreen() {}
 
     static Screen of(Style style) {
-        return new Screen(System.out, style, ProcessScreen::follow);
+        return new Screen(System.out, style, ProcessScreen::trackTerminal);
     }
 
-    private static void follow(Screen screen) {
-        screen.resize(TerminalSize.now());
-        SignalHandler.install("WINCH", () -> screen.resize(TerminalSize.now()));
-        // After Ctrl-Z and fg the shell's lines are below the block that was drawn.
-        SignalHandler.install("CONT", screen::forget);
+    private static void trackTerminal(Screen screen) {
+        screen.resize(TerminalSize.current());
+        SignalHandler.install("WINCH", () -> screen.resize(TerminalSize.current()));
+        // After Ctrl-Z and fg, the shell's output appears below the previously drawn block.
+        SignalHandler.install("CONT", screen::forgetDrawnRows);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("display-end").unstarted(() -> screen.show(_ -> List.of())));
     }

@@ -3,15 +3,15 @@ package dev.runbook.cli.terminal;
 import picocli.CommandLine.IVersionProvider;
 
 /**
- * The version of this program, for {@code --version} and for reports. Its launcher passes it as a system property, because it
- * comes from the tag of the commit, which changes no source.
+ * Provides the CLI version for {@code --version} and for reports. The launcher passes the version as a system property,
+ * because it comes from the Git tag and not from the source code.
  */
 public final class ProgramVersion implements IVersionProvider {
     public static String number() {
         return System.getProperty("runbook.version", "0.0.0");
     }
 
-    /** What {@code --version} prints. */
+    /** Returns the line that {@code --version} prints. */
     public static String line() {
         return "runbook " + number() + " (commit " + System.getProperty("runbook.commit", "unknown") + ", Java "
                 + Runtime.version() + ")";

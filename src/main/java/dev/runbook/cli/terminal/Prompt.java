@@ -1,27 +1,27 @@
 package dev.runbook.cli.terminal;
 
 import dev.runbook.execute.Operator;
-import dev.runbook.model.Question;
+import dev.runbook.model.OperatorPrompt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** The operator at the terminal, or {@code --yes} as the answer to every question. */
-public record Prompt(Terminal terminal, boolean yes) implements Operator {
+/** Asks the operator questions on the terminal. With {@code --yes}, every question is confirmed automatically. */
+public record Prompt(Terminal terminal, boolean assumeYes) implements Operator {
     @Override
-    public Future<Boolean> ask(Question question) {
+    public Future<Boolean> ask(OperatorPrompt question) {
         question.text().lines().forEach(line -> terminal.note("? " + line));
-        if (yes) {
+        if (assumeYes) {
             terminal.note("  yes, by --yes");
             return CompletableFuture.completedFuture(true);
         }
         var answer = new CompletableFuture<Boolean>() {
             @Override
             public boolean cancel(boolean interrupts) {
-                terminal.unasked();
+                terminal.endPrompt();
                 return super.cancel(interrupts);
             }
         };
-        // A read from the terminal cannot be cancelled, so it must not keep the process alive.
+        // Use a daemon thread, because a terminal read cannot be cancelled and must not keep the process alive.
         Thread.ofPlatform()
                 .daemon()
                 .name("question")

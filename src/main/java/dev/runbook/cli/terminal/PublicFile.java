@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Atomic writer of files for programs of other users: they read the old text or the new one. */
+/** Atomically writes world-readable files, so that other users' processes read either the old or the new content. */
 public final class PublicFile {
     private PublicFile() {}
 
-    /** Replaces the file. */
-    public static void write(Path file, String text) throws UsageError {
+    /** Replaces the file with the given text. */
+    public static void write(Path file, String text) throws UsageException {
         var target = file.toAbsolutePath();
         try {
             var part = Files.createTempFile(target.getParent(), "." + target.getFileName(), ".part");
@@ -23,8 +23,8 @@ public final class PublicFile {
                 Files.deleteIfExists(part);
             }
         } catch (IOException e) {
-            throw new UsageError(file + " cannot be written (" + e.getClass().getSimpleName()
-                    + "); check its folder and permissions");
+            throw new UsageException(file + " cannot be written ("
+                    + e.getClass().getSimpleName() + "); check its folder and permissions");
         }
     }
 }

@@ -1,34 +1,34 @@
 package dev.runbook.cli.terminal;
 
-import dev.runbook.backup.catalogue.BackupFailure;
-import dev.runbook.etcd.bbolt.BadSnapshot;
-import dev.runbook.node.etcd.NoMember;
-import dev.runbook.seal.SealFailure;
-import dev.runbook.store.StoreFailure;
-import dev.runbook.undelete.UndeleteFailure;
+import dev.runbook.backup.catalogue.BackupException;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.node.etcd.NoSuitableMemberException;
+import dev.runbook.seal.BackupCryptoException;
+import dev.runbook.store.StoreException;
+import dev.runbook.undelete.UndeleteException;
 import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Why a command was not carried out, for failures that the operator can correct.
+ * The reason why a command was not executed, for failures that the operator can correct.
  *
- * @param text one line: what happened, and what to do next
+ * @param text a single line that states what happened and what to do next
  */
 public record Refusal(String text, ExitCode code) {
-    /** Empty for an error of the program. */
+    /** Converts an exception to a refusal. Returns empty for an internal error. */
     public static Optional<Refusal> of(Exception failure) {
         return switch (failure) {
-            case UsageError _, UndeleteFailure _, BadSnapshot _ ->
+            case UsageException _, UndeleteException _, InvalidSnapshotException _ ->
                 Optional.of(new Refusal(String.valueOf(failure.getMessage()), ExitCode.BAD_INPUT));
-            case StoreFailure store ->
-                advised(
+            case StoreException store ->
+                withHint(
                         store,
-                        store.next(),
-                        store.kind() == StoreFailure.Kind.UNREACHABLE ? ExitCode.PREFLIGHT : ExitCode.BAD_INPUT);
-            case SealFailure seal -> advised(seal, seal.next(), ExitCode.BAD_INPUT);
-            case BackupFailure backup -> advised(backup, backup.next(), ExitCode.BAD_INPUT);
-            case NoMember members -> advised(members, members.next(), ExitCode.PREFLIGHT);
-            // What writes backups adds the next step to the message.
+                        store.hint(),
+                        store.kind() == StoreException.Kind.UNREACHABLE ? ExitCode.PREFLIGHT : ExitCode.BAD_INPUT);
+            case BackupCryptoException seal -> withHint(seal, seal.hint(), ExitCode.BAD_INPUT);
+            case BackupException backup -> withHint(backup, backup.hint(), ExitCode.BAD_INPUT);
+            case NoSuitableMemberException members -> withHint(members, members.advice(), ExitCode.PREFLIGHT);
+            // The backup writer has already appended the hint to the message.
             case IOException explained
             when explained.getCause() instanceof Exception cause ->
                 of(cause).map(known -> new Refusal(String.valueOf(explained.getMessage()), known.code()));
@@ -36,7 +36,7 @@ public record Refusal(String text, ExitCode code) {
         };
     }
 
-    private static Optional<Refusal> advised(Exception failure, String next, ExitCode code) {
+    private static Optional<Refusal> withHint(Exception failure, String next, ExitCode code) {
         return Optional.of(new Refusal(failure.getMessage() + "; " + next, code));
     }
 }

@@ -6,16 +6,16 @@ import dev.runbook.execute.RunOutcome;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.model.Problem;
 import dev.runbook.plan.Plan;
-import dev.runbook.prove.Proof;
+import dev.runbook.prove.SimulationResults;
 import dev.runbook.report.FailureText;
 import dev.runbook.report.Findings;
-import dev.runbook.report.junit.FindingsSuites;
+import dev.runbook.report.junit.JunitSuiteBuilder;
 import dev.runbook.report.junit.JunitXml;
 import dev.runbook.report.line.InvocationLine;
 import dev.runbook.report.line.LineVocabulary;
 import dev.runbook.report.markdown.MarkdownSummary;
-import dev.runbook.report.page.Pages;
 import dev.runbook.report.page.PlanPage;
+import dev.runbook.report.page.ReportPages;
 import dev.runbook.report.sarif.RuleLookup;
 import dev.runbook.report.sarif.SarifReport;
 import dev.runbook.text.Style;
@@ -28,7 +28,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Collector of the problems and events of a command, which it writes to the requested report files at the end. */
+/**
+ * Collects the problems and events of a command, and writes them to the requested report files when the command
+ * finishes.
+ */
 public final class ReportCollector {
     private final Terminal terminal;
     private final ReportOptions options;
@@ -36,41 +39,41 @@ public final class ReportCollector {
     private final Clock clock;
     private final String command;
     private final String subject;
-    private final Instant began;
+    private final Instant startedAt;
 
     private final List<Problem> problems = new ArrayList<>();
     private final List<RunEvent> events = new ArrayList<>();
     private Optional<Plan> plan = Optional.empty();
     private Optional<RunOutcome> outcome = Optional.empty();
-    private Optional<Proof> proof = Optional.empty();
+    private Optional<SimulationResults> proof = Optional.empty();
     private Optional<Sarif> sarif = Optional.empty();
     private Optional<PlanPage.Context> context = Optional.empty();
 
-    /** A shipped runbook that resembles the subject, if the subject does not exist. */
+    /** The name of a similar bundled runbook, if the requested runbook does not exist. */
     private Optional<String> suggestedRunbook = Optional.empty();
 
-    /** A file for code scanning, and the source of the rules in it. */
+    /** The SARIF output file for code scanning, and the source of its rule descriptions. */
     private record Sarif(Path file, RuleLookup rules) {}
 
-    /** The work of a command, which results in its exit code. */
+    /** The body of a command, which returns the exit code. */
     @FunctionalInterface
-    public interface Work {
-        ExitCode run() throws UsageError, IOException;
+    public interface CommandBody {
+        ExitCode run() throws UsageException, IOException;
     }
 
     public ReportCollector(Terminal terminal, ReportOptions options, Clock clock, String command, String subject) {
         this.terminal = terminal;
         this.options = options;
-        this.server = CiServer.ofEnvironment();
+        this.server = CiServer.fromEnvironment();
         this.clock = clock;
         this.command = command;
         this.subject = subject;
-        this.began = clock.instant();
+        this.startedAt = clock.instant();
     }
 
-    /** A collector for a command on a runbook. */
+    /** Creates a collector for a command that operates on a runbook. */
     public static ReportCollector of(RunbookOptions options, Clock clock, String command) {
-        var terminal = Terminal.ofProcess(options.output());
+        var terminal = Terminal.forCurrentProcess(options.output());
         options.target().shippedRunbook().ifPresent(file -> {
             terminal.emit(new InvocationLine.ShippedRunbook(file.toString()));
             terminal.line("Using the shipped runbook " + file + ".");
@@ -81,7 +84,7 @@ public final class ReportCollector {
         return collector;
     }
 
-    /** A collector for a command that writes no reports. */
+    /** Creates a collector for a command that writes no reports. */
     public static ReportCollector none(Terminal terminal, Clock clock) {
         return new ReportCollector(terminal, new ReportOptions(), clock, "", "");
     }
@@ -90,40 +93,40 @@ public final class ReportCollector {
         return terminal;
     }
 
-    /** Whether pages are written at the end. */
+    /** Returns whether HTML reports are written when the command finishes. */
     public boolean writesPages() {
         return options.report().isPresent();
     }
 
-    /** Also writes the problems to a file for code scanning. */
-    public void sarif(Path file, RuleLookup rules) {
+    /** Also writes the problems to a SARIF file for code scanning. */
+    public void enableSarif(Path file, RuleLookup rules) {
         sarif = Optional.of(new Sarif(file, rules));
     }
 
-    /** Does the work and writes the report files, also when the command line proves to be wrong. */
-    public ExitCode run(Work work) throws UsageError, IOException {
+    /** Runs the command and writes the report files, even if the command line turns out to be invalid. */
+    public ExitCode run(CommandBody work) throws UsageException, IOException {
         for (var file : List.of(options.junit(), options.summary(), sarif.map(Sarif::file))) {
             if (file.isPresent()) {
                 ReportFile.check(file.get());
             }
         }
         if (options.report().isPresent()) {
-            ReportFile.createFolder(options.report().get());
+            ReportFile.createDirectory(options.report().get());
         }
         try {
             var code = work.run();
-            write();
+            writeReports();
             return code;
-        } catch (UsageError e) {
-            problems.add(Problem.ofCall("bad-call", String.valueOf(e.getMessage()), ""));
-            write();
+        } catch (UsageException e) {
+            problems.add(Problem.onCommandLine("bad-call", String.valueOf(e.getMessage()), ""));
+            writeReports();
             throw e;
         }
     }
 
-    public void problems(List<Problem> found) {
+    public void reportProblems(List<Problem> found) {
         var shown = found.stream().map(this::withSuggestedRunbook).toList();
-        terminal.problems(shown);
+        terminal.printProblems(shown);
         problems.addAll(shown);
     }
 
@@ -131,25 +134,25 @@ public final class ReportCollector {
         return suggestedRunbook.isPresent()
                         && problem.code().equals("file-missing")
                         && problem.summary().startsWith(subject + " ")
-                ? Problem.ofCall(
+                ? Problem.onCommandLine(
                         problem.code(),
                         problem.summary(),
                         problem.next() + ". To use the shipped runbook, give only its name: " + suggestedRunbook.get())
                 : problem;
     }
 
-    public void plan(Plan made) {
-        plan = Optional.of(made);
+    public void recordPlan(Plan newPlan) {
+        plan = Optional.of(newPlan);
     }
 
-    /** What the plan's page shows beside the plan. */
-    public void context(PlanPage.Context known) {
-        context = Optional.of(known);
+    /** Sets the additional information that the plan's HTML page shows. */
+    public void setPlanPageContext(PlanPage.Context pageContext) {
+        context = Optional.of(pageContext);
     }
 
-    public void proof(Proof found) {
+    public void recordProof(SimulationResults found) {
         proof = Optional.of(found);
-        found.causes()
+        found.failuresByCause()
                 .forEach((verdict, count) -> terminal.annotate(
                         "runbook " + command + " " + subject + ": violation in " + count
                                 + (count == 1 ? " scenario" : " scenarios"),
@@ -162,32 +165,32 @@ public final class ReportCollector {
 
     public void finish(RunOutcome result) {
         outcome = Optional.of(result);
-        var lines = new FailureText(Style.PLAIN).outcome(result);
+        var lines = new FailureText(Style.PLAIN).renderOutcome(result);
         if (!lines.isEmpty()) {
             terminal.annotate("runbook " + command + " " + subject, String.join("\n", lines));
         }
     }
 
-    private void write() {
+    private void writeReports() {
         var findings = new Findings(
                 command,
                 subject,
-                began,
-                Duration.between(began, clock.instant()),
+                startedAt,
+                Duration.between(startedAt, clock.instant()),
                 problems,
                 plan,
                 events,
                 outcome,
                 proof);
         options.junit()
-                .ifPresent(file -> written(
+                .ifPresent(file -> writeReport(
                         file,
                         LineVocabulary.Content.JUNIT,
-                        JunitXml.write(FindingsSuites.of(findings), ControllerName.hostName())));
-        sarif.ifPresent(to -> written(
+                        JunitXml.write(JunitSuiteBuilder.build(findings), ControllerName.hostName())));
+        sarif.ifPresent(to -> writeReport(
                 to.file(),
                 LineVocabulary.Content.SARIF,
-                SarifReport.of(
+                SarifReport.render(
                         ProgramVersion.number(),
                         server.root(),
                         Path.of("").toAbsolutePath(),
@@ -195,14 +198,15 @@ public final class ReportCollector {
                         problems,
                         to.rules())));
         options.summary()
-                .ifPresent(file -> written(file, LineVocabulary.Content.SUMMARY, MarkdownSummary.of(findings)));
+                .ifPresent(file -> writeReport(file, LineVocabulary.Content.SUMMARY, MarkdownSummary.render(findings)));
         options.report()
-                .ifPresent(folder -> Pages.of(findings, context)
-                        .forEach((name, page) -> written(folder.resolve(name), LineVocabulary.Content.PAGE, page)));
-        server.stepSummary().ifPresent(file -> ReportFile.append(terminal, file, MarkdownSummary.of(findings)));
+                .ifPresent(directory -> ReportPages.render(findings, context)
+                        .forEach((name, page) ->
+                                writeReport(directory.resolve(name), LineVocabulary.Content.PAGE, page)));
+        server.stepSummary().ifPresent(file -> ReportFile.append(terminal, file, MarkdownSummary.render(findings)));
     }
 
-    private void written(Path file, LineVocabulary.Content content, String text) {
+    private void writeReport(Path file, LineVocabulary.Content content, String text) {
         if (ReportFile.write(terminal, file, text)) {
             terminal.emit(new InvocationLine.Written(file.toString(), content));
         }

@@ -6,54 +6,54 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Report files for a CI server. A check before any change finds out whether a file can be written. If the write then fails,
- * the operator gets a note, and the exit code remains that of the run.
+ * Writes report files for a CI server. Each file is checked for writability before anything is changed. If the write
+ * still fails, the operator is warned, and the run's exit code is unaffected.
  */
 public final class ReportFile {
     private ReportFile() {}
 
-    public static void check(Path file) throws UsageError {
+    public static void check(Path file) throws UsageException {
         var target = file.toAbsolutePath();
-        var folder = target.getParent();
-        if (folder == null || !Files.isDirectory(folder)) {
-            throw new UsageError(file + " cannot be written: there is no folder " + folder);
+        var directory = target.getParent();
+        if (directory == null || !Files.isDirectory(directory)) {
+            throw new UsageException(file + " cannot be written: there is no folder " + directory);
         }
         if (Files.isDirectory(target)) {
-            throw new UsageError(file + " cannot be written: it is a folder");
+            throw new UsageException(file + " cannot be written: it is a folder");
         }
-        if (!Files.isWritable(Files.exists(target) ? target : folder)) {
-            throw new UsageError(file + " cannot be written: permission denied");
+        if (!Files.isWritable(Files.exists(target) ? target : directory)) {
+            throw new UsageException(file + " cannot be written: permission denied");
         }
     }
 
-    static void createFolder(Path folder) throws UsageError {
+    static void createDirectory(Path directory) throws UsageException {
         try {
-            Files.createDirectories(folder);
+            Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new UsageError("the folder " + folder + " cannot be created: " + e);
+            throw new UsageException("the folder " + directory + " cannot be created: " + e);
         }
-        check(folder.resolve("page.html"));
+        check(directory.resolve("page.html"));
     }
 
-    /** Returns whether the file was written. */
+    /** Writes the file and returns whether the write succeeded. */
     static boolean write(Terminal terminal, Path file, String text) {
-        return attempt(terminal, file, () -> Files.writeString(file, text));
+        return tryWrite(terminal, file, () -> Files.writeString(file, text));
     }
 
     static boolean append(Terminal terminal, Path file, String text) {
-        return attempt(
+        return tryWrite(
                 terminal,
                 file,
                 () -> Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
     }
 
-    /** A write to the disk. */
+    /** A file write operation that may fail. */
     @FunctionalInterface
     private interface FileWrite {
         Object write() throws IOException;
     }
 
-    private static boolean attempt(Terminal terminal, Path file, FileWrite operation) {
+    private static boolean tryWrite(Terminal terminal, Path file, FileWrite operation) {
         try {
             operation.write();
             return true;

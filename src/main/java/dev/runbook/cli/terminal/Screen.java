@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * A terminal with a block of rows at its end, which are redrawn in place. All that is printed goes through here, so that
- * lines stay above the block and the two never mix.
+ * A terminal with a block of rows at the bottom that is redrawn in place. All output goes through this class, so that
+ * printed lines stay above the block and never mix with it.
  *
- * <p>The cursor rests below the block. Each change is one write, which hides the cursor at its begin and shows it at its
- * end: whatever ends the process, it is never left hidden.
+ * <p>The cursor stays below the block. Each update is a single write that hides the cursor at the start and shows it at
+ * the end, so the cursor is never left hidden when the process exits.
  */
 final class Screen {
     private static final String ESCAPE = "\u001b[";
@@ -26,39 +26,46 @@ final class Screen {
     private final Style style;
     private IntFunction<List<LiveRow>> block = _ -> List.of();
     private List<LiveRow> drawn = List.of();
-    private TerminalSize drawnOn = new TerminalSize(0, 0);
-    private TerminalSize size = TerminalSize.USUAL;
-    private Consumer<Screen> beginning;
+    private TerminalSize sizeWhenDrawn = new TerminalSize(0, 0);
+    private TerminalSize size = TerminalSize.DEFAULT;
+    private Consumer<Screen> initializer;
     private boolean held;
 
-    /** @param beginning called before the first block is drawn: it sets the size, and follows its changes */
-    Screen(PrintStream out, Style style, Consumer<Screen> beginning) {
+    /**
+     * Creates a screen.
+     *
+     * @param initializer called before the first block is drawn, to set the size and track size changes
+     */
+    Screen(PrintStream out, Style style, Consumer<Screen> initializer) {
         this.out = out;
         this.style = style;
-        this.beginning = beginning;
+        this.initializer = initializer;
     }
 
-    /** The terminal was resized. */
-    synchronized void resize(TerminalSize now) {
-        size = now;
+    /** Redraws the block after the terminal has been resized. */
+    synchronized void resize(TerminalSize newSize) {
+        size = newSize;
         redraw();
     }
 
-    /** Other output was written meanwhile, such as that of a shell while this process was stopped. */
-    synchronized void forget() {
+    /**
+     * Forgets the drawn block after other output has been written, such as by the shell while this process was
+     * suspended.
+     */
+    synchronized void forgetDrawnRows() {
         drawn = List.of();
     }
 
-    /** Draws this block from now on: for a number of rows at most, the rows. */
+    /** Sets the block to draw. The function receives the maximum number of rows and returns the rows. */
     synchronized void show(IntFunction<List<LiveRow>> next) {
-        var first = beginning;
-        beginning = _ -> {};
+        var first = initializer;
+        initializer = _ -> {};
         first.accept(this);
         block = next;
         redraw();
     }
 
-    /** Draws no block until it is released, because the operator types. */
+    /** Hides the block until the screen is released, so that the operator can type. */
     synchronized void hold() {
         held = true;
         redraw();
@@ -68,7 +75,7 @@ final class Screen {
         held = false;
     }
 
-    /** Prints text above the block, on either stream of the terminal; it ends with a line feed. */
+    /** Prints text above the block, on either stream of the terminal. The text must end with a newline. */
     synchronized void print(PrintStream stream, String text) {
         if (drawn.isEmpty()) {
             stream.print(text);
@@ -80,28 +87,28 @@ final class Screen {
         }
         var next = rows();
         if (stream.equals(out)) {
-            write(erasing() + text + drawing(next));
+            write(eraseSequence() + text + renderBlock(next));
         } else {
-            write(erasing());
+            write(eraseSequence());
             stream.print(text);
             stream.flush();
-            write(drawing(next));
+            write(renderBlock(next));
         }
         remember(next);
     }
 
-    /** Draws what has changed. */
+    /** Redraws the rows that have changed. */
     synchronized void redraw() {
         var next = rows();
-        if (next.equals(drawn) && size.equals(drawnOn)) {
+        if (next.equals(drawn) && size.equals(sizeWhenDrawn)) {
             return;
         }
         if (next.isEmpty() && drawn.isEmpty()) {
             remember(next);
             return;
         }
-        boolean inPlace = next.size() == drawn.size() && size.equals(drawnOn);
-        write(inPlace ? changes(next) : erasing() + drawing(next));
+        boolean inPlace = next.size() == drawn.size() && size.equals(sizeWhenDrawn);
+        write(inPlace ? renderChanges(next) : eraseSequence() + renderBlock(next));
         remember(next);
     }
 
@@ -111,50 +118,53 @@ final class Screen {
 
     private void remember(List<LiveRow> rows) {
         drawn = List.copyOf(rows);
-        drawnOn = size;
+        sizeWhenDrawn = size;
     }
 
-    private String changes(List<LiveRow> next) {
+    private String renderChanges(List<LiveRow> next) {
         var text = new StringBuilder();
         for (int row = 0; row < next.size(); row++) {
             if (!next.get(row).equals(drawn.get(row))) {
                 int up = next.size() - row;
-                text.append(ESCAPE).append(up).append("A\r").append(shown(next.get(row)));
+                text.append(ESCAPE).append(up).append("A\r").append(renderRow(next.get(row)));
                 text.append(TO_END_OF_ROW).append(ESCAPE).append(up).append("B\r");
             }
         }
         return text.toString();
     }
 
-    /** To the begin of the block, and all behind it erased. */
-    private String erasing() {
+    /** Returns the escape sequence that moves the cursor to the start of the block and erases everything below. */
+    private String eraseSequence() {
         int rows = 0;
         for (var row : drawn) {
-            rows += rowsNow(row);
+            rows += countWrappedRows(row);
         }
         return rows == 0 ? "" : "\r" + ESCAPE + rows + "A" + TO_END_OF_SCREEN;
     }
 
-    /** Terminals of today wrap what does not fit any more when they become narrower. */
-    private int rowsNow(LiveRow row) {
-        int length = row.shown(columns(drawnOn), Style.PLAIN).length();
-        return size.columns() >= drawnOn.columns() || length == 0
+    /**
+     * Returns the number of terminal rows that a drawn row now occupies. Modern terminals rewrap long lines when the
+     * window becomes narrower.
+     */
+    private int countWrappedRows(LiveRow row) {
+        int length = row.render(usableColumns(sizeWhenDrawn), Style.PLAIN).length();
+        return size.columns() >= sizeWhenDrawn.columns() || length == 0
                 ? 1
                 : (length + size.columns() - 1) / Math.max(1, size.columns());
     }
 
-    private String drawing(List<LiveRow> rows) {
+    private String renderBlock(List<LiveRow> rows) {
         var lines = new ArrayList<String>();
-        rows.forEach(row -> lines.add(shown(row) + TO_END_OF_ROW + "\n"));
+        rows.forEach(row -> lines.add(renderRow(row) + TO_END_OF_ROW + "\n"));
         return String.join("", lines);
     }
 
-    private String shown(LiveRow row) {
-        return row.shown(columns(size), style);
+    private String renderRow(LiveRow row) {
+        return row.render(usableColumns(size), style);
     }
 
-    /** One less: a terminal may wrap at the last one. */
-    private static int columns(TerminalSize size) {
+    /** Returns the width minus one, because some terminals wrap when the last column is written. */
+    private static int usableColumns(TerminalSize size) {
         return Math.max(1, size.columns() - 1);
     }
 

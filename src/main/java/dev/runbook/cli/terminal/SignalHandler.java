@@ -3,32 +3,36 @@ package dev.runbook.cli.terminal;
 import java.lang.reflect.Proxy;
 
 /**
- * A handler of one signal, and the one that it replaced.
+ * An installed signal handler, together with the handler that it replaced.
  *
- * <p>Java handles signals only by sun.misc.Signal of the module jdk.unsupported. The class calls it by reflection, because
- * javac warns of each direct use and warnings fail the build.
+ * <p>Java can handle signals only through sun.misc.Signal in the jdk.unsupported module. This class uses reflection,
+ * because javac warns about every direct use and warnings fail the build.
  */
-record SignalHandler(Object signal, Object before) {
-    /** @param name without SIG */
-    static SignalHandler install(String name, Runnable reaction) {
+record SignalHandler(Object signal, Object previousHandler) {
+    /**
+     * Installs a handler for a signal.
+     *
+     * @param name the signal name without the SIG prefix
+     */
+    static SignalHandler install(String name, Runnable callback) {
         try {
             var signal = Class.forName("sun.misc.Signal")
                     .getConstructor(String.class)
                     .newInstance(name);
-            return new SignalHandler(signal, set(signal, reacting(name, reaction)));
+            return new SignalHandler(signal, setHandler(signal, createHandlerProxy(name, callback)));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this Java cannot handle SIG" + name, e);
         }
     }
 
-    /** What Java calls when the signal comes, once it is set. */
-    static Object reacting(String name, Runnable reaction) {
+    /** Creates a sun.misc.SignalHandler proxy that runs the callback when the signal arrives. */
+    static Object createHandlerProxy(String name, Runnable callback) {
         try {
             return Proxy.newProxyInstance(
-                    SignalHandler.class.getClassLoader(), new Class<?>[] {type()}, (_, method, _) -> {
+                    SignalHandler.class.getClassLoader(), new Class<?>[] {handlerClass()}, (_, method, _) -> {
                         if (method.getName().equals("handle")) {
-                            // The JVM's signal thread must not wait for what the reaction calls.
-                            Thread.ofPlatform().name("signal-" + name).start(reaction);
+                            // Use a new thread, so that the callback cannot block the JVM's signal thread.
+                            Thread.ofPlatform().name("signal-" + name).start(callback);
                         }
                         return null;
                     });
@@ -37,10 +41,13 @@ record SignalHandler(Object signal, Object before) {
         }
     }
 
-    /** Whether the process that started this one had the signal ignored: the JVM keeps to that, as nohup and shells want. */
-    boolean ignored() {
+    /**
+     * Returns whether the parent process set the signal to be ignored. The JVM honors that setting, as nohup and shells
+     * expect.
+     */
+    boolean isIgnored() {
         try {
-            return before.equals(type().getField("SIG_IGN").get(null));
+            return previousHandler.equals(handlerClass().getField("SIG_IGN").get(null));
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this Java does not say which signals are ignored", e);
         }
@@ -48,19 +55,19 @@ record SignalHandler(Object signal, Object before) {
 
     void restore() {
         try {
-            set(signal, before);
+            setHandler(signal, previousHandler);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the previous signal handler cannot be restored", e);
         }
     }
 
-    private static Class<?> type() throws ClassNotFoundException {
+    private static Class<?> handlerClass() throws ClassNotFoundException {
         return Class.forName("sun.misc.SignalHandler");
     }
 
-    private static Object set(Object signal, Object handler) throws ReflectiveOperationException {
+    private static Object setHandler(Object signal, Object handler) throws ReflectiveOperationException {
         return Class.forName("sun.misc.Signal")
-                .getMethod("handle", signal.getClass(), type())
+                .getMethod("handle", signal.getClass(), handlerClass())
                 .invoke(null, signal, handler);
     }
 }

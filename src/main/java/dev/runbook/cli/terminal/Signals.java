@@ -24,14 +24,14 @@ public final class Signals implements AutoCloseable {
             var handler = SignalHandler.install(name, () -> {
                 if (times.incrementAndGet() == 1) {
                     terminal.note(effectOfFirstSignal(phase.get()) + " Send the signal again to stop at once instead.");
-                    interrupt.ask(Request.ROLL_BACK);
+                    interrupt.requestStop(Request.ROLL_BACK);
                 } else {
                     terminal.note("Stopping at once.");
-                    interrupt.ask(Request.STOP_NOW);
+                    interrupt.requestStop(Request.STOP_NOW);
                 }
             });
             signals.handlers.add(handler);
-            if (handler.ignored() && !name.equals("HUP")) {
+            if (handler.isIgnored() && !name.equals("HUP")) {
                 terminal.note("SIG" + name + " has no effect on this run: it was started with that signal ignored, as"
                         + " shells do for the background jobs of a script. To stop the run, send "
                         + (name.equals("INT") ? "SIGTERM" : "SIGINT") + ": kill -"

@@ -4,21 +4,21 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** The time of another clock at the begin, and from then on as it passes: it never jumps. */
+/** A monotonic clock that starts at the current time of another clock and never jumps. */
 public final class SteadyClock extends Clock {
     private final Clock other;
-    private final Instant begin;
+    private final Instant start;
     private final long origin = System.nanoTime();
 
-    /** Begins now. */
+    /** Creates a clock that starts at the other clock's current time. */
     public SteadyClock(Clock other) {
         this.other = other;
-        this.begin = other.instant();
+        this.start = other.instant();
     }
 
     @Override
     public Instant instant() {
-        return begin.plusNanos(System.nanoTime() - origin);
+        return start.plusNanos(System.nanoTime() - origin);
     }
 
     @Override

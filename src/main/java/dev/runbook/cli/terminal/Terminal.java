@@ -23,8 +23,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The output of a command to the operator, or with {@code --json} to a program. Results go to standard output and problems
- * to standard error; for a program standard output holds JSON Lines only, and text for the operator goes to standard error.
+ * The output of a command, either as text for the operator or as JSON with {@code --json}. Results go to standard
+ * output and problems go to standard error. In JSON mode, standard output contains only JSON Lines, and all text goes
+ * to standard error.
  */
 public final class Terminal {
     private final PrintStream out;
@@ -38,7 +39,11 @@ public final class Terminal {
         this(out, err, style, json, annotations, Optional.empty());
     }
 
-    /** @param screen empty where nothing can be redrawn */
+    /**
+     * Creates a terminal with an optional screen.
+     *
+     * @param screen the screen for live output, or empty if the output cannot be redrawn
+     */
     Terminal(
             PrintStream out,
             PrintStream err,
@@ -54,21 +59,24 @@ public final class Terminal {
         this.annotations = annotations;
     }
 
-    /** The terminal of this process; colour only on a terminal, and never when NO_COLOR is set (no-color.org). */
-    public static Terminal ofProcess(OutputOptions options) {
+    /**
+     * Returns the terminal of this process. Color is used only on a terminal, and never when NO_COLOR is set
+     * (no-color.org).
+     */
+    public static Terminal forCurrentProcess(OutputOptions options) {
         boolean colour = !options.noColour() && isTerminal() && System.getenv("NO_COLOR") == null;
         var style = colour ? Style.COLOUR : Style.PLAIN;
-        boolean redraws = isTerminal() && !options.json() && movesCursor(System.getenv("TERM"));
+        boolean redraws = isTerminal() && !options.json() && supportsCursorMovement(System.getenv("TERM"));
         return new Terminal(
                 System.out,
                 System.err,
                 style,
                 options.json(),
-                CiServer.ofEnvironment().annotations(),
+                CiServer.fromEnvironment().annotations(),
                 redraws ? Optional.of(ProcessScreen.of(style)) : Optional.empty());
     }
 
-    private static boolean movesCursor(@Nullable String kind) {
+    private static boolean supportsCursorMovement(@Nullable String kind) {
         return kind != null && !kind.isEmpty() && !kind.equals("dumb");
     }
 
@@ -76,7 +84,10 @@ public final class Terminal {
         return console().isPresent();
     }
 
-    /** The console, if it is a terminal. JDK 25 gives none without a terminal, JDK 22 to 24 gave one that reads nothing. */
+    /**
+     * Returns the console if it is a terminal. Without a terminal, JDK 25 returns null, while JDK 22 to 24 returned a
+     * console that reads nothing.
+     */
     @SuppressWarnings("SystemConsoleNull")
     public static Optional<Console> console() {
         var console = System.console();
@@ -87,17 +98,20 @@ public final class Terminal {
         return style;
     }
 
-    /** Whether a program reads the output. */
+    /** Returns whether the output is JSON. */
     public boolean json() {
         return json;
     }
 
-    /** Whether a block of rows can be redrawn at the end of the output. */
+    /** Returns whether a block of rows can be redrawn at the end of the output. */
     public boolean isLive() {
         return screen.isPresent();
     }
 
-    /** Draws a block below all that is printed; for a number of rows at most, the rows. Does nothing in a pipe. */
+    /**
+     * Draws a block below all printed output. The function receives the maximum number of rows and returns the rows.
+     * Does nothing if the output is a pipe.
+     */
     public void show(IntFunction<List<LiveRow>> block) {
         screen.ifPresent(terminal -> terminal.show(block));
     }
@@ -106,12 +120,12 @@ public final class Terminal {
         screen.ifPresent(Screen::redraw);
     }
 
-    /** The only way to print. */
+    /** Writes text to a stream. All output must go through this method. */
     private void print(PrintStream stream, String text) {
         if (screen.isPresent()) {
             screen.get().print(stream, text);
         } else {
-            // As bytes, because a stream of characters would pass on each line through four buffers.
+            // Write bytes directly, because the character stream would copy each line through four buffers.
             var bytes = text.getBytes(stream.charset());
             stream.write(bytes, 0, bytes.length);
             stream.flush();
@@ -139,7 +153,7 @@ public final class Terminal {
         }
     }
 
-    /** Prints a line of JSON for programs. */
+    /** Prints a JSON line if JSON output is enabled. */
     public void emit(Line line) {
         if (json) {
             printLine(out, LineWriter.write(line));
@@ -147,54 +161,55 @@ public final class Terminal {
     }
 
     /**
-     * Prints a plan for the operator or for programs.
+     * Prints a plan as text or as JSON.
      *
-     * @param effect prints what it costs, above the steps
-     * @param details whether every action is shown with its flags
+     * @param effect prints the plan's impact above the steps
+     * @param details whether to show every action with its flags
      */
-    public void plan(Plan plan, Runnable effect, boolean details) {
+    public void printPlan(Plan plan, Runnable effect, boolean details) {
         emit(PlanLineMapper.of(plan));
         if (!json) {
             line(new PlanText(style).title(plan));
         }
         effect.run();
         if (!json) {
-            lines(details ? new PlanText(style).steps(plan) : new PlanOverview(style).steps(plan));
+            lines(details ? new PlanText(style).renderSteps(plan) : new PlanOverview(style).renderSteps(plan));
             line("");
         }
     }
 
-    /** Prints a result that is a document, the same for the operator and for programs. */
-    public void document(String text) {
+    /** Prints a document to standard output, in both text mode and JSON mode. */
+    public void printDocument(String text) {
         print(out, ControlCharacters.escapeLines(text, Style.PLAIN));
     }
 
-    /** Prints progress to standard error while standard output holds a result. */
+    /** Prints a progress message to standard error, which keeps standard output free for the result. */
     public void note(String text) {
         printLine(err, text);
     }
 
-    public void problems(List<Problem> problems) {
+    public void printProblems(List<Problem> problems) {
         if (json) {
             problems.forEach(problem -> emit(ProblemLineMapper.of(problem)));
         } else if (!problems.isEmpty()) {
             print(err, ControlCharacters.escapeLines(ProblemText.of(problems, style == Style.COLOUR), style));
         }
-        // GitHub's runner also reads commands from standard error, where they disturb no parser.
-        annotations.ifPresent(all -> problems.forEach(problem -> printLine(err, all.of(problem))));
+        // The GitHub runner also reads workflow commands from standard error, where they do not interfere with parsing
+        // the output.
+        annotations.ifPresent(all -> problems.forEach(problem -> printLine(err, all.format(problem))));
     }
 
-    /** Reports an error without a place in a file to the CI server. */
+    /** Reports an error that has no source location to the CI server. */
     public void annotate(String title, String text) {
         if (annotations.isPresent()) {
-            printLine(err, Annotations.error(title, text));
+            printLine(err, Annotations.formatError(title, text));
         }
     }
 
     /**
-     * Asks for confirmation, which is the whole word yes.
+     * Asks for confirmation. Only the full word "yes" confirms.
      *
-     * @return false on any other answer, or without a terminal
+     * @return false for any other answer, or if there is no terminal
      */
     public boolean confirm(String question) {
         var console = console();
@@ -204,12 +219,12 @@ public final class Terminal {
         }
         screen.ifPresent(Screen::hold);
         var answer = console.get().readLine("%s [yes/no] ", ControlCharacters.escapeLine(question, style));
-        unasked();
+        endPrompt();
         return answer != null && answer.strip().equals("yes");
     }
 
-    /** No answer is waited for any more. */
-    void unasked() {
+    /** Resumes live output after a prompt has been answered or cancelled. */
+    void endPrompt() {
         screen.ifPresent(Screen::release);
     }
 }

@@ -7,31 +7,35 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Columns and rows of a terminal. */
+/** The size of a terminal in columns and rows. */
 record TerminalSize(int columns, int rows) {
-    static final TerminalSize USUAL = new TerminalSize(80, 24);
-    private static final long PATIENCE_SECONDS = 2;
+    static final TerminalSize DEFAULT = new TerminalSize(80, 24);
+    private static final long STTY_TIMEOUT_SECONDS = 2;
 
-    /** That of this process's terminal now, else that of COLUMNS and LINES, else 80 times 24. */
-    static TerminalSize now() {
-        return asked().orElseGet(() -> new TerminalSize(
-                positive(System.getenv("COLUMNS")).orElse(USUAL.columns()),
-                positive(System.getenv("LINES")).orElse(USUAL.rows())));
+    /**
+     * Returns the current size of this process's terminal. Falls back to the COLUMNS and LINES variables, and then to
+     * 80 by 24.
+     */
+    static TerminalSize current() {
+        return queryStty()
+                .orElseGet(() -> new TerminalSize(
+                        parsePositive(System.getenv("COLUMNS")).orElse(DEFAULT.columns()),
+                        parsePositive(System.getenv("LINES")).orElse(DEFAULT.rows())));
     }
 
-    private static Optional<TerminalSize> asked() {
+    private static Optional<TerminalSize> queryStty() {
         try {
             var stty = new ProcessBuilder("stty", "size")
                     .redirectInput(new File("/dev/tty"))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            if (!stty.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!stty.waitFor(STTY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 stty.destroyForcibly();
                 return Optional.empty();
             }
             return parse(new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            // Without stty, or without a terminal to ask.
+            // Either stty is not installed or there is no terminal.
             return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -39,15 +43,17 @@ record TerminalSize(int columns, int rows) {
         }
     }
 
-    /** As stty prints it: rows, columns; zeros where the terminal does not know. */
+    /**
+     * Parses the output of {@code stty size}, which is rows followed by columns. Zeros mean that the size is unknown.
+     */
     private static Optional<TerminalSize> parse(String size) {
-        var words = size.strip().split(" ", 2);
-        return positive(words[0])
-                .flatMap(rows ->
-                        positive(words.length < 2 ? "" : words[1]).map(columns -> new TerminalSize(columns, rows)));
+        var fields = size.strip().split(" ", 2);
+        return parsePositive(fields[0])
+                .flatMap(rows -> parsePositive(fields.length < 2 ? "" : fields[1])
+                        .map(columns -> new TerminalSize(columns, rows)));
     }
 
-    private static Optional<Integer> positive(@Nullable String number) {
+    private static Optional<Integer> parsePositive(@Nullable String number) {
         return Optional.ofNullable(number)
                 .filter(digits -> digits.matches("[1-9][0-9]{0,4}"))
                 .map(Integer::valueOf);

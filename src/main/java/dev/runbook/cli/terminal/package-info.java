@@ -1,7 +1,9 @@
 /**
- * The edges of the process: terminal, signals, environment, exit codes, and files that only a command line writes.
+ * The interface between the process and its environment: the terminal, signals, environment variables, exit codes, and
+ * files that only the CLI writes.
  *
- * <p>The only room that prints, asks the operator, or reads the CI server's environment. May touch the options and the engine.
+ * <p>This is the only package that prints, prompts the operator, or reads the CI server's environment. May depend on
+ * the options and the engine.
  */
 @NullMarked
 package dev.runbook.cli.terminal;

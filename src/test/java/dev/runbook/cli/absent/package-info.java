@@ -1,4 +1,4 @@
-/** Restores without hosts that are dead. */
+/** Tests restores that proceed without unreachable hosts. */
 @NullMarked
 package dev.runbook.cli.absent;
 

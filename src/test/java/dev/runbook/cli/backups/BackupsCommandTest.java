@@ -3,9 +3,9 @@ package dev.runbook.cli.backups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.cli.testing.SampleStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Backups of a real cluster in a folder, as an operator and as a monitoring job read them. */
+/**
+ * Tests the backup commands on a directory with backups of a real cluster, as an operator or a monitoring job would use
+ * them.
+ */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class BackupsCommandTest {
     private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private SampleStore store = new SampleStore(Path.of(""), Path.of(""), "");
     private String prod = "";
@@ -37,16 +40,16 @@ class BackupsCommandTest {
 
     @BeforeEach
     void makeStore() throws Exception {
-        store = SampleStore.make(folder);
-        prod = store.folder().toString();
+        store = SampleStore.create(directory);
+        prod = store.directory().toString();
         older = store.add(now.minus(Duration.ofHours(30)), "namespace");
         newer = store.add(now.minus(Duration.ofHours(6)), "namespace-later");
     }
 
     @Test
-    void aJobWatchesTheirAge() throws Exception {
-        var metrics = folder.resolve("runbook.prom");
-        var root = String.valueOf(store.folder().getParent());
+    void statusChecksBackupAgeAndWritesMetrics() throws Exception {
+        var metrics = directory.resolve("runbook.prom");
+        var root = String.valueOf(store.directory().getParent());
         assertThat(run("status", root, "--max-age", "7h", "--metrics", metrics.toString())
                         .expect(ExitCode.DONE)
                         .stdout())
@@ -62,14 +65,14 @@ class BackupsCommandTest {
     }
 
     @Test
-    void aVerifiedBackupIsFetchedAndRead() throws Exception {
+    void fetchesLatestVerifiedBackup() throws Exception {
         run("verify", prod + "/" + older).expect(ExitCode.DONE);
-        var fetched = folder.resolve("out.db");
+        var fetched = directory.resolve("out.db");
         assertThat(run("fetch", prod + "/latest-verified", "-o", fetched.toString())
                         .expect(ExitCode.DONE)
                         .stderr())
                 .contains(newer + " is newer, and not used: it was never verified");
-        assertThat(new Program(folder.resolve("state"))
+        assertThat(new CliRunner(directory.resolve("state"))
                         .run("snapshot", "ls", fetched.toString())
                         .expect(ExitCode.DONE)
                         .stdout())
@@ -79,7 +82,7 @@ class BackupsCommandTest {
     }
 
     @Test
-    void anObjectIsFollowedThroughBackups() {
+    void showsObjectHistoryAcrossBackups() {
         assertThat(run("history", "widgets/shop/w", "-s", prod)
                         .expect(ExitCode.DONE)
                         .stdout())
@@ -93,7 +96,7 @@ class BackupsCommandTest {
     @Test
     void reportsAndIgnoresBackupDatedInTheFuture() throws Exception {
         var future = store.add(now.plus(Duration.ofDays(30)), "namespace");
-        var metrics = folder.resolve("runbook.prom");
+        var metrics = directory.resolve("runbook.prom");
 
         var status = run("status", prod, "--max-age", "1s", "--metrics", metrics.toString());
         var latest = run("show", prod + "/latest");
@@ -111,27 +114,28 @@ class BackupsCommandTest {
     }
 
     @Test
-    void onlyYesDeletes() throws Exception {
+    void pruneDeletesOnlyWithYesOption() throws Exception {
         assertThat(run("prune", prod, "--keep-last", "1").expect(ExitCode.DONE).stdout())
                 .contains("delete  " + older, "keep    " + newer, "would be deleted");
-        assertThat(store.folder()).isDirectoryContaining("glob:**" + older + "*");
+        assertThat(store.directory()).isDirectoryContaining("glob:**" + older + "*");
 
         run("prune", prod, "--keep-last", "1", "--yes").expect(ExitCode.DONE);
-        assertThat(store.folder()).isDirectoryNotContaining("glob:**" + older + "*");
-        assertThat(store.folder()).isDirectoryContaining("glob:**" + newer + "*");
+        assertThat(store.directory()).isDirectoryNotContaining("glob:**" + older + "*");
+        assertThat(store.directory()).isDirectoryContaining("glob:**" + newer + "*");
     }
 
     @Test
-    void whatFailsSaysWhatToDo() throws Exception {
-        var object = store.folder().resolve(newer + ".db.zst.age");
+    void explainsFailuresWithHints() throws Exception {
+        var object = store.directory().resolve(newer + ".db.zst.age");
         var bytes = Files.readAllBytes(object);
         bytes[bytes.length / 2] ^= 1;
         Files.write(object, bytes);
         assertThat(run("verify", prod).expect(ExitCode.BAD_INPUT).stdout()).contains(newer + ": DAMAGED: ");
-        assertThat(run("fetch", prod, "-o", folder.resolve("a.db").toString()).stderr())
+        assertThat(run("fetch", prod, "-o", directory.resolve("a.db").toString())
+                        .stderr())
                 .contains("its last check failed");
 
-        var withoutKey = new Program(folder.resolve("state")).run("backups", "verify", prod + "/" + older);
+        var withoutKey = new CliRunner(directory.resolve("state")).run("backups", "verify", prod + "/" + older);
         assertThat(withoutKey.expect(ExitCode.BAD_INPUT).stderr()).contains("no identity was given");
         assertThat(run("show", prod + "/" + older.replace("-r", "-r9"))
                         .expect(ExitCode.BAD_INPUT)
@@ -139,10 +143,10 @@ class BackupsCommandTest {
                 .contains("holds no backup", "runbook backups list STORE");
     }
 
-    private ProgramResult run(String... arguments) {
-        var words = new ArrayList<>(List.of("backups"));
-        words.addAll(List.of(arguments));
-        return new Program(folder.resolve("state"))
-                .run(folder, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), words);
+    private CliResult run(String... arguments) {
+        var command = new ArrayList<>(List.of("backups"));
+        command.addAll(List.of(arguments));
+        return new CliRunner(directory.resolve("state"))
+                .run(directory, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), command);
     }
 }

@@ -3,9 +3,9 @@ package dev.runbook.cli.backups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.cli.testing.SampleStore;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -24,15 +24,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A real etcd with TLS, backed up without SSH, and its backup on a second site. */
+/** Tests backing up a real etcd member over TLS without SSH, and copying the backup to a second store. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class CreateCommandTest {
-    /** With --auto-tls etcd makes it itself. */
+    /** The certificate that etcd generates when it is started with --auto-tls. */
     private static final String CERTIFICATE = "data/fixtures/client/cert.pem";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private SampleStore store = new SampleStore(Path.of(""), Path.of(""), "");
     private String endpoint = "";
@@ -40,7 +40,7 @@ class CreateCommandTest {
 
     @BeforeEach
     void startEtcd() throws Exception {
-        store = SampleStore.make(folder);
+        store = SampleStore.create(directory);
         endpoint = "https://127.0.0.1:" + freePort();
         var peer = "http://127.0.0.1:" + freePort();
         etcd = Optional.of(new ProcessBuilder(
@@ -53,9 +53,9 @@ class CreateCommandTest {
                         "--listen-peer-urls=" + peer,
                         "--initial-advertise-peer-urls=" + peer,
                         "--initial-cluster=cp1=" + peer)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("etcd.log").toFile())
+                .redirectOutput(directory.resolve("etcd.log").toFile())
                 .start());
         etcdctl("put", "/registry/pods/shop/web", "a");
         etcdctl("put", "/registry/pods/shop/db", "b");
@@ -72,42 +72,42 @@ class CreateCommandTest {
         }
     }
 
-    /** Repeated until etcd serves. */
+    /** Runs etcdctl, and retries until etcd is ready. */
     private void etcdctl(String... arguments) throws Exception {
         var command = new ArrayList<>(List.of("etcdctl", "--cacert=" + CERTIFICATE, "--endpoints=" + endpoint));
         command.addAll(List.of(arguments));
-        var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+        var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         builder.environment().put("ETCDCTL_API", "3");
-        builder.redirectOutput(folder.resolve("etcdctl.log").toFile());
-        var end = Instant.now().plusSeconds(20);
+        builder.redirectOutput(directory.resolve("etcdctl.log").toFile());
+        var deadline = Instant.now().plusSeconds(20);
         while (builder.start().waitFor() != 0) {
             assertThat(Instant.now())
-                    .as(Files.readString(folder.resolve("etcd.log")))
-                    .isBefore(end);
+                    .as(Files.readString(directory.resolve("etcd.log")))
+                    .isBefore(deadline);
         }
     }
 
-    private ProgramResult run(String... arguments) {
-        var words = new ArrayList<>(List.of("backups"));
-        words.addAll(List.of(arguments));
-        return new Program(folder.resolve("state"))
-                .run(folder, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), words);
+    private CliResult run(String... arguments) {
+        var command = new ArrayList<>(List.of("backups"));
+        command.addAll(List.of(arguments));
+        return new CliRunner(directory.resolve("state"))
+                .run(directory, Map.of("RUNBOOK_AGE_IDENTITY", store.identity().toString()), command);
     }
 
-    private ProgramResult create(String endpoints, String... more) {
-        var words = new ArrayList<>(List.of(
+    private CliResult create(String endpoints, String... extraArguments) {
+        var command = new ArrayList<>(List.of(
                 "create",
-                store.folder().toString(),
+                store.directory().toString(),
                 "--endpoint",
                 endpoints,
                 "--cacert",
-                folder.resolve(CERTIFICATE).toString()));
-        words.addAll(List.of(more));
-        return run(words.toArray(String[]::new));
+                directory.resolve(CERTIFICATE).toString()));
+        command.addAll(List.of(extraArguments));
+        return run(command.toArray(String[]::new));
     }
 
     @Test
-    void aBackupIsMadeVerifiedAndCopied() {
+    void createsVerifiesAndCopiesBackup() {
         var closed = "https://127.0.0.1:1";
         var created = create(endpoint + "," + closed, "--encrypt-to", store.recipient(), "--json")
                 .expect(ExitCode.DONE);
@@ -118,17 +118,17 @@ class CreateCommandTest {
                         "{\"resource\":\"pods\",\"objects\":2}",
                         "-r3\"");
         assertThat(created.stderr()).contains("etcd at 127.0.0.1:1 cannot be reached: Connection refused");
-        assertThat(run("verify", store.folder().toString())
+        assertThat(run("verify", store.directory().toString())
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("verified: every page of the snapshot is whole, at revision 3; HashKV is");
 
-        var second = store.folder().resolveSibling("second").toString();
-        assertThat(run("copy", store.folder().toString(), second, "--all-missing")
+        var second = store.directory().resolveSibling("second").toString();
+        assertThat(run("copy", store.directory().toString(), second, "--all-missing")
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("copied to " + second);
-        assertThat(run("copy", store.folder().toString(), second)
+        assertThat(run("copy", store.directory().toString(), second)
                         .expect(ExitCode.DONE)
                         .stdout())
                 .contains("is in " + second + " already");
@@ -139,13 +139,13 @@ class CreateCommandTest {
     }
 
     @Test
-    void whatCannotBeBackedUpSaysWhy() {
+    void explainsWhyBackupCannotBeCreated() {
         assertThat(create(endpoint).expect(ExitCode.BAD_INPUT).stderr())
                 .contains("would not be encrypted", "--encrypt-to", "--allow-unencrypted");
         assertThat(create("https://127.0.0.1:1", "--allow-unencrypted")
                         .expect(ExitCode.PREFLIGHT)
                         .stderr())
                 .contains("no member can be backed up: etcd at 127.0.0.1:1", "check that etcd runs and listens there");
-        assertThat(store.folder()).isEmptyDirectory();
+        assertThat(store.directory()).isEmptyDirectory();
     }
 }

@@ -3,9 +3,9 @@ package dev.runbook.cli.backups;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.cli.testing.SigningKey;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The command line treats everything that comes from a store as untrusted input. */
+/** Tests that the CLI treats all data from a store as untrusted input. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class UntrustedBackupTest {
@@ -27,7 +27,7 @@ class UntrustedBackupTest {
 
     @Test
     void restorePkiVerifiesTheSignatureOfFetchedFiles() throws Exception {
-        var store = SampleStore.make(directory);
+        var store = SampleStore.create(directory);
         var signer = SigningKey.create(directory);
         store.addHostFiles(store.add(Instant.parse("2024-01-01T00:00:00Z"), "namespace"), "cp1", signer);
         var files = directory.resolve("files");
@@ -35,7 +35,7 @@ class UntrustedBackupTest {
         run(
                         "backups",
                         "fetch",
-                        store.folder().toString(),
+                        store.directory().toString(),
                         "--files",
                         files.toString(),
                         "--identity",
@@ -55,14 +55,14 @@ class UntrustedBackupTest {
 
     @Test
     void escapesControlCharactersFromTheStore() throws Exception {
-        var store = SampleStore.make(directory);
+        var store = SampleStore.create(directory);
         var stem = store.add(Instant.parse("2024-01-01T00:00:00Z"), "namespace");
-        var manifest = store.folder().resolve(stem + ".db.json");
+        var manifest = store.directory().resolve(stem + ".db.json");
         Files.writeString(manifest, Files.readString(manifest).replace("root@admin", "one\\u001b[2K\\ntwo"));
 
-        var shown = run("backups", "show", store.folder().toString()).expect(ExitCode.DONE);
+        var shown = run("backups", "show", store.directory().toString()).expect(ExitCode.DONE);
         Files.writeString(manifest, Files.readString(manifest).replace("\"db\"", "\"three\\u001b[2K\""));
-        var refused = run("backups", "show", store.folder().toString());
+        var refused = run("backups", "show", store.directory().toString());
 
         assertThat(shown.stdout()).contains("one\\u001b[2K\\ntwo").doesNotContain("\033");
         assertThat(refused.expect(ExitCode.BAD_INPUT).stderr())
@@ -70,16 +70,16 @@ class UntrustedBackupTest {
                 .doesNotContain("\033");
     }
 
-    private ProgramResult planRestorePki(Path files, String... more) {
-        var inventory = Program.home().resolve("inventory/simulated.yml").toString();
-        var runbook = Program.shipped("restore-pki.yml").toString();
+    private CliResult planRestorePki(Path files, String... extraArguments) {
+        var inventory = CliRunner.home().resolve("inventory/simulated.yml").toString();
+        var runbook = CliRunner.shippedRunbook("restore-pki.yml").toString();
         return run(Stream.concat(
                         Stream.of("plan", runbook, "-i", inventory, "--limit", "cp1", "-e", "from=" + files),
-                        Stream.of(more))
+                        Stream.of(extraArguments))
                 .toArray(String[]::new));
     }
 
-    private ProgramResult run(String... arguments) {
-        return new Program(directory.resolve("state")).run(arguments);
+    private CliResult run(String... arguments) {
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

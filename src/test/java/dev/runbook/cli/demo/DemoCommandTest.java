@@ -3,8 +3,8 @@ package dev.runbook.cli.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the command without the module {@code demo} on the class path, as the packages do. */
+/** Tests the demo command without the {@code demo} module on the class path, as in the release packages. */
 @Tag("slow")
 @ResourceLock(ControlPlanes.NO_FLEET)
 class DemoCommandTest {
@@ -23,7 +23,7 @@ class DemoCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"--install", "--kubernetes"})
     void refusesOptionsThatNeedContainers(String option) {
-        var result = new Program(state).run("demo", option).expect(ExitCode.BAD_INPUT);
+        var result = new CliRunner(state).run("demo", option).expect(ExitCode.BAD_INPUT);
 
         assertThat(result.stderr())
                 .contains(
@@ -33,8 +33,8 @@ class DemoCommandTest {
     }
 
     @Test
-    void saysWhyItUsesSimulatedNodes() {
-        var result = new Program(state).run("demo").expect(ExitCode.DONE);
+    void explainsFallbackToSimulatedNodes() {
+        var result = new CliRunner(state).run("demo").expect(ExitCode.DONE);
 
         assertThat(result.stderr()).contains("Using simulated nodes, because this package does not include");
         assertThat(result.stdout()).contains("The restore did what the plan said");
@@ -43,7 +43,7 @@ class DemoCommandTest {
     @Test
     void refusesToSimulateKubernetes() {
         var result =
-                new Program(state).run("demo", "--simulate", "--kubernetes").expect(ExitCode.BAD_INPUT);
+                new CliRunner(state).run("demo", "--simulate", "--kubernetes").expect(ExitCode.BAD_INPUT);
 
         assertThat(result.stderr()).contains("cannot be combined with --simulate");
     }

@@ -1,4 +1,4 @@
-/** What the launcher's cache is made from. */
+/** Tests of the {@code runbook demo} command. */
 @NullMarked
 package dev.runbook.cli.demo;
 

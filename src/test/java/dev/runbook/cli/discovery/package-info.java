@@ -1,4 +1,4 @@
-/** Inventories that are written from what a cluster says, and the tools of its hosts. */
+/** Tests inventory discovery and the etcd tools on cluster hosts. */
 @NullMarked
 package dev.runbook.cli.discovery;
 

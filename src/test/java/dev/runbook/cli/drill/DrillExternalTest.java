@@ -3,11 +3,11 @@ package dev.runbook.cli.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Login;
 import java.io.IOException;
@@ -19,28 +19,31 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Rehearsals beside members that serve. */
+/** Tests restore drills that run next to live members. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class DrillExternalTest {
-    private static final Path RUNBOOK = Program.shipped("drill.yml");
+    private static final Path RUNBOOK = CliRunner.shippedRunbook("drill.yml");
 
-    /** One that has made the folder, sent the snapshot, restored three members and started two. */
-    private static final int MEMBERS_RUN = 3 + 1 + 1 + 3 + 2;
+    /**
+     * The journal record at which a drill has created its directory, sent the snapshot, restored three members and
+     * started two.
+     */
+    private static final int TWO_MEMBERS_STARTED = 3 + 1 + 1 + 3 + 2;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private static Map<String, String> processes(ControlPlane members) {
-        return members.onEach(
-                node -> node.exec("systemctl show -P MainPID etcd").require("etcd of " + node.name()));
+    private static Map<String, String> etcdPids(ControlPlane members) {
+        return members.mapNodes(
+                node -> node.exec("systemctl show -P MainPID etcd").requireSuccess("etcd of " + node.name()));
     }
 
     @Test
-    void theLiveClusterNoticesNothing() throws IOException {
+    void drillDoesNotAffectLiveCluster() throws IOException {
         var members = ControlPlanes.external(DebianSuite.TRIXIE);
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
         members.fleet().nodes().getFirst().exec("""
             for key in $(seq 20); do
@@ -48,46 +51,46 @@ class DrillExternalTest {
                     --cert=/etc/etcd/pki/healthcheck-client.crt --key=/etc/etcd/pki/healthcheck-client.key \\
                     put "/large/$key"
             done
-            """).require("write 20 MB");
-        var snapshot = members.backUp(program, folder.resolve("backup.db"), Login.OPS);
+            """).requireSuccess("write 20 MB");
+        var snapshot = members.backUp(program, directory.resolve("backup.db"), Login.OPS);
         var before = ControlPlaneState.of(members);
-        var running = processes(members);
+        var running = etcdPids(members);
 
-        try (var writers = Writers.on(members)) {
-            var alone = writers.take(150);
-            var drill = program.run(members.apply(RUNBOOK, Login.OPS, "snapshot=" + snapshot, "--timings"))
+        try (var writers = BackgroundWriters.startOn(members)) {
+            var writesBefore = writers.collectResults(150);
+            var drill = program.run(members.applyArguments(RUNBOOK, Login.OPS, "snapshot=" + snapshot, "--timings"))
                     .expect(ExitCode.DONE);
-            var beside = writers.take(1);
+            var writesDuring = writers.collectResults(1);
 
             System.out.println(drill.stdout().substring(drill.stdout().indexOf("Proven:")));
-            System.out.println("writes before the rehearsal: " + alone);
-            System.out.println("writes while it ran:         " + beside);
-            assertThat(beside)
+            System.out.println("writes before the rehearsal: " + writesBefore);
+            System.out.println("writes while it ran:         " + writesDuring);
+            assertThat(writesDuring)
                     .allSatisfy((_, written) -> assertThat(written.failed()).isEmpty());
             assertThat(drill.stdout())
                     .contains("3 members agree on cluster, leader and HashKV", " keys at ")
                     .containsPattern("etcd\\d: recovered in \\d+\\.\\d s, from the begin of the transfer to the proof");
         }
-        assertThat(Leftovers.on(members)).isEqualTo(members.all(Leftovers.NONE));
-        assertThat(processes(members)).isEqualTo(running);
+        assertThat(DrillLeftovers.findOn(members)).isEqualTo(members.sameForAllNodes(DrillLeftovers.NONE));
+        assertThat(etcdPids(members)).isEqualTo(running);
         before.assertUnchanged(members);
     }
 
     @Test
     @Tag("thorough")
-    void aRehearsalWhoseControllerIsLostIsRolledBack() {
+    void rollsBackDrillAfterControllerIsKilled() {
         var members = ControlPlanes.external(DebianSuite.FORKY);
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
-        var snapshot = members.backUp(program, folder.resolve("backup.db"), Login.ROOT);
+        var snapshot = members.backUp(program, directory.resolve("backup.db"), Login.ROOT);
         var before = ControlPlaneState.of(members);
 
-        var killed =
-                program.killedAfter(MEMBERS_RUN, members.apply(RUNBOOK, Login.ROOT, "snapshot=" + snapshot, "--json"));
-        assertThat(Leftovers.on(members)).isNotEqualTo(members.all(Leftovers.NONE));
-        program.run(members.onRun("rollback", killed.run())).expect(ExitCode.DONE);
+        var killed = program.runAndKillAfter(
+                TWO_MEMBERS_STARTED, members.applyArguments(RUNBOOK, Login.ROOT, "snapshot=" + snapshot, "--json"));
+        assertThat(DrillLeftovers.findOn(members)).isNotEqualTo(members.sameForAllNodes(DrillLeftovers.NONE));
+        program.run(members.argumentsForRun("rollback", killed.runId())).expect(ExitCode.DONE);
 
-        assertThat(Leftovers.on(members)).isEqualTo(members.all(Leftovers.NONE));
+        assertThat(DrillLeftovers.findOn(members)).isEqualTo(members.sameForAllNodes(DrillLeftovers.NONE));
         before.assertUnchanged(members);
     }
 }

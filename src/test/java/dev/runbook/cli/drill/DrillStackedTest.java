@@ -3,10 +3,10 @@ package dev.runbook.cli.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.Login;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -15,26 +15,26 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A rehearsal on a kubeadm node, which has etcd and its tools in an image only. */
+/** Tests a restore drill on a kubeadm node, where etcd and its tools exist only in a container image. */
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class DrillStackedTest {
     @Test
-    void runsInContainersOfEtcdsImage(@TempDir Path folder) {
+    void runsDrillInContainersFromEtcdImage(@TempDir Path directory) {
         var controlPlane = ControlPlanes.stacked();
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         controlPlane.awaitHealthy();
-        var snapshot = controlPlane.backUp(program, folder.resolve("backup.db"), Login.ROOT);
+        var snapshot = controlPlane.backUp(program, directory.resolve("backup.db"), Login.ROOT);
         var before = ControlPlaneState.of(controlPlane);
 
-        var drill = program.run(controlPlane.apply(
-                        Program.shipped("drill.yml"), Login.ROOT, "snapshot=" + snapshot, "--details"))
+        var drill = program.run(controlPlane.applyArguments(
+                        CliRunner.shippedRunbook("drill.yml"), Login.ROOT, "snapshot=" + snapshot, "--details"))
                 .expect(ExitCode.DONE);
 
         assertThat(drill.stdout()).contains("ctr run registry.k8s.io/etcd", "start drill1 at https://", "recovered in");
-        assertThat(Leftovers.on(controlPlane)).isEqualTo(controlPlane.all(Leftovers.NONE));
+        assertThat(DrillLeftovers.findOn(controlPlane)).isEqualTo(controlPlane.sameForAllNodes(DrillLeftovers.NONE));
         before.assertUnchanged(controlPlane);
     }
 }

@@ -1,4 +1,4 @@
-/** Rehearsals of a restore beside real members. */
+/** Tests restore drills that run next to real members. */
 @NullMarked
 package dev.runbook.cli.drill;
 

@@ -2,9 +2,9 @@ package dev.runbook.cli.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.FleetImages;
 import java.io.IOException;
@@ -18,16 +18,19 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Installs each package in a container without Java. The Maven profile {@code dist} runs this after it builds them. */
+/**
+ * Installs each package in a container without Java. The Maven profile {@code dist} runs this test after building the
+ * packages.
+ */
 @Tag("package")
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class PackagesExternalTest {
-    private static final Path PACKAGES = Program.home().resolve("src/target/dist");
+    private static final Path PACKAGES = CliRunner.home().resolve("src/target/dist");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource({
@@ -40,33 +43,32 @@ class PackagesExternalTest {
         members.awaitHealthy();
         var clusters = members.clusterIds().values();
         var fleet = members.fleet().directory();
-        var image = FleetImages.ensureExternal(DebianSuite.TRIXIE, _ -> {});
+        var image = FleetImages.ensureExternalImage(DebianSuite.TRIXIE, _ -> {});
 
-        var ended = SmallArchive.run(
-                folder,
+        var result = StubArchive.run(
+                directory,
                 Map.of(),
                 "docker",
                 "run",
                 "--rm",
-                // The fleet's inventory has published ports.
+                // The fleet's inventory uses ports that are published on the host.
                 "--network=host",
                 "--volume=" + PACKAGES + ":/dist:ro",
                 "--volume=" + fleet + ":" + fleet + ":ro",
                 "--entrypoint=sh",
                 image,
                 "-c",
-                restore(install, fleet));
+                restoreScript(install, fleet));
 
-        assertThat(ended.status()).as(ended.output()).isZero();
-        assertThat(ended.output()).contains("<h1>Succeeded</h1>");
+        assertThat(result.status()).as(result.output()).isZero();
+        assertThat(result.output()).contains("<h1>Succeeded</h1>");
         members.awaitHealthy();
         assertThat(members.clusterIds().values()).doesNotContainAnyElementsOf(clusters);
     }
 
     @Test
-    void containsNoLibraryOfTheTestFleet() throws IOException, InterruptedException {
-        var listing =
-                SmallArchive.run(PACKAGES, Map.of(), "sh", "-c", "tar -tzf *.tar.gz && dpkg-deb --contents *.deb");
+    void packagesContainNoTestFleetLibraries() throws IOException, InterruptedException {
+        var listing = StubArchive.run(PACKAGES, Map.of(), "sh", "-c", "tar -tzf *.tar.gz && dpkg-deb --contents *.deb");
 
         assertThat(listing.status()).as(listing.output()).isZero();
         assertThat(listing.output().lines().filter(line -> line.endsWith(".jar")))
@@ -74,7 +76,7 @@ class PackagesExternalTest {
                 .noneMatch(line -> line.matches(".*/(runbook-fleet|runbook-demo|testcontainers|docker-java).*"));
     }
 
-    private static String restore(String install, Path fleet) {
+    private static String restoreScript(String install, Path fleet) {
         return """
             set -eu
             if command -v java; then exit 1; fi

@@ -2,7 +2,7 @@ package dev.runbook.cli.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.Program;
+import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a copy of {@code ./test} in a directory where scripts replace Maven and the installers. */
+/** Tests a copy of the {@code ./test} script in a directory where Maven and the installers are replaced by stubs. */
 class TestScriptTest {
     private static final String REPORT = "module/target/surefire-reports/TEST-example.LazyTest.xml";
 
@@ -23,7 +23,7 @@ class TestScriptTest {
 
     @BeforeEach
     void createCheckout() throws IOException {
-        write("test", Files.readString(Program.home().resolve("test")));
+        write("test", Files.readString(CliRunner.home().resolve("test")));
         write("src/dist/build-tools.sh", "require_build_tools() { :; }");
         for (var installer : List.of("bin/apt-get", "fleet/setup", "fleet/etcd", "fleet/sshd")) {
             writeScript(installer, ":");
@@ -37,7 +37,7 @@ class TestScriptTest {
     }
 
     @Test
-    void namesTheTestsThatNeedKubernetesWhenItIsUnavailable() throws Exception {
+    void listsSkippedTestsWhenKubernetesIsUnavailable() throws Exception {
         writeScript("fleet/images/get-kubernetes", "echo 'cannot resolve the host' >&2; exit 1");
 
         var smoke = run("");
@@ -97,11 +97,11 @@ class TestScriptTest {
         assertThat(result.output()).startsWith("test: unknown argument: --thorough\nUsage:");
     }
 
-    private SmallArchive.Ended run(String ci, String... arguments) throws IOException, InterruptedException {
+    private StubArchive.ProcessOutput run(String ci, String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("./test"));
         command.addAll(List.of(arguments));
         var environment = Map.of("CI", ci, "PATH", checkout.resolve("bin") + ":" + System.getenv("PATH"));
-        return SmallArchive.run(checkout, environment, command.toArray(String[]::new));
+        return StubArchive.run(checkout, environment, command.toArray(String[]::new));
     }
 
     private static String tag(String name) {

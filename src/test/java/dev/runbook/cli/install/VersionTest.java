@@ -2,7 +2,7 @@ package dev.runbook.cli.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.testing.Program;
+import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,29 +12,31 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The version of packages and of a checkout, which the tags of a repository decide. */
+/** Tests how the version of a package or checkout is derived from the repository's Git tags. */
 class VersionTest {
-    private static final Map<String, String> NO_SETTINGS =
+    private static final Map<String, String> ISOLATED_GIT_ENVIRONMENT =
             Map.of("GIT_CONFIG_GLOBAL", "/dev/null", "GIT_CONFIG_SYSTEM", "/dev/null", "GIT_CEILING_DIRECTORIES", "/");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private void git(String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of("git", "-c", "user.name=x", "-c", "user.email=x@example.com"));
         command.addAll(List.of(arguments));
-        var ended = SmallArchive.run(folder, NO_SETTINGS, command.toArray(String[]::new));
-        assertThat(ended.status()).as(ended.output()).isZero();
+        var result = StubArchive.run(directory, ISOLATED_GIT_ENVIRONMENT, command.toArray(String[]::new));
+        assertThat(result.status()).as(result.output()).isZero();
     }
 
     private String version() throws IOException, InterruptedException {
-        return SmallArchive.run(folder, NO_SETTINGS, "./version").output().strip();
+        return StubArchive.run(directory, ISOLATED_GIT_ENVIRONMENT, "./version")
+                .output()
+                .strip();
     }
 
     @Test
-    void comesFromTheTag() throws IOException, InterruptedException {
-        Files.copy(Program.home().resolve("src/dist/version"), folder.resolve("version"));
-        assertThat(folder.resolve("version").toFile().setExecutable(true)).isTrue();
+    void derivesVersionFromGitTag() throws IOException, InterruptedException {
+        Files.copy(CliRunner.home().resolve("src/dist/version"), directory.resolve("version"));
+        assertThat(directory.resolve("version").toFile().setExecutable(true)).isTrue();
         assertThat(version()).isEqualTo("0.0.0");
 
         git("init", "-q");
@@ -52,7 +54,7 @@ class VersionTest {
         git("tag", "v1.3.0-rc.1");
         assertThat(version()).isEqualTo("1.3.0-rc.1");
 
-        Files.writeString(folder.resolve("version"), "\n", java.nio.file.StandardOpenOption.APPEND);
+        Files.writeString(directory.resolve("version"), "\n", java.nio.file.StandardOpenOption.APPEND);
         assertThat(version()).isEqualTo("1.3.0-rc.1-dirty");
     }
 }

@@ -1,6 +1,4 @@
-/**
- * Tests of the GitHub Action and the Ansible role, with a small archive in place of the program's.
- */
+/** Tests of the GitHub Action and the Ansible role, which use a stub instead of the release archive. */
 @NullMarked
 package dev.runbook.cli.install;
 

@@ -3,7 +3,7 @@ package dev.runbook.cli.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,16 +15,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(20)
 class PasswordCommandTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** Nothing of it stays behind, and what it printed until then is not told. */
+    /** No child process may be left running, and the error must not reveal the command's partial output. */
     @Test
-    void aCommandThatHangsIsEnded() throws Exception {
-        var program = folder.resolve("hangs");
+    void terminatesCommandThatHangs() throws Exception {
+        var program = directory.resolve("hangs");
         Files.writeString(program, "echo s3cret; sleep 300; echo\n");
         var command = new PasswordCommand("--command", "sh " + program + " | cat", Duration.ofMillis(500));
 
-        var error = catchThrowableOfType(UsageError.class, command::run);
+        var error = catchThrowableOfType(UsageException.class, command::run);
 
         assertThat(error).hasMessageContaining("--command did not end within").hasMessageNotContaining("s3cret");
         ProcessHandle.current()

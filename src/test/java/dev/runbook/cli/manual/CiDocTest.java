@@ -3,9 +3,9 @@ package dev.runbook.cli.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.xml.sax.SAXException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The job files of docs/ci.md, executed line by line in a checkout of their own. */
+/** Runs the example CI jobs from docs/ci.md line by line in a temporary checkout. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @SuppressWarnings("NullAway.Init") // set before every test
 @Tag("slow")
@@ -38,15 +38,15 @@ class CiDocTest {
     private Path summary;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void checkOut() throws IOException {
-        checkout = Files.createDirectory(folder.resolve("checkout"));
-        summary = folder.resolve("summary.md");
+        checkout = Files.createDirectory(directory.resolve("checkout"));
+        summary = directory.resolve("summary.md");
         for (var part : List.of("runbooks", "inventory")) {
             Files.createDirectory(checkout.resolve(part));
-            try (Stream<Path> files = Files.list(Program.home().resolve(part))) {
+            try (Stream<Path> files = Files.list(CliRunner.home().resolve(part))) {
                 for (var file : files.toList()) {
                     Files.copy(file, checkout.resolve(part).resolve(file.getFileName()));
                 }
@@ -54,9 +54,9 @@ class CiDocTest {
         }
     }
 
-    /** The lines of the job below a heading. */
-    private static List<List<String>> job(String heading) throws IOException {
-        var page = Files.readString(Program.home().resolve("docs/ci.md"));
+    /** Returns the commands of the job under the given heading. */
+    private static List<List<String>> readJobCommands(String heading) throws IOException {
+        var page = Files.readString(CliRunner.home().resolve("docs/ci.md"));
         var begin = page.indexOf("```yaml", page.indexOf("\n## " + heading));
         var text = page.substring(begin, page.indexOf("```\n", begin + 3));
         return COMMAND.matcher(text)
@@ -65,20 +65,20 @@ class CiDocTest {
                 .toList();
     }
 
-    /** Runs the commands as the server does: in order, in the checkout, and none after one that fails. */
-    private List<ProgramResult> run(List<List<String>> job, Map<String, String> environment) {
-        var program = new Program(folder.resolve("state"));
-        var ended = new ArrayList<ProgramResult>();
+    /** Runs the commands like a CI server: in order, in the checkout directory, stopping at the first failure. */
+    private List<CliResult> run(List<List<String>> job, Map<String, String> environment) {
+        var program = new CliRunner(directory.resolve("state"));
+        var commandResults = new ArrayList<CliResult>();
         for (var command : job) {
-            ended.add(program.run(checkout, environment, command));
-            if (ended.getLast().exitCode() != 0) {
+            commandResults.add(program.run(checkout, environment, command));
+            if (commandResults.getLast().exitCode() != 0) {
                 break;
             }
         }
-        return ended;
+        return commandResults;
     }
 
-    private Map<String, String> github() {
+    private Map<String, String> githubEnvironment() {
         return Map.of(
                 "GITHUB_ACTIONS", "true",
                 "GITHUB_WORKSPACE", checkout.toString(),
@@ -86,15 +86,15 @@ class CiDocTest {
     }
 
     @Test
-    void theGithubJobPassesWithTheShippedRunbooks() throws Exception {
-        var ended = run(job("GitHub Actions"), github());
+    void githubJobPassesWithBundledRunbooks() throws Exception {
+        var commandResults = run(readJobCommands("GitHub Actions"), githubEnvironment());
 
-        assertThat(ended).hasSize(5).allSatisfy(each -> each.expect(ExitCode.DONE));
-        assertThat(ended).allSatisfy(each -> assertThat(each.stderr()).doesNotContain("::error"));
+        assertThat(commandResults).hasSize(5).allSatisfy(each -> each.expect(ExitCode.DONE));
+        assertThat(commandResults).allSatisfy(each -> assertThat(each.stderr()).doesNotContain("::error"));
         for (var name : List.of("validate", "plan", "apply", "prove")) {
             assertJunit(name + ".xml", false);
         }
-        assertThat(sarif().at("/runs/0/results")).isEmpty();
+        assertThat(readAndValidateSarif().at("/runs/0/results")).isEmpty();
         assertThat(Files.readString(summary))
                 .contains("## runbook validate: ", "## runbook plan: ", "## runbook apply: ", "## runbook prove: ")
                 .contains(
@@ -105,43 +105,43 @@ class CiDocTest {
     }
 
     @Test
-    void theGithubJobReportsABrokenRunbook() throws Exception {
+    void githubJobReportsBrokenRunbook() throws Exception {
         var runbook = checkout.resolve("runbooks/restore.yml");
-        // Without this step members are switched while their API servers run.
+        // Without this step, members are switched to the restored data while their API servers are running.
         var text = Files.readString(runbook);
         var stop = Pattern.compile("(?s)  - name: Stop every API server.*?(?=\n  - name: )");
         Files.writeString(runbook, stop.matcher(text).replaceFirst("").replace("inputs.snapshot", "inputs.snapshott"));
-        var unreadable = run(job("GitHub Actions"), github());
+        var unreadable = run(readJobCommands("GitHub Actions"), githubEnvironment());
         assertThat(unreadable).singleElement().satisfies(each -> each.expect(ExitCode.BAD_INPUT));
         assertThat(unreadable.getFirst().stderr())
                 .containsPattern("::error file=runbooks/restore.yml,line=\\d+,col=\\d+");
 
         Files.writeString(runbook, stop.matcher(text).replaceFirst(""));
-        var ended = run(job("GitHub Actions"), github());
+        var commandResults = run(readJobCommands("GitHub Actions"), githubEnvironment());
 
-        assertThat(ended).singleElement().satisfies(each -> each.expect(ExitCode.BAD_INPUT));
-        assertThat(ended.getFirst().stderr())
+        assertThat(commandResults).singleElement().satisfies(each -> each.expect(ExitCode.BAD_INPUT));
+        assertThat(commandResults.getFirst().stderr())
                 .containsPattern("(?m)^::error file=runbooks/restore.yml,line=\\d+,.*title=RB101.*::");
         assertJunit("validate.xml", true);
-        var results = sarif().at("/runs/0/results");
+        var results = readAndValidateSarif().at("/runs/0/results");
         assertThat(results.findValuesAsString("ruleId")).contains("RB101");
         assertThat(Files.readString(summary)).contains("the run**", "`RB101`");
     }
 
     @Test
     @Tag("thorough")
-    void theGitlabJobPassesWithTheShippedRunbooks() throws Exception {
-        var ended = run(job("GitLab"), Map.of("GITLAB_CI", "true"));
+    void gitlabJobPassesWithBundledRunbooks() throws Exception {
+        var commandResults = run(readJobCommands("GitLab"), Map.of("GITLAB_CI", "true"));
 
-        assertThat(ended).hasSize(4).allSatisfy(each -> each.expect(ExitCode.DONE));
-        assertThat(ended).allSatisfy(each -> assertThat(each.stderr()).doesNotContain("::"));
+        assertThat(commandResults).hasSize(4).allSatisfy(each -> each.expect(ExitCode.DONE));
+        assertThat(commandResults).allSatisfy(each -> assertThat(each.stderr()).doesNotContain("::"));
         assertThat(checkout.resolve("runbook.md")).content().contains("**No problem found**");
         assertJunit("prove.xml", false);
     }
 
-    /** A script has no terminal to confirm on, so no run begins; --yes confirms in advance. */
+    /** A script has no terminal for confirmation, so the run does not start unless --yes is given. */
     @Test
-    void aScriptHasToConfirmInAdvance() throws IOException {
+    void requiresYesOptionWithoutTerminal() throws IOException {
         Files.writeString(checkout.resolve("asking.yml"), """
             name: Ask
             hosts: etcd
@@ -150,7 +150,7 @@ class CiDocTest {
               - confirm: Continue?
             """);
         var apply = List.of("apply", "asking.yml", "-i", "simulated");
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         assertThat(program.run(checkout, Map.of(), apply)
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
@@ -176,7 +176,7 @@ class CiDocTest {
     private void assertJunit(String name, boolean failing) throws IOException, SAXException {
         var file = checkout.resolve(name);
         SchemaFactory.newInstance(XMLConstants.W3C_XML_SCHEMA_NS_URI)
-                .newSchema(Program.home()
+                .newSchema(CliRunner.home()
                         .resolve("engine/reports/src/test/resources/report/junit.xsd")
                         .toFile())
                 .newValidator()
@@ -186,8 +186,11 @@ class CiDocTest {
         assertThat(text.contains("<failure ")).as(name).isEqualTo(failing);
     }
 
-    /** Checks what SARIF 2.1.0 requires, and what code scanning requires beyond it. */
-    private JsonNode sarif() throws IOException {
+    /**
+     * Reads the SARIF report and checks the requirements of SARIF 2.1.0 and the additional requirements of code
+     * scanning.
+     */
+    private JsonNode readAndValidateSarif() throws IOException {
         var sarif = JsonMapper.builder().build().readTree(Files.readString(checkout.resolve("runbook.sarif")));
         assertThat(sarif.path("version").asString()).isEqualTo("2.1.0");
         assertThat(sarif.path("$schema").asString()).endsWith("sarif-schema-2.1.0.json");
@@ -203,9 +206,9 @@ class CiDocTest {
             assertThat(rules).contains(result.path("ruleId").asString());
             assertThat(result.path("level").asString()).isIn("error", "warning");
             assertThat(result.at("/message/text").asString()).isNotBlank();
-            var place = result.at("/locations/0/physicalLocation");
-            assertThat(place.at("/artifactLocation/uri").asString()).isEqualTo("runbooks/restore.yml");
-            assertThat(place.at("/region/startLine").asInt()).isPositive();
+            var location = result.at("/locations/0/physicalLocation");
+            assertThat(location.at("/artifactLocation/uri").asString()).isEqualTo("runbooks/restore.yml");
+            assertThat(location.at("/region/startLine").asInt()).isPositive();
         }
         return sarif;
     }

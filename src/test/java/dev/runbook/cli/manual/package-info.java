@@ -1,4 +1,4 @@
-/** Completions and the manual, as a shell and man(1) read them, and the jobs of docs/ci.md. */
+/** Tests of the completion scripts, the man pages, and the example jobs in docs/ci.md. */
 @NullMarked
 package dev.runbook.cli.manual;
 

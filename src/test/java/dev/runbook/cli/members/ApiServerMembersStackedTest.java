@@ -3,11 +3,11 @@ package dev.runbook.cli.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
 import java.io.IOException;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** API servers that list every member, as behind external etcd, under real kubelets. */
+/** Tests API servers that list every etcd member, as they do with external etcd, under real kubelets. */
 @Tag("fleet")
 @Tag("kubernetes")
 @Tag("thorough")
@@ -33,69 +33,73 @@ class ApiServerMembersStackedTest {
     private static final String MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void oneAfterTheOtherStopsUsingAMemberAndUsesItAgain() throws IOException {
+    void removesAndReaddsEtcdServerOnOneApiServerAtATime() throws IOException {
         var members = ControlPlanes.stacked();
         members.awaitHealthy();
         var nodes = members.fleet().nodes();
-        var all = servers(nodes);
-        var fewer = servers(nodes.subList(0, 2));
-        var usual = used(members);
-        use(members, all);
+        var all = formatClientUrls(nodes);
+        var fewer = formatClientUrls(nodes.subList(0, 2));
+        var original = readEtcdServers(members);
+        setEtcdServers(members, all);
         try {
-            change(members, "remove: cp3").expect(ExitCode.DONE);
-            assertThat(used(members)).isEqualTo(members.all(fewer));
+            applyChange(members, "remove: cp3").expect(ExitCode.DONE);
+            assertThat(readEtcdServers(members)).isEqualTo(members.sameForAllNodes(fewer));
             members.awaitHealthy();
 
-            change(members, "add: cp3", "- name: Fail\n    hosts: cp1\n    command: {argv: ['false'], read_only: true}")
+            applyChange(
+                            members,
+                            "add: cp3",
+                            "- name: Fail\n    hosts: cp1\n    command: {argv: ['false'], read_only: true}")
                     .expect(ExitCode.ROLLED_BACK);
-            assertThat(used(members)).isEqualTo(members.all(fewer));
+            assertThat(readEtcdServers(members)).isEqualTo(members.sameForAllNodes(fewer));
             members.awaitHealthy();
 
-            var added = change(members, "add: cp3").expect(ExitCode.DONE);
-            assertThat(used(members)).isEqualTo(members.all(all));
+            var added = applyChange(members, "add: cp3").expect(ExitCode.DONE);
+            assertThat(readEtcdServers(members)).isEqualTo(members.sameForAllNodes(all));
             assertThat(added.stdout()).contains("Done.");
             members.awaitHealthy();
         } finally {
-            nodes.forEach(node -> use(node, usual.getOrDefault(node.name(), "")));
+            nodes.forEach(node -> setEtcdServers(node, original.getOrDefault(node.name(), "")));
             members.awaitSettled();
         }
     }
 
-    private ProgramResult change(ControlPlane members, String change, String... more) throws IOException {
-        var runbook = Files.writeString(folder.resolve("change.yml"), """
-            name: Change the members that API servers use
-            hosts: kube_control_plane
-            steps:
-              - name: Change them
-                update-etcd-servers: {%s}
-                timeout: 5m
-              %s
-            """.formatted(change, String.join("\n  ", more)));
-        return new Program(folder.resolve("state")).run(members.apply(runbook, Login.ROOT, "{}"));
+    private CliResult applyChange(ControlPlane members, String change, String... more) throws IOException {
+        var runbook =
+                Files.writeString(directory.resolve("change.yml"), """
+                    name: Change the members that API servers use
+                    hosts: kube_control_plane
+                    steps:
+                      - name: Change them
+                        update-etcd-servers: {%s}
+                        timeout: 5m
+                      %s
+                    """.formatted(change, String.join("\n  ", more)));
+        return new CliRunner(directory.resolve("state")).run(members.applyArguments(runbook, Login.ROOT, "{}"));
     }
 
-    private static String servers(List<FleetNode> nodes) {
+    private static String formatClientUrls(List<FleetNode> nodes) {
         return nodes.stream().map(node -> "https://" + node.address() + ":2379").collect(Collectors.joining(","));
     }
 
-    private static Map<String, String> used(ControlPlane members) {
+    private static Map<String, String> readEtcdServers(ControlPlane members) {
         return Collections.unmodifiableMap(
-                members.onEach(node -> node.exec("sed -n 's/.*--etcd-servers=//p' " + MANIFEST)
-                        .require("read " + MANIFEST)
+                members.mapNodes(node -> node.exec("sed -n 's/.*--etcd-servers=//p' " + MANIFEST)
+                        .requireSuccess("read " + MANIFEST)
                         .strip()));
     }
 
-    private static void use(ControlPlane members, String servers) {
-        members.fleet().nodes().forEach(node -> use(node, servers));
+    private static void setEtcdServers(ControlPlane members, String servers) {
+        members.fleet().nodes().forEach(node -> setEtcdServers(node, servers));
         members.awaitSettled();
     }
 
-    private static void use(FleetNode node, String servers) {
+    private static void setEtcdServers(FleetNode node, String servers) {
         node.exec("sed 's#--etcd-servers=.*#--etcd-servers=%s#' %2$s >/root/new.yaml && mv /root/new.yaml %2$s"
                         .formatted(servers, MANIFEST))
-                .require("change " + MANIFEST);
+                .requireSuccess("change " + MANIFEST);
     }
 }

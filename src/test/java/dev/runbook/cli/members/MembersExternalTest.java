@@ -3,10 +3,10 @@ package dev.runbook.cli.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.FleetNode;
@@ -19,80 +19,82 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A member comes home, leaves and is added, while a client writes. */
+/** Tests rejoining, removing and adding a member while a client writes. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class MembersExternalTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final ControlPlane members = ControlPlanes.external(DebianSuite.TRIXIE);
 
-    private static String list(ControlPlane members) {
+    private static String listMembers(ControlPlane members) {
         return members.fleet()
                 .etcdctl(members.fleet().nodes().getFirst(), "member", "list")
-                .require("list members");
+                .requireSuccess("list members");
     }
 
-    private static void loseData(FleetNode node) {
+    private static void deleteData(FleetNode node) {
         node.exec("systemctl stop etcd; rm -rf /var/lib/etcd/default; systemctl start etcd; true")
-                .require("lose the data of " + node.name());
+                .requireSuccess("lose the data of " + node.name());
     }
 
-    private void assertAlike() {
+    private void assertMembersConsistent() {
         members.awaitHealthy();
-        assertThat(list(members).lines()).hasSize(3).allMatch(line -> line.contains("started"));
+        assertThat(listMembers(members).lines()).hasSize(3).allMatch(line -> line.contains("started"));
         assertThat(new HashSet<>(members.hashes(members.revision()).values())).hasSize(1);
     }
 
     @Test
-    void aMemberThatLostItsDataComesHome() {
+    void rejoinsMemberThatLostItsData() {
         members.awaitHealthy();
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         var last = members.fleet().nodes().getLast();
         var member = "member=" + last.name();
-        loseData(last);
-        var writes = NumberedWrites.on(members.fleet().nodes().getFirst());
+        deleteData(last);
+        var writes = NumberedKeyWriter.startOn(members.fleet().nodes().getFirst());
 
-        program.run(members.apply(Program.shipped("rejoin.yml"), Login.OPS, member))
+        program.run(members.applyArguments(CliRunner.shippedRunbook("rejoin.yml"), Login.OPS, member))
                 .expect(ExitCode.DONE);
 
         assertThat(writes.stop()).isPositive();
-        assertAlike();
-        // Who serves is refused, and nothing is touched.
-        program.run(members.apply(Program.shipped("rejoin.yml"), Login.OPS, member))
+        assertMembersConsistent();
+        // Rejoining a healthy member is rejected before anything is changed.
+        program.run(members.applyArguments(CliRunner.shippedRunbook("rejoin.yml"), Login.OPS, member))
                 .expect(ExitCode.PREFLIGHT);
     }
 
     @Test
-    void aMemberLeavesFailsToJoinAndIsAdded() {
+    void removesMemberAndAddsItAgainAfterFailedJoin() {
         members.awaitHealthy();
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         var last = members.fleet().nodes().getLast();
         var member = "member=" + last.name();
-        var writes = NumberedWrites.on(members.fleet().nodes().getFirst());
+        var writes = NumberedKeyWriter.startOn(members.fleet().nodes().getFirst());
 
-        program.run(members.apply(Program.shipped("remove-member.yml"), Login.OPS, member))
+        program.run(members.applyArguments(CliRunner.shippedRunbook("remove-member.yml"), Login.OPS, member))
                 .expect(ExitCode.DONE);
-        var two = list(members);
+        var two = listMembers(members);
         assertThat(two.lines()).hasSize(2);
 
-        last.exec("rm -rf /var/lib/etcd/default").require("make it a new host");
+        last.exec("rm -rf /var/lib/etcd/default").requireSuccess("make it a new host");
         last.exec("mkdir -p /run/systemd/system/etcd.service.d; printf '[Service]\\nExecStartPre=/bin/false\\n'"
                         + " >/run/systemd/system/etcd.service.d/broken.conf; systemctl daemon-reload")
-                .require("keep etcd from starting");
-        var impatient =
-                RunbookText.shipped("add-member.yml").timeout("Start it", "15s").writeTo(folder);
-        program.run(members.apply(impatient, Login.OPS, member)).expect(ExitCode.ROLLED_BACK);
-        assertThat(list(members)).isEqualTo(two);
+                .requireSuccess("keep etcd from starting");
+        var shortTimeoutRunbook = RunbookText.shipped("add-member.yml")
+                .withTimeout("Start it", "15s")
+                .writeTo(directory);
+        program.run(members.applyArguments(shortTimeoutRunbook, Login.OPS, member))
+                .expect(ExitCode.ROLLED_BACK);
+        assertThat(listMembers(members)).isEqualTo(two);
 
         last.exec("rm /run/systemd/system/etcd.service.d/broken.conf; systemctl daemon-reload")
-                .require("let etcd start");
-        program.run(members.apply(Program.shipped("add-member.yml"), Login.OPS, member))
+                .requireSuccess("let etcd start");
+        program.run(members.applyArguments(CliRunner.shippedRunbook("add-member.yml"), Login.OPS, member))
                 .expect(ExitCode.DONE);
 
         assertThat(writes.stop()).isPositive();
-        assertAlike();
+        assertMembersConsistent();
     }
 }

@@ -3,10 +3,10 @@ package dev.runbook.cli.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Login;
 import dev.runbook.fleet.Polling;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class ReplacementExternalTest {
-    /** No member listens here. */
+    /** A peer URL on which no member listens. */
     private static final String LOST_PEER_URL = "https://127.0.0.9:2390";
 
     private final ControlPlane members = ControlPlanes.external(DebianSuite.TRIXIE);
@@ -38,19 +38,19 @@ class ReplacementExternalTest {
     @Test
     void replacesALostMemberWithAnEmptyHost() {
         members.awaitHealthy();
-        var key = members.writeNew("before");
+        var key = members.writeUniqueObject("before");
         var fleet = members.fleet();
         var replacement = fleet.nodes().getLast();
         // Turn the last member into an empty host, and register a member that never responds in its place.
         var oldId = findMemberId(replacement.name());
-        replacement.exec("systemctl stop etcd && rm -rf /var/lib/etcd/default").require("erase the member");
+        replacement.exec("systemctl stop etcd && rm -rf /var/lib/etcd/default").requireSuccess("erase the member");
         changeMembers("member", "remove", oldId);
         changeMembers("member", "add", "lost", "--peer-urls=" + LOST_PEER_URL);
         var lostId = findMemberId(LOST_PEER_URL);
 
-        new Program(directory.resolve("state"))
-                .run(members.apply(
-                        Program.shipped("replace-member.yml"),
+        new CliRunner(directory.resolve("state"))
+                .run(members.applyArguments(
+                        CliRunner.shippedRunbook("replace-member.yml"),
                         Login.OPS,
                         "gone=" + lostId,
                         "-e",
@@ -62,7 +62,7 @@ class ReplacementExternalTest {
                 .hasSize(3)
                 .allMatch(line -> line.contains(", started, ") && line.endsWith(", false"))
                 .noneMatch(line -> line.startsWith(lostId + ","));
-        assertThat(members.have(key)).isEqualTo(members.all(true));
+        assertThat(members.objectPresence(key)).isEqualTo(members.sameForAllNodes(true));
         assertThat(new HashSet<>(members.hashes(members.revision()).values())).hasSize(1);
     }
 
@@ -71,20 +71,24 @@ class ReplacementExternalTest {
         members.awaitHealthy();
         var tool = Files.writeString(directory.resolve("etcdutl"), "#!/bin/sh\necho sent\n");
         try {
-            new Program(directory.resolve("state"))
-                    .run(members.apply(Program.shipped("etcd-tools.yml"), Login.OPS, "program=" + tool))
+            new CliRunner(directory.resolve("state"))
+                    .run(members.applyArguments(
+                            CliRunner.shippedRunbook("etcd-tools.yml"), Login.OPS, "program=" + tool))
                     .expect(ExitCode.DONE);
 
-            assertThat(members.onEach(
+            assertThat(members.mapNodes(
                             node -> node.exec("/usr/local/bin/etcdutl; stat -c '%U %a' /usr/local/bin/etcdutl")
-                                    .require("run the tool")))
-                    .isEqualTo(members.all("sent\nroot 755\n"));
+                                    .requireSuccess("run the tool")))
+                    .isEqualTo(members.sameForAllNodes("sent\nroot 755\n"));
         } finally {
-            members.onEach(node -> node.exec("rm -f /usr/local/bin/etcdutl").require("remove the tool"));
+            members.mapNodes(node -> node.exec("rm -f /usr/local/bin/etcdutl").requireSuccess("remove the tool"));
         }
     }
 
-    /** Retries, because etcd rejects membership changes during an election and shortly after one. */
+    /**
+     * Runs an etcdctl membership command with retries, because etcd rejects membership changes during and shortly after
+     * an election.
+     */
     private void changeMembers(String... arguments) {
         var fleet = members.fleet();
         Polling.until("etcdctl " + String.join(" ", arguments), Duration.ofMinutes(1), () -> {
@@ -104,7 +108,7 @@ class ReplacementExternalTest {
     private List<String> listMembers() {
         var fleet = members.fleet();
         return fleet.etcdctl(fleet.nodes().getFirst(), "member", "list")
-                .require("list the members")
+                .requireSuccess("list the members")
                 .lines()
                 .toList();
     }

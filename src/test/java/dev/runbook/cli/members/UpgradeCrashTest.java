@@ -3,10 +3,10 @@ package dev.runbook.cli.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.CrashPoint;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.Login;
@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An upgrade by a MINOR whose controller is killed, at 20 records: every member has the new release at the end, or none. */
+/**
+ * Kills the controller at 20 journal records during a minor version upgrade. Afterwards, either all members or none
+ * must run the new version.
+ */
 @Tag("fleet")
 @Tag("thorough")
 @ExtendWith(FleetGuard.class)
@@ -27,55 +30,56 @@ class UpgradeCrashTest {
     private static final int POINTS = 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void allMembersHaveOneRelease() throws IOException {
-        var programs = EtcdPrograms.of(DebianSuite.TRIXIE, folder);
-        var members = new ControlPlane(Fleet.external(DebianSuite.BOOKWORM, 3), "restore-external.yml");
+    void leavesAllMembersOnSameVersionAfterControllerCrash() throws IOException {
+        var binaries = EtcdTestBinaries.extract(DebianSuite.TRIXIE, directory);
+        var members = new ControlPlane(Fleet.startExternal(DebianSuite.BOOKWORM, 3), "restore-external.yml");
         try (var _ = members.fleet()) {
-            members.onEach(node -> node.exec("mkdir /root/old; cp /usr/bin/etcd /usr/bin/etcdctl /root/old/")
-                    .require("keep the old release"));
-            var upgrade = members.apply(
-                    Program.shipped("upgrade-etcd.yml"),
+            members.mapNodes(node -> node.exec("mkdir /root/old; cp /usr/bin/etcd /usr/bin/etcdctl /root/old/")
+                    .requireSuccess("keep the old release"));
+            var upgrade = members.applyArguments(
+                    CliRunner.shippedRunbook("upgrade-etcd.yml"),
                     Login.ROOT,
                     "version=" + DebianSuite.TRIXIE.etcdVersion(),
                     "-e",
-                    "programs=" + programs,
+                    "programs=" + binaries,
                     "--json");
-            var whole = new Program(folder.resolve("whole")).run(upgrade).expect(ExitCode.DONE);
-            var points = CrashPoint.of(whole.stdout()).stream()
+            var uninterrupted =
+                    new CliRunner(directory.resolve("whole")).run(upgrade).expect(ExitCode.DONE);
+            var points = CrashPoint.parseAll(uninterrupted.stdout()).stream()
                     .filter(CrashPoint::isAfterPlan)
                     .toList();
             var sample = CrashPoint.sample(points, POINTS);
             for (int number = 0; number < sample.size(); number++) {
-                anew(members);
+                recreateCluster(members);
                 var point = sample.get(number);
-                var program = new Program(folder.resolve("point-" + number));
-                var run = program.killedAfter(point.number(), upgrade).run();
-                boolean back = number % 2 == 1 && !point.isAfterCommit(points);
-                var ended = program.run(members.onRun(back ? "rollback" : "resume", run));
-                if (back && ended.exitCode() == ExitCode.INTERRUPTED.number()) {
-                    assertThat(ended.stdout()).contains("It cannot be rolled back", "etcd 3.4 can no longer start");
-                    ended = program.run(members.onRun("resume", run));
-                    back = false;
+                var program = new CliRunner(directory.resolve("point-" + number));
+                var run = program.runAndKillAfter(point.number(), upgrade).runId();
+                boolean rollBack = number % 2 == 1 && !point.isAfterCommit(points);
+                var result = program.run(members.argumentsForRun(rollBack ? "rollback" : "resume", run));
+                if (rollBack && result.exitCode() == ExitCode.INTERRUPTED.number()) {
+                    assertThat(result.stdout()).contains("It cannot be rolled back", "etcd 3.4 can no longer start");
+                    result = program.run(members.argumentsForRun("resume", run));
+                    rollBack = false;
                 }
-                ended.expect(ExitCode.DONE);
-                System.out.println((back ? "rolled back" : "resumed") + " after " + point);
-                assertThat(Set.copyOf(EtcdPrograms.versions(members).values()))
+                result.expect(ExitCode.DONE);
+                System.out.println((rollBack ? "rolled back" : "resumed") + " after " + point);
+                assertThat(Set.copyOf(EtcdTestBinaries.readVersions(members).values()))
                         .as("after %s", point)
-                        .isEqualTo(Set.of((back ? DebianSuite.BOOKWORM : DebianSuite.TRIXIE).etcdVersion()));
+                        .isEqualTo(Set.of((rollBack ? DebianSuite.BOOKWORM : DebianSuite.TRIXIE).etcdVersion()));
                 members.awaitHealthy();
             }
         }
     }
 
-    /** A new cluster with the old release. */
-    private static void anew(ControlPlane members) {
+    /** Recreates the cluster with the old etcd version. */
+    private static void recreateCluster(ControlPlane members) {
         for (var command : List.of(
                 "systemctl stop etcd; rm -rf /var/lib/etcd/default /usr/bin/.runbook-*; cp /root/old/* /usr/bin/",
                 "systemctl start --no-block etcd")) {
-            members.onEach(node -> node.exec(command).require(command));
+            members.mapNodes(node -> node.exec(command).requireSuccess(command));
         }
         members.awaitHealthy();
     }

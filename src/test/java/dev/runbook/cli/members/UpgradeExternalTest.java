@@ -3,9 +3,9 @@ package dev.runbook.cli.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.Login;
@@ -16,28 +16,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster is upgraded by a MINOR while a client writes, at first in vain; then to a later patch release, and back. */
+/**
+ * Upgrades a cluster by one minor version while a client writes, with a failed first attempt. Then upgrades to a later
+ * patch version and reverts that upgrade.
+ */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 class UpgradeExternalTest {
-    private static final Path RUNBOOK = Program.shipped("upgrade-etcd.yml");
+    private static final Path RUNBOOK = CliRunner.shippedRunbook("upgrade-etcd.yml");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyMemberRunsTheNewReleaseOrTheOldOne() throws IOException {
-        var programs = EtcdPrograms.of(DebianSuite.TRIXIE, folder);
-        var members = new ControlPlane(Fleet.external(DebianSuite.BOOKWORM, 3), "restore-external.yml");
+    void keepsAllMembersOnSameVersionThroughUpgradeAndRevert() throws IOException {
+        var binaries = EtcdTestBinaries.extract(DebianSuite.TRIXIE, directory);
+        var members = new ControlPlane(Fleet.startExternal(DebianSuite.BOOKWORM, 3), "restore-external.yml");
         try (var fleet = members.fleet()) {
             members.awaitHealthy();
-            var program = new Program(folder.resolve("state"));
+            var program = new CliRunner(directory.resolve("state"));
             var nodes = fleet.nodes();
-            var writes = NumberedWrites.on(nodes.getFirst(), nodes.get(1), nodes.getLast());
-            var upgrade = members.apply(
-                    RUNBOOK, Login.OPS, "version=" + DebianSuite.TRIXIE.etcdVersion(), "-e", "programs=" + programs);
+            var writes = NumberedKeyWriter.startOn(nodes.getFirst(), nodes.get(1), nodes.getLast());
+            var upgrade = members.applyArguments(
+                    RUNBOOK, Login.OPS, "version=" + DebianSuite.TRIXIE.etcdVersion(), "-e", "programs=" + binaries);
 
-            // The last one does not start with it.
+            // Make the last member fail to start with the new version.
             nodes.getLast()
                     .exec("""
                         mkdir -p /run/systemd/system/etcd.service.d
@@ -47,32 +50,35 @@ class UpgradeExternalTest {
                         END
                         systemctl daemon-reload
                         """.formatted(DebianSuite.TRIXIE.etcdVersion()))
-                    .require("refuse the new release");
+                    .requireSuccess("refuse the new release");
             program.run(upgrade).expect(ExitCode.ROLLED_BACK);
-            assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.BOOKWORM.etcdVersion()));
+            assertThat(EtcdTestBinaries.readVersions(members))
+                    .isEqualTo(members.sameForAllNodes(DebianSuite.BOOKWORM.etcdVersion()));
 
             nodes.getLast()
                     .exec("rm /run/systemd/system/etcd.service.d/refuses.conf; systemctl daemon-reload")
-                    .require("accept the new release");
+                    .requireSuccess("accept the new release");
             var done = program.run(upgrade).expect(ExitCode.DONE);
 
-            assertThat(program.run(members.onRun("revert", done.run()))
+            assertThat(program.run(members.argumentsForRun("revert", done.runId()))
                             .expect(ExitCode.PREFLIGHT)
                             .stderr())
-                    .contains("[no-downgrade]", "-e version=3.4.23 -e retained_by=" + done.run());
+                    .contains("[no-downgrade]", "-e version=3.4.23 -e retained_by=" + done.runId());
 
-            var patched = program.run(members.apply(
+            var patched = program.run(members.applyArguments(
                             RUNBOOK,
                             Login.OPS,
                             "version=" + DebianSuite.FORKY.etcdVersion(),
                             "-e",
-                            "programs=" + EtcdPrograms.of(DebianSuite.FORKY, folder)))
+                            "programs=" + EtcdTestBinaries.extract(DebianSuite.FORKY, directory)))
                     .expect(ExitCode.DONE);
-            assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.FORKY.etcdVersion()));
-            program.run(members.onRun("revert", patched.run())).expect(ExitCode.DONE);
+            assertThat(EtcdTestBinaries.readVersions(members))
+                    .isEqualTo(members.sameForAllNodes(DebianSuite.FORKY.etcdVersion()));
+            program.run(members.argumentsForRun("revert", patched.runId())).expect(ExitCode.DONE);
             assertThat(writes.stop()).isPositive();
             System.out.println("longest pause of writes: " + writes.longestPause() + " s");
-            assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.TRIXIE.etcdVersion()));
+            assertThat(EtcdTestBinaries.readVersions(members))
+                    .isEqualTo(members.sameForAllNodes(DebianSuite.TRIXIE.etcdVersion()));
             assertThat(done.stdout()).contains("runs etcd 3.5.16 in a cluster of version 3.5");
             assertThat(program.run(upgrade).expect(ExitCode.DONE).stdout()).contains("the member runs 3.5.16 already");
         }

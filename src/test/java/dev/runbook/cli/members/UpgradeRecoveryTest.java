@@ -3,9 +3,9 @@ package dev.runbook.cli.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.FleetNode;
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades of real members that are interrupted, incomplete, or blocked by their data. */
+/** Tests upgrades of real members that are interrupted, incomplete, or blocked by the members' data. */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 class UpgradeRecoveryTest {
-    private static final Path UPGRADE = Program.shipped("upgrade-etcd.yml");
+    private static final Path UPGRADE = CliRunner.shippedRunbook("upgrade-etcd.yml");
 
     @TempDir
     private Path directory;
@@ -30,7 +30,7 @@ class UpgradeRecoveryTest {
     @Test
     @Tag("thorough")
     void finishesUpgradeAfterClusterVersionHasRisen() throws IOException {
-        var binaries = "programs=" + EtcdPrograms.of(DebianSuite.TRIXIE, directory);
+        var binaries = "programs=" + EtcdTestBinaries.extract(DebianSuite.TRIXIE, directory);
         var version = "version=" + DebianSuite.TRIXIE.etcdVersion();
         // The leader raises the cluster version within 5 s, so the run fails afterwards.
         var failsBeforeCommit = Files.writeString(
@@ -39,18 +39,18 @@ class UpgradeRecoveryTest {
                         .replace(
                                 "  - name: Commit\n",
                                 "  - wait-for: {path: /root/proceed}\n    timeout: 8s\n  - name: Commit\n"));
-        var members = new ControlPlane(Fleet.external(DebianSuite.BOOKWORM, 3), "restore-external.yml");
+        var members = new ControlPlane(Fleet.startExternal(DebianSuite.BOOKWORM, 3), "restore-external.yml");
         try (var fleet = members.fleet()) {
             members.awaitHealthy();
-            var program = new Program(directory.resolve("state"));
+            var program = new CliRunner(directory.resolve("state"));
             var last = fleet.nodes().getLast();
-            last.exec("cp /usr/bin/etcd /root/etcd-3.4").require("keep the old binary");
-            var run = program.run(members.apply(failsBeforeCommit, Login.ROOT, version, "-e", binaries))
+            last.exec("cp /usr/bin/etcd /root/etcd-3.4").requireSuccess("keep the old binary");
+            var run = program.run(members.applyArguments(failsBeforeCommit, Login.ROOT, version, "-e", binaries))
                     .expect(ExitCode.INTERRUPTED)
-                    .run();
+                    .runId();
 
-            last.exec("systemctl stop etcd").require("stop the member");
-            assertThat(program.run(members.onRun("rollback", run))
+            last.exec("systemctl stop etcd").requireSuccess("stop the member");
+            assertThat(program.run(members.argumentsForRun("rollback", run))
                             .expect(ExitCode.INTERRUPTED)
                             .stdout())
                     .contains("the cluster version is already 3.5", "before you resume: " + last.name());
@@ -58,18 +58,22 @@ class UpgradeRecoveryTest {
             last.kill();
             last.start();
             members.awaitHealthy();
-            members.onEach(node -> node.exec("touch /root/proceed").require("let the run continue"));
-            program.run(members.onRun("resume", run)).expect(ExitCode.DONE);
+            members.mapNodes(node -> node.exec("touch /root/proceed").requireSuccess("let the run continue"));
+            program.run(members.argumentsForRun("resume", run)).expect(ExitCode.DONE);
 
             last.exec("systemctl stop etcd; cp /root/etcd-3.4 /usr/bin/etcd; systemctl start --no-block etcd")
-                    .require("put one member back on 3.4");
-            program.run(members.apply(UPGRADE, Login.ROOT, version, "-e", binaries))
+                    .requireSuccess("put one member back on 3.4");
+            program.run(members.applyArguments(UPGRADE, Login.ROOT, version, "-e", binaries))
                     .expect(ExitCode.DONE);
-            assertThat(EtcdPrograms.versions(members)).isEqualTo(members.all(DebianSuite.TRIXIE.etcdVersion()));
+            assertThat(EtcdTestBinaries.readVersions(members))
+                    .isEqualTo(members.sameForAllNodes(DebianSuite.TRIXIE.etcdVersion()));
         }
     }
 
-    /** etcd 3.6 is not available, so only the step that prepares the upgrade runs, with a script that prints that version. */
+    /**
+     * etcd 3.6 is not available, so only the step that prepares the upgrade runs, with a script that prints that
+     * version.
+     */
     @Test
     void findsSameV2DataAsEtcdutlAfterSavingRaftSnapshot() throws IOException {
         var binaries = Files.createDirectory(directory.resolve("binaries"));
@@ -83,13 +87,13 @@ class UpgradeRecoveryTest {
               - preflight:
               - stage-etcd: {version: 3.6.14, programs: "${{ inputs.programs }}"}
             """);
-        var members = new ControlPlane(Fleet.external(DebianSuite.FORKY, 1), "restore-external.yml");
+        var members = new ControlPlane(Fleet.startExternal(DebianSuite.FORKY, 1), "restore-external.yml");
         try (var fleet = members.fleet()) {
             members.awaitHealthy();
             var node = fleet.nodes().getFirst();
-            var program = new Program(directory.resolve("state"));
-            var stage = members.apply(runbook, Login.ROOT, "programs=" + binaries);
-            node.exec("echo ETCD_SNAPSHOT_COUNT=500 >>/etc/default/etcd").require("lower the snapshot count");
+            var program = new CliRunner(directory.resolve("state"));
+            var stage = members.applyArguments(runbook, Login.ROOT, "programs=" + binaries);
+            node.exec("echo ETCD_SNAPSHOT_COUNT=500 >>/etc/default/etcd").requireSuccess("lower the snapshot count");
 
             sendV2Request(node, "PUT");
             assertThat(hasV2DataForEtcdutl(node))
@@ -117,14 +121,14 @@ class UpgradeRecoveryTest {
                 -X %s -d value=1 https://127.0.0.1:2379/v2/keys/network
             sed -i /ETCD_ENABLE_V2/d /etc/default/etcd
             systemctl restart etcd
-            """.formatted(method)).require("send a v2 request");
+            """.formatted(method)).requireSuccess("send a v2 request");
     }
 
     private static boolean hasV2DataForEtcdutl(FleetNode node) {
         var output = node.exec(
                         "rm -rf /root/copy; cp -a /var/lib/etcd/default /root/copy; etcdutl check v2store --data-dir"
                                 + " /root/copy 2>&1 || :")
-                .require("run etcdutl");
+                .requireSuccess("run etcdutl");
         assertThat(output).containsAnyOf("detected custom content", "No custom content");
         return output.contains("detected custom content");
     }

@@ -1,4 +1,4 @@
-/** Members that join and leave a cluster that serves. */
+/** Tests of adding members to and removing members from a running cluster. */
 @NullMarked
 package dev.runbook.cli.members;
 

@@ -2,7 +2,7 @@ package dev.runbook.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.report.page.RunPage;
 import java.io.IOException;
@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** A page in a real browser, where one is installed: nothing is blocked or missing, all fits, and the keyboard is enough. */
+/**
+ * Checks a report page in a real browser: no resource is blocked or missing, the content fits the window, and the page
+ * is usable with only a keyboard.
+ */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class BrowserTest {
@@ -22,17 +25,17 @@ class BrowserTest {
     private static final int ENTER = 13;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void theKeyboardIsEnough() throws IOException, UsageError, InterruptedException {
-        var program = Chromium.program();
+    void supportsKeyboardOnlyNavigation() throws IOException, UsageException, InterruptedException {
+        var program = Chromium.findBinary();
         assertThat(program).as("chromium is on the PATH").isPresent();
-        var events = new SimulatedRuns(folder).restore("browser", _ -> {});
-        var file =
-                Files.writeString(folder.resolve("run.html"), RunPage.of(events, Optional.empty(), Optional.empty()));
+        var events = new SimulatedRuns(directory).restore("browser", _ -> {});
+        var file = Files.writeString(
+                directory.resolve("run.html"), RunPage.render(events, Optional.empty(), Optional.empty()));
 
-        try (var browser = new Chromium(program.orElseThrow(), folder.resolve("profile"))) {
+        try (var browser = new Chromium(program.orElseThrow(), directory.resolve("profile"))) {
             var narrow = browser.open(file.toUri(), 400);
             var root = "document.documentElement";
             assertThat(browser.evaluate(narrow, root + ".scrollWidth - " + root + ".clientWidth"))
@@ -44,7 +47,7 @@ class BrowserTest {
                     .startsWith("Step ");
             browser.press(page, "Enter", ENTER);
             assertThat(browser.evaluate(page, "location.hash")).startsWith("#step-");
-            // From the step to which the link leads.
+            // Keyboard focus continues from the step that the link points to.
             browser.press(page, "Tab", TAB);
             assertThat(browser.evaluate(page, "document.activeElement.localName"))
                     .isEqualTo("summary");
@@ -52,7 +55,7 @@ class BrowserTest {
             assertThat(browser.evaluate(page, "document.activeElement.parentElement.open"))
                     .isEqualTo("true");
 
-            assertThat(browser.complaints()).isEmpty();
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 }

@@ -19,28 +19,28 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A headless browser with one page, driven over its DevTools protocol. */
+/** A headless Chromium browser with one page, controlled through the DevTools protocol. */
 final class Chromium implements AutoCloseable {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Process process;
     private final BlockingQueue<JsonNode> received = new LinkedBlockingQueue<>();
-    private final List<String> complaints = new ArrayList<>();
+    private final List<String> consoleMessages = new ArrayList<>();
     private final WebSocket socket;
     private int calls;
 
-    /** Empty where none is installed. */
-    static Optional<Path> program() {
+    /** Returns the Chromium binary on the PATH, or empty if Chromium is not installed. */
+    static Optional<Path> findBinary() {
         return Stream.of(System.getenv("PATH").split(":"))
-                .map(folder -> Path.of(folder, "chromium"))
+                .map(directory -> Path.of(directory, "chromium"))
                 .filter(Files::isExecutable)
                 .findFirst();
     }
 
-    Chromium(Path program, Path profile) throws IOException, InterruptedException {
+    Chromium(Path binary, Path profile) throws IOException, InterruptedException {
         process = new ProcessBuilder(
-                        program.toString(),
+                        binary.toString(),
                         "--headless",
                         "--no-sandbox",
                         "--disable-gpu",
@@ -53,7 +53,7 @@ final class Chromium implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         var portFile = profile.resolve("DevToolsActivePort");
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!Files.exists(portFile) || Files.readAllLines(portFile).size() < 2) {
             if (System.nanoTime() > deadline || !process.isAlive()) {
                 process.destroy();
@@ -68,7 +68,7 @@ final class Chromium implements AutoCloseable {
                 .join();
     }
 
-    /** Puts messages together, which arrive in parts. */
+    /** Reassembles WebSocket messages that arrive in fragments. */
     private final class Listener implements WebSocket.Listener {
         private final StringBuilder text = new StringBuilder();
 
@@ -85,7 +85,7 @@ final class Chromium implements AutoCloseable {
         }
     }
 
-    /** Opens the page in a window of this width, and returns the session for later calls. */
+    /** Opens the page in a window of the given width, and returns the session ID for later calls. */
     String open(URI page, int width) throws InterruptedException {
         var target = call("", "Target.createTarget", Map.of("url", "about:blank"))
                 .path("targetId")
@@ -95,13 +95,17 @@ final class Chromium implements AutoCloseable {
                 .asString();
         call(session, "Log.enable", Map.of());
         call(session, "Runtime.enable", Map.of());
-        show(session, width, "light");
+        emulateDisplay(session, width, "light");
         navigate(session, () -> call(session, "Page.navigate", Map.of("url", page.toString())));
         return session;
     }
 
-    /** @param scheme light or dark */
-    void show(String session, int width, String scheme) throws InterruptedException {
+    /**
+     * Sets the window width and the preferred color scheme.
+     *
+     * @param scheme {@code light} or {@code dark}
+     */
+    void emulateDisplay(String session, int width, String scheme) throws InterruptedException {
         call(
                 session,
                 "Emulation.setDeviceMetricsOverride",
@@ -114,17 +118,17 @@ final class Chromium implements AutoCloseable {
 
     @FunctionalInterface
     interface Input {
-        void give() throws InterruptedException;
+        void send() throws InterruptedException;
     }
 
-    /** Gives an input that leads to another page, and waits for that. */
+    /** Sends an input event that triggers navigation, and waits until the new page has loaded. */
     void navigate(String session, Input input) throws InterruptedException {
         evaluate(session, "window.left = true");
-        input.give();
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        input.send();
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         while (!evaluate(session, "document.readyState + window.left").equals("completeundefined")) {
             if (System.nanoTime() > deadline) {
-                throw new IllegalStateException("chromium loaded no page within " + PATIENCE_SECONDS + " s");
+                throw new IllegalStateException("chromium loaded no page within " + TIMEOUT_SECONDS + " s");
             }
             Thread.sleep(20);
         }
@@ -157,9 +161,9 @@ final class Chromium implements AutoCloseable {
                 .asString("");
     }
 
-    /** What the browser wrote to its console. */
-    List<String> complaints() {
-        return List.copyOf(complaints);
+    /** Returns the messages and errors that the browser logged to its console. */
+    List<String> consoleMessages() {
+        return List.copyOf(consoleMessages);
     }
 
     private JsonNode call(String session, String method, Map<String, ?> parameters) throws InterruptedException {
@@ -171,17 +175,17 @@ final class Chromium implements AutoCloseable {
         }
         socket.sendText(message.toString(), true).join();
         while (true) {
-            var answer = received.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-            if (answer == null) {
+            var response = received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (response == null) {
                 throw new IllegalStateException("chromium does not answer " + method);
             }
-            if (answer.path("method")
+            if (response.path("method")
                     .asString("")
                     .matches("Log.entryAdded|Runtime.(consoleAPICalled|exceptionThrown)")) {
-                complaints.add(answer.path("params").toString());
+                consoleMessages.add(response.path("params").toString());
             }
-            if (answer.path("id").asInt(0) == id) {
-                return answer.path("result");
+            if (response.path("id").asInt(0) == id) {
+                return response.path("result");
             }
         }
     }
@@ -189,7 +193,7 @@ final class Chromium implements AutoCloseable {
     @Override
     public void close() {
         socket.abort();
-        // Its children write to the profile, which is removed afterwards.
+        // Kill the child processes too, because they write to the profile directory, which is deleted afterwards.
         var all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
                 .toList();
         all.forEach(ProcessHandle::destroyForcibly);

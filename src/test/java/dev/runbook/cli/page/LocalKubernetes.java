@@ -10,14 +10,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A real API server with its controllers and an etcd, on this machine and without nodes. {@code ./test} puts the binaries on the PATH. */
+/**
+ * Runs a real API server, controller manager and etcd on localhost, without nodes. {@code ./test} puts the binaries on
+ * the PATH.
+ */
 final class LocalKubernetes implements AutoCloseable {
-    private final Path folder;
+    private final Path directory;
     private final String etcd = "http://127.0.0.1:" + freePort();
     private final List<Process> processes = new ArrayList<>();
 
-    LocalKubernetes(Path folder) throws IOException {
-        this.folder = Files.createDirectories(folder);
+    LocalKubernetes(Path directory) throws IOException {
+        this.directory = Files.createDirectories(directory);
     }
 
     private static int freePort() throws IOException {
@@ -28,40 +31,41 @@ final class LocalKubernetes implements AutoCloseable {
 
     void start() throws IOException {
         int port = freePort();
-        sh("""
-        openssl ecparam -name prime256v1 -genkey -noout -out accounts.key
-        token=$(openssl rand -hex 16)
-        echo "$token,admin,1,system:masters" >tokens
-        kubectl config set-cluster test --server https://127.0.0.1:%d --certificate-authority "$PWD/apiserver.crt"
-        kubectl config set-credentials admin --token "$token"
-        kubectl config set-context test --cluster test --user admin
-        kubectl config use-context test
-        """.formatted(port));
-        serve("etcd --listen-client-urls %1$s --advertise-client-urls %1$s --listen-peer-urls http://127.0.0.1:%2$d"
-                .formatted(etcd, freePort()));
-        serve("kube-apiserver --etcd-servers " + etcd + " --secure-port " + port
+        runShell("""
+            openssl ecparam -name prime256v1 -genkey -noout -out accounts.key
+            token=$(openssl rand -hex 16)
+            echo "$token,admin,1,system:masters" >tokens
+            kubectl config set-cluster test --server https://127.0.0.1:%d --certificate-authority "$PWD/apiserver.crt"
+            kubectl config set-credentials admin --token "$token"
+            kubectl config set-context test --cluster test --user admin
+            kubectl config use-context test
+            """.formatted(port));
+        startServer(
+                "etcd --listen-client-urls %1$s --advertise-client-urls %1$s --listen-peer-urls http://127.0.0.1:%2$d"
+                        .formatted(etcd, freePort()));
+        startServer("kube-apiserver --etcd-servers " + etcd + " --secure-port " + port
                 + " --bind-address 127.0.0.1 --cert-dir ."
                 + " --advertise-address 192.0.2.1 --token-auth-file tokens --service-account-issuer https://test"
                 + " --service-account-key-file accounts.key --service-account-signing-key-file accounts.key");
-        sh("until kubectl get --raw /readyz; do sleep 1; done");
-        serve("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0"
+        runShell("until kubectl get --raw /readyz; do sleep 1; done");
+        startServer("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0"
                 + " --pvclaimbinder-sync-period 1s");
     }
 
     Path kubeconfig() {
-        return folder.resolve("kubeconfig");
+        return directory.resolve("kubeconfig");
     }
 
-    Path snapshot() throws IOException {
-        sh("etcdctl --endpoints " + etcd + " snapshot save snapshot.db");
-        return folder.resolve("snapshot.db");
+    Path saveSnapshot() throws IOException {
+        runShell("etcdctl --endpoints " + etcd + " snapshot save snapshot.db");
+        return directory.resolve("snapshot.db");
     }
 
-    /** What a script prints; it must succeed within three minutes. */
-    String sh(String script) throws IOException {
-        var log = folder.resolve("sh.log");
+    /** Runs a shell script and returns its output. The script must succeed within three minutes. */
+    String runShell(String script) throws IOException {
+        var log = directory.resolve("sh.log");
         var builder = new ProcessBuilder("timeout", "180", "sh", "-euc", script)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectError(log.toFile());
         builder.environment().put("KUBECONFIG", kubeconfig().toString());
         var process = builder.start();
@@ -72,12 +76,12 @@ final class LocalKubernetes implements AutoCloseable {
         return printed;
     }
 
-    private void serve(String command) throws IOException {
-        var words = List.of(command.split(" "));
-        processes.add(new ProcessBuilder(words)
-                .directory(folder.toFile())
+    private void startServer(String command) throws IOException {
+        var arguments = List.of(command.split(" "));
+        processes.add(new ProcessBuilder(arguments)
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(words.getFirst() + ".log").toFile())
+                .redirectOutput(directory.resolve(arguments.getFirst() + ".log").toFile())
                 .start());
     }
 

@@ -2,7 +2,7 @@ package dev.runbook.cli.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.node.sim.Fault;
@@ -20,17 +20,20 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Pages of runs that ended in different ways. They remain in {@code target/pages}, to be looked at. */
+/**
+ * Tests the report pages of runs with different outcomes. The pages are saved in {@code target/pages} for manual
+ * review.
+ */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 public class RunPageTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /**
-     * A restore on simulated nodes.
+     * A restore scenario on simulated nodes.
      *
-     * @param texts that its page has
+     * @param texts the strings that the report page must contain
      */
     public record Restore(String name, Consumer<SimFleet> faults, List<String> texts) {
         @Override
@@ -47,7 +50,7 @@ public class RunPageTest {
                         List.of("Succeeded", "everything that was checked is as predicted", "initial-cluster-state")),
                 new Restore(
                         "rolled-back",
-                        // Its restored data is not what it should be, which only the proof finds.
+                        // The restored data on cp2 is silently wrong, which only verification detects.
                         fleet -> fleet.node("cp2").faults().failAt(2, Fault.DECEIVES),
                         List.of("Rolled back", "not as predicted", "Every host is as it was", "undone")),
                 new Restore(
@@ -65,12 +68,12 @@ public class RunPageTest {
 
     @ParameterizedTest
     @MethodSource("restores")
-    public void showsHowItEnded(Restore restore) throws IOException, UsageError {
-        var events = new SimulatedRuns(folder).restore(restore.name(), restore.faults());
-        var text = RunPage.of(events, Optional.empty(), Optional.empty());
+    public void showsOutcomeOfRun(Restore restore) throws IOException, UsageException {
+        var events = new SimulatedRuns(directory).restore(restore.name(), restore.faults());
+        var text = RunPage.render(events, Optional.empty(), Optional.empty());
         Files.writeString(Files.createDirectories(Path.of("target/pages")).resolve(restore.name() + ".html"), text);
 
-        var page = PageText.of(text);
+        var page = ParsedHtmlPage.of(text);
 
         assertThat(page.text()).contains(restore.texts());
         assertThat(page.lanes()).contains("cp1", "cp2", "cp3");

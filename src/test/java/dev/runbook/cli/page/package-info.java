@@ -1,4 +1,4 @@
-/** Runs and plans as HTML pages. */
+/** Tests of the HTML pages for runs and plans. */
 @NullMarked
 package dev.runbook.cli.page;
 

@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.cli.inventory.HostNodes;
 import dev.runbook.cli.inventory.SimulatedNodes;
 import dev.runbook.cli.options.TargetOptions;
-import dev.runbook.cli.terminal.UsageError;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.load.Loaded;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.load.LoadRequest;
+import dev.runbook.load.LoadResult;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Request;
 import dev.runbook.node.NodeSet;
 import dev.runbook.plan.Planner;
 import dev.runbook.step.RunIdentity;
 import dev.runbook.steps.StepTypes;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.survey.ClusterFactCollector;
 import dev.runbook.survey.LocalFileReader;
 import dev.runbook.survey.SnapshotLibrary;
 import java.nio.file.Path;
@@ -26,11 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code runbook prove NAME} begins with a cluster and with values that the runbook can be planned with. */
+/**
+ * Verifies that {@code runbook prove NAME} chooses an initial cluster and input values with which the runbook can be
+ * planned.
+ */
 @Tag("slow")
 class ProveByNameTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @ValueSource(
@@ -45,46 +48,48 @@ class ProveByNameTest {
                 "downgrade-etcd",
                 "maintain"
             })
-    void aShippedRunbookIsPlanned(String name) throws Exception {
+    void plansBundledRunbook(String name) throws Exception {
         var bare = request(name, List.of(), List.of());
-        var inventories = StartingCluster.of(bare, Program.home().resolve("inventory"), folder);
+        var inventories = StartingCluster.of(bare, CliRunner.home().resolve("inventory"), directory);
         var placeholders =
-                PlaceholderInputs.of(request(name, inventories, List.of()), folder, SimulatedNodes::fleet).stream()
-                        .map(Request.GivenText::text)
+                PlaceholderInputs.of(request(name, inventories, List.of()), directory, SimulatedNodes::createFleet)
+                        .stream()
+                        .map(LoadRequest.InputArgument::text)
                         .toList();
 
         var loaded = new Loader(StepTypes.ALL).load(request(name, inventories, placeholders));
 
         assertThat(loaded)
                 .isInstanceOfSatisfying(
-                        Loaded.Ok.class, ok -> assertThat(plan(ok)).isInstanceOf(Planner.Result.Planned.class));
+                        LoadResult.Ok.class, ok -> assertThat(plan(ok)).isInstanceOf(Planner.Result.Planned.class));
     }
 
-    /** As by {@code plan}: it is read to the end, and is one of another cluster. */
+    /** As with {@code plan}, the snapshot is read completely and is then recognized as belonging to another cluster. */
     @Test
-    void aCompressedSnapshotIsRead() {
-        var snapshot = Program.home().resolve("engine/etcd/src/test/resources/etcd/etcd-3.5.16-mixed.db.gz");
-        assertThat(new Program(folder.resolve("state"))
-                        .run("prove", Program.shipped("restore.yml").toString(), "-e", "snapshot=" + snapshot)
+    void readsCompressedSnapshot() {
+        var snapshot = CliRunner.home().resolve("engine/etcd/src/test/resources/etcd/etcd-3.5.16-mixed.db.gz");
+        assertThat(new CliRunner(directory.resolve("state"))
+                        .run("prove", CliRunner.shippedRunbook("restore.yml").toString(), "-e", "snapshot=" + snapshot)
                         .stderr())
                 .contains("[snapshot-of-other-members]");
     }
 
-    private static Request request(String name, List<Path> inventories, List<String> values) {
-        return TargetOptions.request(Program.shipped(name + ".yml"), inventories, values, Optional.empty(), List.of());
+    private static LoadRequest request(String name, List<Path> inventories, List<String> values) {
+        return TargetOptions.request(
+                CliRunner.shippedRunbook(name + ".yml"), inventories, values, Optional.empty(), List.of());
     }
 
-    private Planner.Result plan(Loaded.Ok loaded) {
+    private Planner.Result plan(LoadResult.Ok loaded) {
         try {
-            var cluster = SimulatedNodes.fleet(loaded.inventory().hosts());
+            var cluster = SimulatedNodes.createFleet(loaded.inventory().hosts());
             var time = cluster.cluster().time();
-            var groups = HostNodes.groups(loaded.inventory());
-            var facts =
-                    (ClusterSurvey.Result.Surveyed) ClusterSurvey.survey(new NodeSet(cluster.asNodes()), groups, time);
-            var run = new RunIdentity("r1", "runbook-r1", time.instant(), folder);
+            var groups = HostNodes.hostsByGroup(loaded.inventory());
+            var facts = (ClusterFactCollector.Result.Collected)
+                    ClusterFactCollector.collect(new NodeSet(cluster.asNodes()), groups, time);
+            var run = new RunIdentity("r1", "runbook-r1", time.instant(), directory);
             return Planner.plan(loaded, facts.facts(), run, new SnapshotLibrary(), new LocalFileReader());
-        } catch (UsageError wrong) {
-            throw new AssertionError(wrong);
+        } catch (UsageException error) {
+            throw new AssertionError(error);
         }
     }
 }

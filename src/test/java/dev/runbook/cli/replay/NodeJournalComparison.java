@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A journal as a sequence of events for each node, and for the run as a whole: all that two runs of one plan must have in
- * common. The comparison omits times, the order among nodes within a step, the text of a failure, and the progress of other
- * nodes in the step that failed on one of them, because it is chance.
+ * Reduces a journal to the event sequences, per node and for the whole run, that two runs of the same plan must share.
+ * Nondeterministic details are omitted: timestamps, the order of nodes within a step, failure messages, and the
+ * progress of the other nodes in a failed step.
  */
 public final class NodeJournalComparison {
-    private static final String THE_RUN = "the run";
+    private static final String RUN_KEY = "the run";
 
     private final Map<String, List<String>> journals = new TreeMap<>();
     private final Map<Integer, Map<String, List<Action>>> actions = new TreeMap<>();
@@ -41,28 +41,28 @@ public final class NodeJournalComparison {
             case RunEvent.RunBegan _, RunEvent.RunPlanned _ -> {}
             case RunEvent.StepIntended step -> {
                 actions.put(step.step(), step.actions());
-                record(THE_RUN, "begins " + step.step() + ", " + step.name() + " [" + step.type() + "]");
+                record(RUN_KEY, "begins " + step.step() + ", " + step.name() + " [" + step.type() + "]");
             }
             case RunEvent.ActionEnded ended ->
                 recordAction("", ended.step(), ended.host(), ended.index(), ended.result());
-            case RunEvent.StepEnded ended -> record(THE_RUN, "ends " + ended.step());
-            case RunEvent.CommitBegan commit -> record(THE_RUN, "commits in " + commit.step());
-            case RunEvent.Committed committed -> record(THE_RUN, "is committed in " + committed.step());
-            case RunEvent.RollbackBegan back -> record(THE_RUN, "rolls back: " + describe(back.cause()));
+            case RunEvent.StepEnded ended -> record(RUN_KEY, "ends " + ended.step());
+            case RunEvent.CommitBegan commit -> record(RUN_KEY, "commits in " + commit.step());
+            case RunEvent.Committed committed -> record(RUN_KEY, "is committed in " + committed.step());
+            case RunEvent.RollbackBegan rollback -> record(RUN_KEY, "rolls back: " + describe(rollback.cause()));
             case RunEvent.StepUndoBegan undo -> {
-                // Whether any node had something to undo there is chance, too; the failing node's own journal has what
-                // it undid.
+                // Which nodes had something to undo in the failed step is nondeterministic. The failing node's own
+                // sequence records what it undid.
                 if (!isFailing(undo.step())) {
-                    record(THE_RUN, "undoes " + undo.step() + " on " + undo.hosts());
+                    record(RUN_KEY, "undoes " + undo.step() + " on " + undo.hosts());
                 }
             }
             case RunEvent.UndoEnded ended ->
                 recordAction("undo ", ended.step(), ended.host(), ended.index(), ended.result());
-            case RunEvent.RunEnded ended -> record(THE_RUN, "ends " + ended.ending());
-            case RunEvent.StepsReleased released -> record(THE_RUN, "releases " + released.first());
-            case RunEvent.StepsWithdrawn withdrawn -> record(THE_RUN, "withdraws " + withdrawn.first());
-            case RunEvent.StepResumed resumed -> record(THE_RUN, "resumes " + resumed.step());
-            case RunEvent.InDoubtResolved learned -> record(learned.host(), "is learned to be " + learned.status());
+            case RunEvent.RunEnded ended -> record(RUN_KEY, "ends " + ended.ending());
+            case RunEvent.StepsReleased released -> record(RUN_KEY, "releases " + released.first());
+            case RunEvent.StepsWithdrawn withdrawn -> record(RUN_KEY, "withdraws " + withdrawn.first());
+            case RunEvent.StepResumed resumed -> record(RUN_KEY, "resumes " + resumed.step());
+            case RunEvent.InDoubtResolved resolved -> record(resolved.host(), "is learned to be " + resolved.status());
         }
     }
 
@@ -74,10 +74,11 @@ public final class NodeJournalComparison {
         var action = actions.getOrDefault(step, Map.of())
                 .getOrDefault(host, List.of())
                 .get(index);
-        boolean isChance = isFailing(step) && !failed.orElseThrow().host().equals(host);
-        // An action of the direction BACKWARD is recorded, and not done, in the direction FORWARD.
-        boolean isDone = action.direction().forward() || !direction.isEmpty();
-        if (isDone && !isChance) {
+        boolean isNondeterministic =
+                isFailing(step) && !failed.orElseThrow().host().equals(host);
+        // While the run moves forward, a BACKWARD action is recorded in the journal but not executed.
+        boolean isExecuted = action.direction().includesForward() || !direction.isEmpty();
+        if (isExecuted && !isNondeterministic) {
             record(
                     host,
                     direction + step + "." + index + " " + action.getClass().getSimpleName() + ", " + action.describe()

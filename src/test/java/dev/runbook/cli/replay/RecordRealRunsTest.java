@@ -2,10 +2,10 @@ package dev.runbook.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,20 +22,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Records runs of real nodes and replays them at once, so that the committed recordings stay valid. The gate records one;
- * {@code -Drecord=external}, {@code stacked} or a name replaces the committed recordings.
+ * Records runs on real nodes and replays them immediately, to check that the committed recordings remain valid. By
+ * default only one run is recorded. Set {@code -Drecord} to {@code external}, {@code stacked} or a run name to replace
+ * the committed recordings.
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(providers = RecordRealRunsTest.Fleets.class)
 public class RecordRealRunsTest {
-    private static final Path COMMITTED = Program.home().resolve("src/test/resources/recorded");
+    private static final Path COMMITTED = CliRunner.home().resolve("src/test/resources/recorded");
     private static final String SAMPLE = "external-restore";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** The fleets of the selected runs, so that other tests do not wait in vain. */
+    /** Locks only the fleets that the selected runs use, so that other tests do not wait unnecessarily. */
     public static final class Fleets implements ResourceLocksProvider {
         @Override
         public Set<Lock> provideForClass(Class<?> testClass) {
@@ -47,26 +48,26 @@ public class RecordRealRunsTest {
 
     public static Stream<RecordedRun> runs() {
         return RecordedRun.all()
-                .filter(run -> selected()
+                .filter(run -> recordProperty()
                         .map(selected ->
                                 selected.equals(run.stacked() ? "stacked" : "external") || selected.equals(run.name()))
                         .orElse(SAMPLE.equals(run.name())));
     }
 
-    private static Optional<String> selected() {
+    private static Optional<String> recordProperty() {
         return Optional.ofNullable(System.getProperty("record"));
     }
 
     @ParameterizedTest
     @MethodSource("runs")
-    public void replays(RecordedRun run) throws IOException, UsageError {
+    public void replayMatchesFreshRecording(RecordedRun run) throws IOException, UsageException {
         var controlPlane = run.stacked() ? ControlPlanes.stacked() : ControlPlanes.external(DebianSuite.TRIXIE);
-        var into = selected().isPresent() ? COMMITTED : folder.resolve("recorded");
+        var targetDirectory = recordProperty().isPresent() ? COMMITTED : directory.resolve("recorded");
 
-        var recording = new Recorder(controlPlane).record(run, into);
+        var recording = new Recorder(controlPlane).record(run, targetDirectory);
 
-        var simulated = NodeJournalComparison.of(Replay.of(run, recording, folder));
-        NodeJournalComparison.of(recording.eventsIn(folder))
+        var simulated = NodeJournalComparison.of(Replay.of(run, recording, directory));
+        NodeJournalComparison.of(recording.eventsRelocatedTo(directory))
                 .forEach((node, journal) -> assertThat(simulated.get(node))
                         .as("%s in %s", node, run)
                         .isEqualTo(journal));

@@ -3,7 +3,7 @@ package dev.runbook.cli.replay;
 import dev.runbook.cli.FaultsExternalTest;
 import dev.runbook.cli.FaultsStackedTest;
 import dev.runbook.cli.InjectedFault;
-import dev.runbook.journal.RunEvent.Ending;
+import dev.runbook.journal.RunEvent.ExitState;
 import dev.runbook.model.Attributes;
 import dev.runbook.node.sim.SimNode;
 import java.util.List;
@@ -12,11 +12,11 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * A recorded run of a real fleet, to compare simulated nodes with.
+ * A run recorded on a real fleet, against which simulated nodes are compared.
  *
- * @param runbook the shipped one
- * @param fault the real fault
- * @param injection the same fault on simulated nodes
+ * @param runbook the file name of the bundled runbook
+ * @param fault the fault injected on the real nodes
+ * @param injection the equivalent fault on simulated nodes
  */
 public record RecordedRun(
         String name,
@@ -24,29 +24,32 @@ public record RecordedRun(
         String runbook,
         Optional<InjectedFault> fault,
         Injection injection,
-        Ending ending) {
+        ExitState ending) {
     private static final Attributes FILE = new Attributes("0644", 0, 0);
-    private static final Attributes FOLDER = new Attributes("0755", 0, 0);
+    private static final Attributes DIRECTORY = new Attributes("0755", 0, 0);
 
-    /** A fault on simulated nodes. */
+    /** A fault injected into simulated nodes. */
     public sealed interface Injection {
         record None() implements Injection {}
 
-        /** The action that failed on the real node fails in the same way. */
+        /** Makes the action that failed on the real node fail in the same way. */
         record InAction(dev.runbook.node.sim.Fault fault) implements Injection {}
 
-        /** The change that the fault step of the runbook made on the node, given the run's id. */
+        /**
+         * Applies the change that the runbook's fault injection step made on the real node. The change receives the run
+         * ID.
+         */
         record OnNode(BiConsumer<SimNode, String> change) implements Injection {}
     }
 
-    public static List<RecordedRun> external() {
+    public static List<RecordedRun> externalRuns() {
         return List.of(
-                whole("external-backup", false, "backup.yml"),
-                failed(
+                successfulRun("external-backup", false, "backup.yml"),
+                failedRun(
                         "external-tool-fails",
                         "etcdutl fails halfway",
                         new Injection.InAction(dev.runbook.node.sim.Fault.FAILED_HALFWAY)),
-                failed(
+                failedRun(
                         "external-configuration-edited",
                         "an operator edits the configuration",
                         new Injection.OnNode((node, run) -> node.tree()
@@ -54,18 +57,19 @@ public record RecordedRun(
                                         "/etc/default/etcd",
                                         node.tree().content("/etc/default/etcd").orElseThrow() + "# mine\n",
                                         FILE))),
-                failed(
+                failedRun(
                         "external-etcd-does-not-start",
                         "a restored database is damaged",
-                        new Injection.OnNode((node, run) -> node.tree().spoil("/var/lib/etcd/default/member"))),
+                        new Injection.OnNode(
+                                (node, run) -> node.tree().corruptDatabase("/var/lib/etcd/default/member"))),
                 new RecordedRun(
                         "external-disk-full",
                         false,
                         "restore-external.yml",
                         Optional.of(FaultsExternalTest.diskFull()),
                         new Injection.InAction(dev.runbook.node.sim.Fault.DISK_FULL),
-                        Ending.ROLLED_BACK),
-                whole("external-restore", false, "restore-external.yml"));
+                        ExitState.ROLLED_BACK),
+                successfulRun("external-restore", false, "restore-external.yml"));
     }
 
     public static List<RecordedRun> stackedRuns() {
@@ -76,8 +80,8 @@ public record RecordedRun(
                         "restore.yml",
                         fault(FaultsStackedTest.faults(), "the path for the old data is taken"),
                         new Injection.OnNode((node, run) ->
-                                node.tree().setUp("/var/lib/etcd.runbook-" + run + "/old", "folder", FOLDER)),
-                        Ending.ROLLED_BACK),
+                                node.tree().setUp("/var/lib/etcd.runbook-" + run + "/old", "folder", DIRECTORY)),
+                        ExitState.ROLLED_BACK),
                 new RecordedRun(
                         "stacked-program-fails",
                         true,
@@ -89,26 +93,26 @@ public record RecordedRun(
                                 "echo out of luck >&2; exit 3",
                                 InjectedFault.INJECTION)),
                         new Injection.InAction(dev.runbook.node.sim.Fault.FAILED_BEFORE),
-                        Ending.ROLLED_BACK),
-                whole("stacked-restore", true, "restore.yml"));
+                        ExitState.ROLLED_BACK),
+                successfulRun("stacked-restore", true, "restore.yml"));
     }
 
     public static Stream<RecordedRun> all() {
-        return Stream.concat(external().stream(), stackedRuns().stream());
+        return Stream.concat(externalRuns().stream(), stackedRuns().stream());
     }
 
-    private static RecordedRun whole(String name, boolean stacked, String runbook) {
-        return new RecordedRun(name, stacked, runbook, Optional.empty(), new Injection.None(), Ending.SUCCEEDED);
+    private static RecordedRun successfulRun(String name, boolean stacked, String runbook) {
+        return new RecordedRun(name, stacked, runbook, Optional.empty(), new Injection.None(), ExitState.SUCCEEDED);
     }
 
-    private static RecordedRun failed(String name, String fault, Injection injection) {
+    private static RecordedRun failedRun(String name, String fault, Injection injection) {
         return new RecordedRun(
                 name,
                 false,
                 "restore-external.yml",
                 fault(FaultsExternalTest.everyFault(), fault),
                 injection,
-                Ending.ROLLED_BACK);
+                ExitState.ROLLED_BACK);
     }
 
     private static Optional<InjectedFault> fault(Stream<InjectedFault> faults, String title) {

@@ -2,11 +2,11 @@ package dev.runbook.cli.replay;
 
 import dev.runbook.cli.apply.RunStore;
 import dev.runbook.cli.terminal.ExitCode;
-import dev.runbook.cli.terminal.UsageError;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.RestoredStore;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.fleet.Login;
@@ -21,86 +21,89 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Recorder of a run on a real control plane, with all that a replay needs. */
+/** Records a run on a real control plane, including everything that a replay needs. */
 public record Recorder(ControlPlane controlPlane) {
-    /** The same on every machine, because a journal has local paths. */
-    public static final Path WORK = Path.of("/tmp/runbook-recording");
+    /** The working directory. The path is the same on every machine, because journals contain local paths. */
+    public static final Path WORK_DIRECTORY = Path.of("/tmp/runbook-recording");
 
-    /** Leaves the control plane healthy. */
-    public Recording record(RecordedRun run, Path into) throws IOException, UsageError {
-        remove(WORK);
-        Files.createDirectories(WORK);
+    /** Records the run and leaves the control plane healthy. */
+    public Recording record(RecordedRun run, Path targetDirectory) throws IOException, UsageException {
+        deleteRecursively(WORK_DIRECTORY);
+        Files.createDirectories(WORK_DIRECTORY);
         controlPlane.awaitSettled();
-        var program = new Program(WORK.resolve("state"));
+        var program = new CliRunner(WORK_DIRECTORY.resolve("state"));
         var snapshot = run.runbook().equals("backup.yml")
                 ? Optional.<Path>empty()
                 : Optional.of(controlPlane.backUp(
-                        new Program(WORK.resolve("before")), WORK.resolve("snapshot.db"), Login.ROOT));
-        var text = text(run);
-        var runbook = text.writeTo(WORK);
+                        new CliRunner(WORK_DIRECTORY.resolve("before")),
+                        WORK_DIRECTORY.resolve("snapshot.db"),
+                        Login.ROOT));
+        var text = buildRunbook(run);
+        var runbook = text.writeTo(WORK_DIRECTORY);
         var node = run.fault().map(fault -> controlPlane.fleet().node(fault.host()));
         node.ifPresent(host -> run.fault().orElseThrow().prepare().accept(host));
         try {
             controlPlane.awaitHealthy();
-            facts(program);
-            var input = snapshot.map(file -> "snapshot=" + file).orElse("to=" + WORK.resolve("backup.db"));
-            program.run(controlPlane.apply(runbook, Login.ROOT, input))
+            recordFacts(program);
+            var input = snapshot.map(file -> "snapshot=" + file).orElse("to=" + WORK_DIRECTORY.resolve("backup.db"));
+            program.run(controlPlane.applyArguments(runbook, Login.ROOT, input))
                     .expect(run.fault().isEmpty() ? ExitCode.DONE : ExitCode.ROLLED_BACK);
         } finally {
             node.ifPresent(host -> run.fault().orElseThrow().repair().accept(host));
         }
         controlPlane.awaitHealthy();
-        var recording = new Recording(into.resolve(run.name()));
-        keep(recording, text, snapshot);
-        remove(WORK);
+        var recording = new Recording(targetDirectory.resolve(run.name()));
+        saveRecording(recording, text, snapshot);
+        deleteRecursively(WORK_DIRECTORY);
         return recording;
     }
 
-    private RunbookText text(RecordedRun run) {
+    private RunbookText buildRunbook(RecordedRun run) {
         var text = RunbookText.shipped(run.runbook());
         if (run.fault().isEmpty()) {
             return text;
         }
-        // So that every host has a change.
-        var more = text.replace(
+        // Set an additional flag so that the configuration changes on every host.
+        var modified = text.replace(
                 "        initial-cluster-state: existing\n",
                 "        initial-cluster-state: existing\n        snapshot-count: \"9999\"\n");
-        return run.fault().get().runbook().apply(more);
+        return run.fault().get().runbook().apply(modified);
     }
 
-    private void facts(Program program) {
+    private void recordFacts(CliRunner program) {
         var arguments = new ArrayList<>(List.of("facts"));
-        arguments.addAll(controlPlane.target(Login.ROOT));
-        arguments.addAll(List.of("-o", WORK.resolve("facts.json").toString()));
+        arguments.addAll(controlPlane.connectionArguments(Login.ROOT));
+        arguments.addAll(List.of("-o", WORK_DIRECTORY.resolve("facts.json").toString()));
         program.run(arguments).expect(ExitCode.DONE);
     }
 
-    private void keep(Recording recording, RunbookText text, Optional<Path> snapshot) throws IOException, UsageError {
-        var store = RunStore.at(WORK.resolve("state"));
-        var events = store.events(store.runs().getFirst()).orElseThrow().stream()
+    private void saveRecording(Recording recording, RunbookText text, Optional<Path> snapshot)
+            throws IOException, UsageException {
+        var store = RunStore.at(WORK_DIRECTORY.resolve("state"));
+        var events = store.readEvents(store.listRuns().getFirst()).orElseThrow().stream()
                 .map(Recorder::withoutInventories)
                 .toList();
-        recording.write(events, text.text(), inventory());
+        recording.write(events, text.text(), buildSimulatedInventory());
         Files.copy(
-                WORK.resolve("facts.json"),
-                recording.folder().resolve("facts.json"),
+                WORK_DIRECTORY.resolve("facts.json"),
+                recording.directory().resolve("facts.json"),
                 java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         if (snapshot.isPresent() && controlPlane.isStacked()) {
-            recording.writeStore(store(snapshot.get()));
+            recording.writeStore(readRestoredStore(snapshot.get()));
         } else if (snapshot.isPresent()) {
             recording.writeSnapshot(snapshot.get());
         }
     }
 
-    private static RestoredStore store(Path snapshot) throws IOException {
+    private static RestoredStore readRestoredStore(Path snapshot) throws IOException {
         try (var file = SnapshotFile.open(snapshot)) {
             return RestoredStore.read(file);
-        } catch (BadSnapshot e) {
+        } catch (InvalidSnapshotException e) {
             throw new IOException("the snapshot of the recording cannot be read", e);
         }
     }
 
-    /** Without the fleet's inventory, because it has the paths of keys. */
+    /** Replaces the fleet's inventory path in the event, because that inventory contains the paths of keys. */
     private static RunEvent withoutInventories(RunEvent event) {
         return event instanceof RunEvent.RunBegan began
                 ? new RunEvent.RunBegan(
@@ -109,7 +112,7 @@ public record Recorder(ControlPlane controlPlane) {
                         began.runbook(),
                         began.hosts(),
                         began.epoch(),
-                        new RunEvent.Call(
+                        new RunEvent.Invocation(
                                 began.call().runbookFile(),
                                 List.of("inventory.yml"),
                                 began.call().inputs(),
@@ -119,14 +122,14 @@ public record Recorder(ControlPlane controlPlane) {
                 : event;
     }
 
-    /** The same hosts in the same groups, without their connections. */
-    private String inventory() throws IOException {
-        var loaded = Loader.inventory(dev.runbook.cli.options.TargetOptions.inventoryRequest(
+    /** Returns an inventory with the same hosts and groups, but without their connection settings. */
+    private String buildSimulatedInventory() throws IOException {
+        var loaded = Loader.loadInventory(dev.runbook.cli.options.TargetOptions.inventoryRequest(
                 List.of(controlPlane.fleet().inventory())));
         var text = new StringBuilder("all:\n  vars: {ansible_connection: simulated}\n  children:\n");
         for (var group : List.of("etcd", "kube_control_plane")) {
             text.append("    ").append(group).append(":\n      hosts:");
-            var hosts = loaded.inventory().inGroup(group);
+            var hosts = loaded.inventory().hostsInGroup(group);
             if (hosts.isEmpty()) {
                 text.append(" {}");
             }
@@ -138,11 +141,11 @@ public record Recorder(ControlPlane controlPlane) {
         return text.toString();
     }
 
-    private static void remove(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
+    private static void deleteRecursively(Path directory) throws IOException {
+        if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(folder)) {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (var path : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }

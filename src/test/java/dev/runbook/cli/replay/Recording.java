@@ -1,6 +1,6 @@
 package dev.runbook.cli.replay;
 
-import dev.runbook.cli.testing.Program;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.etcd.snapshot.RestoredStore;
 import dev.runbook.execute.PathRelocation;
 import dev.runbook.facts.ClusterFacts;
@@ -20,86 +20,87 @@ import java.util.zip.GZIPOutputStream;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A recorded run in a folder: journal.jsonl, facts.json of the hosts before it, runbook.yml, inventory.yml, and its snapshot
- * as snapshot.db.gz, or if that has Secrets of a cluster, as store.json with the store that a restore of it results in.
+ * The directory of a recorded run. It contains journal.jsonl, facts.json (the hosts before the run), runbook.yml,
+ * inventory.yml and snapshot.db.gz. If the snapshot contains cluster Secrets, it is replaced by store.json, which
+ * describes the store that a restore would produce.
  */
-public record Recording(Path folder) {
+public record Recording(Path directory) {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-    public static Recording committed(String name) {
+    public static Recording loadCommitted(String name) {
         return new Recording(
-                Program.home().resolve("src/test/resources/recorded").resolve(name));
+                CliRunner.home().resolve("src/test/resources/recorded").resolve(name));
     }
 
     public Path runbook() {
-        return folder.resolve("runbook.yml");
+        return directory.resolve("runbook.yml");
     }
 
     public Path inventory() {
-        return folder.resolve("inventory.yml");
+        return directory.resolve("inventory.yml");
     }
 
     public List<RunEvent> events() throws IOException {
-        return JournalFile.read(folder.resolve("journal.jsonl"));
+        return JournalFile.read(directory.resolve("journal.jsonl"));
     }
 
     public ClusterFacts facts() throws IOException {
-        var text = Files.readString(folder.resolve("facts.json"));
+        var text = Files.readString(directory.resolve("facts.json"));
         return switch (FactsFile.read("facts.json", text)) {
             case FactsFile.Read.Facts(var recordedAt, var facts) -> facts;
             case FactsFile.Read.Bad(var problem) -> throw new AssertionError(problem.summary());
         };
     }
 
-    /** The events, with this folder in place of the folders that the run used on its machine. */
-    public List<RunEvent> eventsIn(Path here) throws IOException {
+    /** Returns the events with the recording machine's paths relocated to the given directory. */
+    public List<RunEvent> eventsRelocatedTo(Path workDirectory) throws IOException {
         var events = events();
-        var files = Files.exists(folder.resolve("snapshot.db.gz"))
-                ? Map.of(sent(events).orElseThrow().sha256(), here.resolve("snapshot.db"))
+        var files = Files.exists(directory.resolve("snapshot.db.gz"))
+                ? Map.of(findSnapshotUpload(events).orElseThrow().sha256(), workDirectory.resolve("snapshot.db"))
                 : Map.<String, Path>of();
-        var relocation = new PathRelocation(Recorder.WORK, here, files);
-        return events.stream().map(relocation::applied).toList();
+        var relocation = new PathRelocation(Recorder.WORK_DIRECTORY, workDirectory, files);
+        return events.stream().map(relocation::relocate).toList();
     }
 
-    /** The snapshot, unpacked into a folder, if the recording has its bytes. */
-    public Optional<Path> snapshot(Path into) throws IOException {
-        var packed = folder.resolve("snapshot.db.gz");
-        if (!Files.exists(packed)) {
+    /** Decompresses the snapshot into the given directory. Returns empty if the recording contains no snapshot file. */
+    public Optional<Path> extractSnapshot(Path targetDirectory) throws IOException {
+        var compressed = directory.resolve("snapshot.db.gz");
+        if (!Files.exists(compressed)) {
             return Optional.empty();
         }
-        var snapshot = into.resolve("snapshot.db");
-        try (var in = new GZIPInputStream(Files.newInputStream(packed))) {
+        var snapshot = targetDirectory.resolve("snapshot.db");
+        try (var in = new GZIPInputStream(Files.newInputStream(compressed))) {
             Files.copy(in, snapshot);
         }
         return Optional.of(snapshot);
     }
 
     public Optional<RestoredStore> store() throws IOException {
-        var file = folder.resolve("store.json");
+        var file = directory.resolve("store.json");
         return Files.exists(file)
                 ? Optional.of(MAPPER.readValue(Files.readString(file), RestoredStore.class))
                 : Optional.empty();
     }
 
     public void write(List<RunEvent> events, String runbook, String inventory) throws IOException {
-        Files.createDirectories(folder);
-        Files.deleteIfExists(folder.resolve("journal.jsonl"));
-        Files.writeString(folder.resolve("journal.jsonl"), JournalFile.text(events));
+        Files.createDirectories(directory);
+        Files.deleteIfExists(directory.resolve("journal.jsonl"));
+        Files.writeString(directory.resolve("journal.jsonl"), JournalFile.serialize(events));
         Files.writeString(runbook(), runbook);
         Files.writeString(inventory(), inventory);
     }
 
     public void writeSnapshot(Path snapshot) throws IOException {
-        try (var out = new GZIPOutputStream(Files.newOutputStream(folder.resolve("snapshot.db.gz")))) {
+        try (var out = new GZIPOutputStream(Files.newOutputStream(directory.resolve("snapshot.db.gz")))) {
             Files.copy(snapshot, out);
         }
     }
 
     public void writeStore(RestoredStore store) throws IOException {
-        Files.writeString(folder.resolve("store.json"), MAPPER.writeValueAsString(store) + "\n");
+        Files.writeString(directory.resolve("store.json"), MAPPER.writeValueAsString(store) + "\n");
     }
 
-    public static RunEvent.RunBegan began(List<RunEvent> events) {
+    public static RunEvent.RunBegan startEvent(List<RunEvent> events) {
         return (RunEvent.RunBegan) events.getFirst();
     }
 
@@ -111,8 +112,8 @@ public record Recording(Path folder) {
                 .orElseThrow();
     }
 
-    /** The action that sends the snapshot. */
-    public static Optional<TransferAction.SendFile> sent(List<RunEvent> events) {
+    /** Returns the action that uploads the snapshot. */
+    public static Optional<TransferAction.SendFile> findSnapshotUpload(List<RunEvent> events) {
         return plan(events).steps().stream()
                 .flatMap(step -> step.actions().values().stream())
                 .flatMap(List::stream)

@@ -2,8 +2,8 @@ package dev.runbook.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.execute.Executor;
 import dev.runbook.execute.Interrupt;
+import dev.runbook.execute.RunExecutor;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.LiveMember;
 import dev.runbook.facts.MemberFacts;
@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A replay of a recorded run, on simulated nodes from the facts of the real ones, with the same fault. */
+/** Replays a recorded run with the same fault, on simulated nodes built from the facts of the real nodes. */
 public final class Replay {
     private final RecordedRun run;
     private final List<RunEvent> recorded;
@@ -35,28 +35,32 @@ public final class Replay {
         this.fleet = fleet;
     }
 
-    /** The journal of the replay; {@code folder} is for what the run writes on this machine. */
-    public static List<RunEvent> of(RecordedRun run, Recording recording, Path folder) throws IOException {
-        var here = recording.eventsIn(folder);
-        recording.snapshot(folder);
-        var began = Recording.began(here);
-        Files.createDirectories(folder.resolve(
-                Recorder.WORK.relativize(Path.of(began.call().artifacts())).toString()));
+    /**
+     * Replays the run and returns its journal. Files that the run writes on the controller go to the given directory.
+     */
+    public static List<RunEvent> of(RecordedRun run, Recording recording, Path directory) throws IOException {
+        var events = recording.eventsRelocatedTo(directory);
+        recording.extractSnapshot(directory);
+        var began = Recording.startEvent(events);
+        Files.createDirectories(directory.resolve(Recorder.WORK_DIRECTORY
+                .relativize(Path.of(began.call().artifacts()))
+                .toString()));
         var store = recording.store();
         var snapshots = store.isPresent()
-                ? SimSnapshots.knowing(Map.of(Recording.sent(here).orElseThrow().sha256(), store.get()))
-                : SimSnapshots.written();
+                ? SimSnapshots.withKnownStores(Map.of(
+                        Recording.findSnapshotUpload(events).orElseThrow().sha256(), store.get()))
+                : SimSnapshots.withFileOutput();
         var facts = recording.facts();
         var fleet = SimFleet.of(facts, snapshots);
-        var planned = planned(here);
-        for (var revision = revision(facts); revision < planned; revision++) {
+        var planned = plannedRevision(events);
+        for (var revision = highestRevision(facts); revision < planned; revision++) {
             assertThat(fleet.cluster().put("/registry/masterleases/any", Long.toString(revision)))
                     .isTrue();
         }
-        return new Replay(run, here, fleet).run();
+        return new Replay(run, events, fleet).run();
     }
 
-    private static long revision(ClusterFacts facts) {
+    private static long highestRevision(ClusterFacts facts) {
         return facts.hosts().values().stream()
                 .flatMap(host -> host.member().stream())
                 .map(MemberFacts::live)
@@ -66,11 +70,14 @@ public final class Replay {
                 .orElse(0);
     }
 
-    /** The revision that a rollback awaits: between the facts of a recording and its plan API servers wrote. */
-    private static long planned(List<RunEvent> recorded) {
+    /**
+     * Returns the revision that a rollback waits for. It can exceed the revision in the facts, because API servers kept
+     * writing until the plan was built.
+     */
+    private static long plannedRevision(List<RunEvent> recorded) {
         return Recording.plan(recorded).steps().stream()
                 .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
-                .filter(action -> !action.direction().forward())
+                .filter(action -> !action.direction().includesForward())
                 .filter(Await.class::isInstance)
                 .map(action -> ((Await) action).probe())
                 .filter(Probe.MemberIs.class::isInstance)
@@ -82,21 +89,21 @@ public final class Replay {
 
     private List<RunEvent> run() {
         if (run.injection() instanceof RecordedRun.Injection.InAction(var fault)) {
-            var cause = failure();
-            fleet.node(cause.host()).faults().failAt(actionsBefore(cause), fault);
+            var cause = findFailure();
+            fleet.node(cause.host()).faults().failAt(countActionsBefore(cause), fault);
         }
-        var began = Recording.began(recorded);
+        var began = Recording.startEvent(recorded);
         replayed.add(began);
         replayed.add(recorded.get(1));
         var time = fleet.cluster().time();
-        new Executor(
+        new RunExecutor(
                         new NodeSet(fleet.asNodes()),
                         replayed::add,
                         this::accept,
                         time,
                         new Interrupt(),
                         new Claim(began.run(), 1, "the replay", time.instant()),
-                        JournalFile.fold(replayed))
+                        JournalFile.replay(replayed))
                 .resume(List.of());
         return replayed;
     }
@@ -107,16 +114,19 @@ public final class Replay {
                 && isInjection(ended.step())) {
             change.accept(
                     fleet.node(run.fault().orElseThrow().host()),
-                    Recording.began(recorded).run());
+                    Recording.startEvent(recorded).run());
         }
     }
 
-    /** By its type, because shipped runbooks have no step of type command, and recordings keep the name that they had. */
+    /**
+     * Identifies the fault injection step by its type. Bundled runbooks have no command steps, and step names in
+     * recordings may be outdated.
+     */
     private boolean isInjection(int step) {
         return Recording.plan(recorded).steps().get(step).type().equals("command");
     }
 
-    private RunEvent.Cause.ActionFailed failure() {
+    private RunEvent.Cause.ActionFailed findFailure() {
         return recorded.stream()
                 .filter(RunEvent.RollbackBegan.class::isInstance)
                 .map(event -> (RunEvent.Cause.ActionFailed) ((RunEvent.RollbackBegan) event).cause())
@@ -124,8 +134,8 @@ public final class Replay {
                 .orElseThrow();
     }
 
-    /** The number of actions on the host before the one that failed. */
-    private int actionsBefore(RunEvent.Cause.ActionFailed cause) {
+    /** Returns the number of actions on the host before the failed action. */
+    private int countActionsBefore(RunEvent.Cause.ActionFailed cause) {
         var plan = Recording.plan(recorded);
         int before = 0;
         for (var step : plan.steps()) {
@@ -133,7 +143,7 @@ public final class Replay {
                 if (step.index() == cause.step() && action.describe().equals(cause.action())) {
                     return before;
                 }
-                before += action.direction().forward() ? 1 : 0;
+                before += action.direction().includesForward() ? 1 : 0;
             }
         }
         throw new AssertionError(cause + " is not in the plan");

@@ -2,10 +2,10 @@ package dev.runbook.cli.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.journal.RunEvent;
-import dev.runbook.load.Loaded;
+import dev.runbook.load.LoadResult;
 import dev.runbook.load.Loader;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.EtcdDataAction;
@@ -27,14 +27,20 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Simulated nodes do the same as real nodes in recorded runs, including failures: the same events on each node, in order. */
+/**
+ * Verifies that simulated nodes produce the same events, in the same order, as real nodes did in recorded runs,
+ * including failed runs.
+ */
 @ResourceLock(ControlPlanes.NO_FLEET)
 public class ReplayTest {
-    /** Recorded when a rollback left what step 2, the restore, had sent and restored. To be recorded anew. */
+    /**
+     * Recordings made before rollback started deleting the files that step 2 (the restore) uploads and restores. These
+     * runs need to be recorded again.
+     */
     private static final Set<String> WITHOUT_DELETION = Set.of("stacked-switch-target-taken", "stacked-program-fails");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     public static Stream<RecordedRun> runs() {
         return RecordedRun.all();
@@ -42,61 +48,61 @@ public class ReplayTest {
 
     @ParameterizedTest
     @MethodSource("runs")
-    public void endsAsTheRealOneOnEveryNode(RecordedRun run) throws IOException {
-        var recording = Recording.committed(run.name());
-        var real = NodeJournalComparison.of(recording.eventsIn(folder));
+    public void matchesRealRunOnEveryNode(RecordedRun run) throws IOException {
+        var recording = Recording.loadCommitted(run.name());
+        var real = NodeJournalComparison.of(recording.eventsRelocatedTo(directory));
         assertThat(real.get("the run")).last().isEqualTo("ends " + run.ending());
 
-        var simulated = NodeJournalComparison.of(Replay.of(run, recording, folder));
+        var simulated = NodeJournalComparison.of(Replay.of(run, recording, directory));
 
         assertThat(simulated.keySet()).isEqualTo(real.keySet());
-        real.forEach((node, journal) -> assertThat(comparable(run, simulated.getOrDefault(node, List.of())))
+        real.forEach((node, journal) -> assertThat(filterComparableEvents(run, simulated.getOrDefault(node, List.of())))
                 .as("%s in %s", node, run)
-                .isEqualTo(comparable(run, journal)));
+                .isEqualTo(filterComparableEvents(run, journal)));
     }
 
-    private static List<String> comparable(RecordedRun run, List<String> journal) {
+    private static List<String> filterComparableEvents(RecordedRun run, List<String> journal) {
         return WITHOUT_DELETION.contains(run.name())
                 ? journal.stream().filter(event -> !event.startsWith("undo 2.")).toList()
                 : journal;
     }
 
-    /** A test of the comparison itself: without its fault, a failed run differs. */
+    /** Tests the comparison itself: replaying a failed run without its fault must produce different events. */
     @Test
     public void differsWithoutTheFault() throws IOException {
-        var run = RecordedRun.external().get(1);
+        var run = RecordedRun.externalRuns().get(1);
         var withoutFault = new RecordedRun(
                 run.name(), false, run.runbook(), run.fault(), new RecordedRun.Injection.None(), run.ending());
-        var recording = Recording.committed(run.name());
-        var simulated = NodeJournalComparison.of(Replay.of(withoutFault, recording, folder));
-        NodeJournalComparison.of(recording.eventsIn(folder))
+        var recording = Recording.loadCommitted(run.name());
+        var simulated = NodeJournalComparison.of(Replay.of(withoutFault, recording, directory));
+        NodeJournalComparison.of(recording.eventsRelocatedTo(directory))
                 .forEach((node, journal) ->
                         assertThat(simulated.get(node)).as(node).isNotEqualTo(journal));
     }
 
-    /** The recorded plan equals the plan of today, if the recording has the snapshot. */
+    /** If the recording includes the snapshot, the current planner must produce the recorded plan. */
     @ParameterizedTest
     @MethodSource("runs")
-    public void isPlannedAgainAsItWas(RecordedRun run) throws IOException {
-        var recording = Recording.committed(run.name());
-        var events = recording.eventsIn(folder);
-        var snapshot = recording.snapshot(folder);
+    public void reproducesRecordedPlan(RecordedRun run) throws IOException {
+        var recording = Recording.loadCommitted(run.name());
+        var events = recording.eventsRelocatedTo(directory);
+        var snapshot = recording.extractSnapshot(directory);
         if (snapshot.isEmpty() && recording.store().isPresent()) {
             return;
         }
-        var began = Recording.began(events);
-        var value = snapshot.map(file -> "snapshot=" + file).orElse("to=" + folder.resolve("backup.db"));
+        var began = Recording.startEvent(events);
+        var value = snapshot.map(file -> "snapshot=" + file).orElse("to=" + directory.resolve("backup.db"));
         var request = dev.runbook.cli.options.TargetOptions.request(
                 recording.runbook(), List.of(recording.inventory()), List.of(value), Optional.empty(), List.of());
         var loaded = switch (new Loader(StepTypes.ALL).load(request)) {
-            case Loaded.Ok ok -> ok;
-            case Loaded.Failed(var problems, var _) -> throw new AssertionError(problems.toString());
+            case LoadResult.Ok ok -> ok;
+            case LoadResult.Failed(var problems, var _) -> throw new AssertionError(problems.toString());
         };
         var identity = new RunIdentity(
                 began.run(),
-                token(events),
+                findClusterToken(events),
                 began.at(),
-                folder.resolve(Recorder.WORK
+                directory.resolve(Recorder.WORK_DIRECTORY
                         .relativize(Path.of(began.call().artifacts()))
                         .toString()));
         var planned = switch (Planner.plan(
@@ -114,7 +120,7 @@ public class ReplayTest {
         }
     }
 
-    private static String token(List<RunEvent> events) {
+    private static String findClusterToken(List<RunEvent> events) {
         return Recording.plan(events).steps().stream()
                 .flatMap(step -> step.actions().values().stream())
                 .flatMap(List::stream)
@@ -124,19 +130,21 @@ public class ReplayTest {
                 .orElse("none");
     }
 
-    /** Committed recordings are small, and contain no secrets and no paths of the machine that made them. */
+    /** Committed recordings must be small and contain no secrets and no paths from the recording machine. */
     @ParameterizedTest
     @MethodSource("runs")
-    public void holdsNoSecretsAndNoPathsOfTheMachine(RecordedRun run) throws IOException {
+    public void recordingContainsNoSecretsOrLocalPaths(RecordedRun run) throws IOException {
         long size = 0;
-        try (Stream<Path> files = Files.list(Recording.committed(run.name()).folder())) {
+        try (Stream<Path> files = Files.list(Recording.loadCommitted(run.name()).directory())) {
             for (var file : files.toList()) {
                 size += Files.size(file);
                 if (!file.toString().endsWith(".gz")) {
                     var text = Files.readString(file);
                     assertThat(text)
                             .doesNotContain(
-                                    "PRIVATE KEY", "id_ed25519", Program.home().toString());
+                                    "PRIVATE KEY",
+                                    "id_ed25519",
+                                    CliRunner.home().toString());
                 }
             }
         }

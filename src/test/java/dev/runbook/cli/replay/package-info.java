@@ -1,4 +1,4 @@
-/** Runs recorded on real fleets, replayed on simulated nodes. */
+/** Tests that record runs on real fleets and replay them on simulated nodes. */
 @NullMarked
 package dev.runbook.cli.replay;
 

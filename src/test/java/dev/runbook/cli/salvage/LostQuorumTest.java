@@ -3,10 +3,10 @@ package dev.runbook.cli.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
@@ -21,101 +21,102 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Members are killed right after they acknowledged writes that no database has yet, and the data of two of three is gone.
+ * Tests recovery from quorum loss. Members are killed right after acknowledging writes that are not yet in any
+ * database, and two of the three lack the latest data.
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class LostQuorumTest {
-    /** Members that keep writes in the log alone, and stay down once they are killed. */
+    /** The systemd drop-in that makes members keep writes only in the WAL and stay down after they are killed. */
     private static final String DROP_IN = "/run/systemd/system/etcd.service.d/lost-quorum.conf";
 
     private static final String KEEPS_WRITES_IN_LOG = "mkdir -p ${f%/*}; printf '[Service]\\nRestart=no\\nEnvironment="
             + "ETCD_BACKEND_BATCH_INTERVAL=1h ETCD_BACKEND_BATCH_LIMIT=1000000\\n' >$f; systemctl daemon-reload";
 
     @Test
-    void everyAcknowledgedWriteIsRestored(@TempDir Path folder) {
-        restoresEveryAcknowledgedWrite(DebianSuite.TRIXIE, folder);
+    void restoresAllAcknowledgedWrites(@TempDir Path directory) {
+        assertAcknowledgedWritesAreRestored(DebianSuite.TRIXIE, directory);
     }
 
     @Test
     @Tag("thorough")
-    void everyWriteThatEtcd34AcknowledgedIsRestored(@TempDir Path folder) {
-        restoresEveryAcknowledgedWrite(DebianSuite.BOOKWORM, folder);
+    void restoresAllAcknowledgedWritesOnEtcd34(@TempDir Path directory) {
+        assertAcknowledgedWritesAreRestored(DebianSuite.BOOKWORM, directory);
     }
 
-    private static void restoresEveryAcknowledgedWrite(DebianSuite suite, Path folder) {
+    private static void assertAcknowledgedWritesAreRestored(DebianSuite suite, Path directory) {
         var members = ControlPlanes.external(suite);
-        var program = new Program(folder.resolve("state"));
+        var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
         var nodes = members.fleet().nodes();
-        nodes.forEach(node -> on(node, KEEPS_WRITES_IN_LOG + "; systemctl restart --no-block etcd"));
+        nodes.forEach(node -> runOn(node, KEEPS_WRITES_IN_LOG + "; systemctl restart --no-block etcd"));
         members.awaitHealthy();
 
         var lost = nodes.get(0);
-        var ahead = nodes.get(1);
-        var behind = nodes.get(2);
-        var acknowledged = new ArrayList<>(write(members, ahead, "early"));
-        kill(behind);
-        acknowledged.add(writeAfterElection(members, ahead));
-        acknowledged.addAll(write(members, ahead, "late"));
+        var upToDate = nodes.get(1);
+        var lagging = nodes.get(2);
+        var acknowledged = new ArrayList<>(writeKeys(members, upToDate, "early"));
+        kill(lagging);
+        acknowledged.add(writeAfterElection(members, upToDate));
+        acknowledged.addAll(writeKeys(members, upToDate, "late"));
         kill(lost);
-        kill(ahead);
-        on(lost, "rm -rf /var/lib/etcd/default/member");
-        nodes.forEach(node -> on(node, "rm $f; systemctl daemon-reload"));
-        // Alone, it votes for itself in ever higher terms: no sign of better data.
-        on(behind, "systemctl start --no-block etcd; sleep 5");
+        kill(upToDate);
+        runOn(lost, "rm -rf /var/lib/etcd/default/member");
+        nodes.forEach(node -> runOn(node, "rm $f; systemctl daemon-reload"));
+        // An isolated member keeps raising its term in elections, so a high term does not indicate newer data.
+        runOn(lagging, "systemctl start --no-block etcd; sleep 5");
 
-        var alone = folder.resolve("alone.db");
-        var plan = program.run(members.apply(
-                        Program.shipped("salvage.yml"),
+        var databaseOnlySnapshot = directory.resolve("alone.db");
+        var plan = program.run(members.applyArguments(
+                        CliRunner.shippedRunbook("salvage.yml"),
                         Login.ROOT,
-                        "to=" + alone,
+                        "to=" + databaseOnlySnapshot,
                         "-e",
                         "database_only=true",
                         "-e",
-                        "survivor=" + ahead.name()))
+                        "survivor=" + upToDate.name()))
                 .expect(ExitCode.DONE);
         System.out.println(plan.stdout());
-        var inDatabase = program.run("snapshot", "ls", alone.toString())
+        var inDatabase = program.run("snapshot", "ls", databaseOnlySnapshot.toString())
                 .expect(ExitCode.DONE)
                 .stdout();
-        var lacking =
+        var missingKeys =
                 acknowledged.stream().filter(key -> !inDatabase.contains(key)).toList();
-        System.out.println(suite.etcdVersion() + ": the database alone lacks " + lacking.size() + " of "
+        System.out.println(suite.etcdVersion() + ": the database alone lacks " + missingKeys.size() + " of "
                 + acknowledged.size() + " acknowledged writes");
-        assertThat(lacking).isNotEmpty();
+        assertThat(missingKeys).isNotEmpty();
 
-        var arguments = new ArrayList<>(
-                List.of("apply", Program.shipped("restore-lost-quorum.yml").toString(), "-y"));
-        arguments.addAll(members.target(Login.ROOT));
+        var arguments = new ArrayList<>(List.of(
+                "apply", CliRunner.shippedRunbook("restore-lost-quorum.yml").toString(), "-y"));
+        arguments.addAll(members.connectionArguments(Login.ROOT));
         var restored = program.run(arguments).expect(ExitCode.DONE);
         System.out.println(restored.stdout());
         assertThat(restored.stdout())
                 .contains("copy the member's data", "3 members agree on cluster, leader and HashKV")
-                .containsPattern(ahead.name() + " .* 0, used\n")
-                .containsPattern(behind.name() + " .* [1-9]\\d*\n");
+                .containsPattern(upToDate.name() + " .* 0, used\n")
+                .containsPattern(lagging.name() + " .* [1-9]\\d*\n");
         for (var node : nodes) {
             var keys = members.fleet()
                     .etcdctl(node, "get", "--prefix", "lost-quorum/", "--keys-only")
-                    .require("read the keys of " + node.name());
+                    .requireSuccess("read the keys of " + node.name());
             assertThat(keys.lines().filter(key -> !key.isEmpty())).containsExactlyInAnyOrderElementsOf(acknowledged);
         }
         members.fleet()
                 .etcdctl(nodes.getFirst(), "del", "--prefix", "lost-quorum/")
-                .require("delete the keys");
+                .requireSuccess("delete the keys");
     }
 
-    /** Each is acknowledged before the next one begins. */
-    private static List<String> write(ControlPlane members, FleetNode node, String name) {
+    /** Writes 20 keys sequentially, waiting for each write to be acknowledged. */
+    private static List<String> writeKeys(ControlPlane members, FleetNode node, String name) {
         var keys = IntStream.range(0, 20)
                 .mapToObj(number -> "lost-quorum/" + name + number)
                 .toList();
-        keys.forEach(key -> members.fleet().etcdctl(node, "put", key, "right").require("write " + key));
+        keys.forEach(key -> members.fleet().etcdctl(node, "put", key, "right").requireSuccess("write " + key));
         return keys;
     }
 
-    /** The killed member may have been the leader. */
+    /** Writes a key with retries, because the killed member may have been the leader. */
     private static String writeAfterElection(ControlPlane members, FleetNode node) {
         var key = "lost-quorum/first-after-election";
         assertThat(IntStream.range(0, 10)
@@ -128,10 +129,10 @@ class LostQuorumTest {
     }
 
     private static void kill(FleetNode node) {
-        on(node, "systemctl kill -s KILL etcd; while systemctl is-active -q etcd; do sleep 0.1; done");
+        runOn(node, "systemctl kill -s KILL etcd; while systemctl is-active -q etcd; do sleep 0.1; done");
     }
 
-    private static void on(FleetNode node, String sh) {
-        node.exec("set -eu; f=" + DROP_IN + "; " + sh).require(sh + " on " + node.name());
+    private static void runOn(FleetNode node, String sh) {
+        node.exec("set -eu; f=" + DROP_IN + "; " + sh).requireSuccess(sh + " on " + node.name());
     }
 }

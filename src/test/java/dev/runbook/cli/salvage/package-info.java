@@ -1,4 +1,8 @@
-/** Lost quorum on real fleets. Knows the program under test and the test support. */
+/**
+ * Tests of recovery from quorum loss on real fleets.
+ *
+ * <p>May depend on the CLI under test and the test support classes.
+ */
 @NullMarked
 package dev.runbook.cli.salvage;
 

@@ -3,9 +3,9 @@ package dev.runbook.cli.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlanes;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,16 +16,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** {@code runbook schedule render}: what it checks before a run at night would find it. */
+/** Verifies that {@code runbook schedule render} detects errors before an unattended run would hit them. */
 @ResourceLock(ControlPlanes.NO_FLEET)
 @Tag("slow")
 class ScheduleCommandTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void filesAreWrittenOnce() throws IOException {
-        var output = folder.resolve("rendered");
+    void doesNotOverwriteExistingFiles() throws IOException {
+        var output = directory.resolve("rendered");
         var arguments = new String[] {
             "--cron", "--at", "@daily", "-e", "to=/var/backups/", "--output", output.toString(), "--json"
         };
@@ -33,12 +33,12 @@ class ScheduleCommandTest {
         assertThat(render(arguments).expect(ExitCode.DONE).stdout())
                 .contains("\"type\":\"written\"", "\"content\":\"schedule\"");
         assertThat(Files.readString(output.resolve("runbook-backup-stacked")))
-                .contains("@daily runbook ", " " + Program.shipped("backup.yml") + " ");
+                .contains("@daily runbook ", " " + CliRunner.shippedRunbook("backup.yml") + " ");
         assertThat(render(arguments).expect(ExitCode.BAD_INPUT).stderr()).contains("already exists");
     }
 
     @Test
-    void missingAndSecretValuesAreRefused() {
+    void rejectsMissingAndSecretValues() {
         assertThat(render("--cron", "--at", "@daily").expect(ExitCode.BAD_INPUT).stderr())
                 .contains("missing-input", "-e to=");
         assertThat(render("--cron", "--at", "@daily", "-e", "to=a/", "-e", "ansible_become_password=hunter2")
@@ -49,7 +49,7 @@ class ScheduleCommandTest {
     }
 
     @Test
-    void systemdChecksItsOwnTimes() {
+    void validatesCalendarExpressionWithSystemd() {
         assertThat(render("--systemd", "--at", "30 2 * * *", "-e", "to=/var/backups/")
                         .expect(ExitCode.BAD_INPUT)
                         .stderr())
@@ -57,14 +57,16 @@ class ScheduleCommandTest {
     }
 
     @Test
-    void anInputThatEachRunMakesItselfIsNotMissing() {
-        assertThat(new Program(folder)
+    void doesNotRequireInputThatEachRunGenerates() {
+        assertThat(new CliRunner(directory)
                         .run(
                                 "schedule",
                                 "render",
-                                Program.shipped("make-room.yml").toString(),
+                                CliRunner.shippedRunbook("make-room.yml").toString(),
                                 "-i",
-                                Program.home().resolve("inventory/stacked.yml").toString(),
+                                CliRunner.home()
+                                        .resolve("inventory/stacked.yml")
+                                        .toString(),
                                 "--cron",
                                 "--at",
                                 "@daily")
@@ -74,14 +76,14 @@ class ScheduleCommandTest {
                 .doesNotContain("snapshot=");
     }
 
-    private ProgramResult render(String... options) {
+    private CliResult render(String... options) {
         var arguments = new ArrayList<>(List.of(
                 "schedule",
                 "render",
-                Program.shipped("backup.yml").toString(),
+                CliRunner.shippedRunbook("backup.yml").toString(),
                 "-i",
-                Program.home().resolve("inventory/stacked.yml").toString()));
+                CliRunner.home().resolve("inventory/stacked.yml").toString()));
         arguments.addAll(List.of(options));
-        return new Program(folder.resolve("state")).run(arguments);
+        return new CliRunner(directory.resolve("state")).run(arguments);
     }
 }

@@ -3,13 +3,13 @@ package dev.runbook.cli.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.RestoreProof;
+import dev.runbook.cli.ExpectedRestoreState;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.ObjectStorage;
-import dev.runbook.cli.testing.Program;
-import dev.runbook.cli.testing.ProgramResult;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.Login;
@@ -24,31 +24,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real members with a database as large as production's, and a heap of 128 MiB. {@code fleet/database} makes each size once. */
+/**
+ * Restores production-sized databases on real members with a 128 MiB heap. {@code fleet/database} generates the
+ * database of each size once.
+ */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
 class RealSizeTest {
-    private static final Path RESTORE = Program.shipped("restore-external.yml");
+    private static final Path RESTORE = CliRunner.shippedRunbook("restore-external.yml");
 
     private final Map<String, String> environment = new HashMap<>(Map.of("JDK_JAVA_OPTIONS", "-Xmx128m"));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void halfAGigabyteIsRestoredFromAFileAndThenFromAStoreBesideTheHosts() throws Exception {
-        var members = new ControlPlane(Fleet.external(DebianSuite.TRIXIE, 3), "restore-external.yml");
+    void restoresHalfGigabyteFromFileAndDirectlyFromStore() throws Exception {
+        var members = new ControlPlane(Fleet.startExternal(DebianSuite.TRIXIE, 3), "restore-external.yml");
         try (var fleet = members.fleet();
-                var storage = ObjectStorage.start(folder.resolve("s3"), gateway(fleet))) {
+                var storage = ObjectStorage.start(directory.resolve("s3"), gateway(fleet))) {
             restore(members, "500M");
             environment.putAll(storage.environment());
             var store = storage.url("prod");
-            var before = members.writeNew("before");
-            run(members.apply(Program.shipped("backup.yml"), Login.ROOT, "to=" + store), ExitCode.DONE);
-            var after = members.writeNew("after");
+            var before = members.writeUniqueObject("before");
+            run(
+                    members.applyArguments(CliRunner.shippedRunbook("backup.yml"), Login.ROOT, "to=" + store),
+                    ExitCode.DONE);
+            var after = members.writeUniqueObject("after");
             assertThat(run(
-                                    members.apply(
-                                            Program.shipped("drill.yml"),
+                                    members.applyArguments(
+                                            CliRunner.shippedRunbook("drill.yml"),
                                             Login.ROOT,
                                             "snapshot=" + store,
                                             "--no-download"),
@@ -56,43 +61,46 @@ class RealSizeTest {
                             .stderr())
                     .contains("[not-downloaded]");
 
-            var restored = run(members.apply(RESTORE, Login.OPS, "snapshot=" + store, "--no-download"), ExitCode.DONE);
+            var restored = run(
+                    members.applyArguments(RESTORE, Login.OPS, "snapshot=" + store, "--no-download"), ExitCode.DONE);
 
             assertThat(restored.toString())
                     .contains("[snapshot-not-read]", "3 members agree on cluster, leader and HashKV");
-            RestoreProof.predictedIn(restored.stdout()).holdsOn(members);
-            assertThat(members.have(before)).isEqualTo(members.all(true));
-            assertThat(members.have(after)).isEqualTo(members.all(false));
-            try (var files = Files.walk(folder.resolve("state"))) {
+            ExpectedRestoreState.parse(restored.stdout()).assertMatches(members);
+            assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
+            assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
+            try (var files = Files.walk(directory.resolve("state"))) {
                 assertThat(files.mapToLong(file -> file.toFile().length()).sum())
                         .isLessThan(5_000_000);
             }
-            assertThat(run(members.onRun("revert", restored.run()), ExitCode.BAD_INPUT)
+            assertThat(run(members.argumentsForRun("revert", restored.runId()), ExitCode.BAD_INPUT)
                             .stderr())
                     .containsPattern("copy etcd\\d:/var/lib/etcd/\\S+/saved.db");
         }
     }
 
-    /** Needs 64 GB on the disk. */
+    /** Requires 64 GB of disk space. */
     @Test
     @Tag("thorough")
-    void eightGigabytesAreRestored() throws Exception {
-        var members = new ControlPlane(Fleet.external(DebianSuite.TRIXIE, 3), "restore-external.yml");
+    void restoresEightGigabytes() throws Exception {
+        var members = new ControlPlane(Fleet.startExternal(DebianSuite.TRIXIE, 3), "restore-external.yml");
         try (var fleet = members.fleet()) {
             fleet.nodes()
                     .forEach(node -> node.exec(
                                     "echo ETCD_QUOTA_BACKEND_BYTES=16000000000 >>/etc/default/etcd; systemctl restart"
                                             + " etcd")
-                            .require("raise the quota"));
+                            .requireSuccess("raise the quota"));
             restore(members, "8G");
         }
     }
 
     private void restore(ControlPlane members, String size) throws IOException, InterruptedException {
-        var snapshot = Path.of(output(Program.home().resolve("fleet/database").toString(), size));
+        var snapshot = Path.of(
+                runAndCaptureOutput(CliRunner.home().resolve("fleet/database").toString(), size));
         var etcdutl = snapshot.resolveSibling("etcd/etcdutl").toString();
-        // Hash, revision and keys, as runbook prints them too.
-        var status = output(etcdutl, "snapshot", "status", snapshot.toString()).split(", ", -1);
+        // etcdutl prints the hash, the revision and the key count, which runbook must report too.
+        var status = runAndCaptureOutput(etcdutl, "snapshot", "status", snapshot.toString())
+                .split(", ", -1);
         assertThat(run(List.of("snapshot", "status", snapshot.toString()), ExitCode.DONE)
                         .stdout())
                 .containsPattern("hash +" + status[0])
@@ -100,33 +108,33 @@ class RealSizeTest {
                 .containsPattern("total keys +" + status[2])
                 .containsPattern("trailing SHA-256 +matches");
 
-        // As most servers have it. The image has gzip alone.
-        var zstd = output("sh", "-c", "command -v zstd");
+        // Install zstd, which most servers have. The image includes only gzip.
+        var zstd = runAndCaptureOutput("sh", "-c", "command -v zstd");
         for (var node : members.fleet().nodes()) {
-            output("docker", "cp", zstd, node.containerId() + ":/usr/bin/");
+            runAndCaptureOutput("docker", "cp", zstd, node.containerId() + ":/usr/bin/");
         }
         members.awaitHealthy();
         var restored = run(
-                        members.apply(
+                        members.applyArguments(
                                 RESTORE, Login.ROOT, "snapshot=" + snapshot, "-e", "allow=snapshot-of-other-members"),
                         ExitCode.DONE)
                 .stdout();
         assertThat(restored).contains("revision " + status[1] + ", taken after 2026-01-01T00:00:09Z");
-        RestoreProof.predictedIn(restored).holdsOn(members);
+        ExpectedRestoreState.parse(restored).assertMatches(members);
     }
 
-    /** This machine, as the nodes reach it. */
+    /** Returns the address at which the nodes reach the controller. */
     private static String gateway(Fleet fleet) {
         return fleet.nodes().getFirst().address().replaceFirst("\\d+$", "1");
     }
 
-    private ProgramResult run(List<String> arguments, ExitCode expected) {
-        return new Program(folder.resolve("state"))
-                .run(folder, environment, arguments)
+    private CliResult run(List<String> arguments, ExitCode expected) {
+        return new CliRunner(directory.resolve("state"))
+                .run(directory, environment, arguments)
                 .expect(expected);
     }
 
-    private static String output(String... command) throws IOException, InterruptedException {
+    private static String runAndCaptureOutput(String... command) throws IOException, InterruptedException {
         var process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -3,14 +3,14 @@ package dev.runbook.cli.terminal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** As much of a terminal as the display needs: rows that scroll, wrapping, the cursor, and erasing. */
+/** A minimal terminal emulator that supports scrolling, line wrapping, cursor movement and erasing. */
 final class EmulatedTerminal {
     private final int columns;
     private final int rows;
     private final List<StringBuilder> lines = new ArrayList<>(List.of(new StringBuilder()));
     private int row;
     private int column;
-    private boolean cursorShown = true;
+    private boolean cursorVisible = true;
 
     EmulatedTerminal(int columns, int rows) {
         this.columns = columns;
@@ -27,7 +27,7 @@ final class EmulatedTerminal {
                     grow();
                 }
                 case '\r' -> column = 0;
-                case '\u001b' -> at = control(text, at + 2);
+                case '\u001b' -> at = applyControlSequence(text, at + 2);
                 default -> put(next);
             }
         }
@@ -52,8 +52,11 @@ final class EmulatedTerminal {
         }
     }
 
-    /** The control sequence whose parameters begin here; where it ends. */
-    private int control(String text, int from) {
+    /**
+     * Applies the control sequence whose parameters start at the given index, and returns the index of its last
+     * character.
+     */
+    private int applyControlSequence(String text, int from) {
         int at = from;
         while (!Character.isLetter(text.charAt(at))) {
             at++;
@@ -61,7 +64,7 @@ final class EmulatedTerminal {
         var parameter = text.substring(from, at);
         int count = parameter.matches("[0-9]+") ? Integer.parseInt(parameter) : 1;
         switch (text.charAt(at)) {
-            // What has scrolled out is out of reach.
+            // The cursor cannot move to lines that have scrolled off the screen.
             case 'A' -> row = Math.max(Math.max(0, lines.size() - rows), row - count);
             case 'B' -> row = Math.min(lines.size() - 1, row + count);
             case 'K' -> lines.get(row).setLength(Math.min(column, lines.get(row).length()));
@@ -69,20 +72,20 @@ final class EmulatedTerminal {
                 lines.get(row).setLength(Math.min(column, lines.get(row).length()));
                 lines.subList(row + 1, lines.size()).clear();
             }
-            case 'l' -> cursorShown = false;
-            case 'h' -> cursorShown = true;
+            case 'l' -> cursorVisible = false;
+            case 'h' -> cursorVisible = true;
             case 'm' -> {}
             default -> throw new AssertionError("unknown sequence ending in " + text.charAt(at));
         }
         return at;
     }
 
-    /** All lines, those that scrolled out included. */
+    /** Returns all lines, including those that have scrolled off the screen. */
     List<String> text() {
         return lines.stream().map(line -> line.toString().stripTrailing()).toList();
     }
 
-    boolean cursorShown() {
-        return cursorShown;
+    boolean isCursorVisible() {
+        return cursorVisible;
     }
 }

@@ -12,24 +12,28 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that waits on a terminal, which script(1) makes. */
+/** Tests the progress display on a pseudo-terminal created by script(1). */
 @Timeout(60)
 @Tag("slow")
 class PseudoTerminalTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private String run(String before, String arguments, Map<String, String> variables)
             throws IOException, InterruptedException {
         assertThat(Files.isExecutable(Path.of("/usr/bin/script"))).isTrue();
         var java = Path.of(System.getProperty("java.home"), "bin", "java");
-        // A build in the background of a script hands its ignored SIGINT down.
+        // Reset SIGINT, because a build that runs as a background job of a script passes an ignored SIGINT to its
+        // children.
         var command = "stty rows 20 cols 60; " + before + "exec env --default-signal=INT " + java
                 + " -XX:TieredStopAtLevel=1 -cp '"
                 + System.getProperty("java.class.path") + "' " + DisplayMain.class.getName() + " " + arguments;
-        var script = Files.writeString(folder.resolve("command"), command);
+        var script = Files.writeString(directory.resolve("command"), command);
         var builder = new ProcessBuilder(
-                        "script", "-qefc", "sh " + script, folder.resolve("log").toString())
+                        "script",
+                        "-qefc",
+                        "sh " + script,
+                        directory.resolve("log").toString())
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectErrorStream(true);
         builder.environment().remove("NO_COLOR");
@@ -37,51 +41,51 @@ class PseudoTerminalTest {
         builder.environment().putAll(variables);
         var process = builder.start();
         try {
-            var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             process.waitFor();
-            // The terminal's driver echoes what was typed, and makes two characters of a line feed.
-            return said.replace("\r\n", "\n").replace("^D\b\b", "");
+            // The terminal driver echoes input and converts each LF to CRLF.
+            return output.replace("\r\n", "\n").replace("^D\b\b", "");
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
         }
     }
 
-    private static EmulatedTerminal shown(String said) {
+    private static EmulatedTerminal emulate(String output) {
         var terminal = new EmulatedTerminal(60, 20);
-        terminal.write(said);
+        terminal.write(output);
         return terminal;
     }
 
     @Test
-    void theBlockIsRedrawnAndGoneAtTheEnd() throws Exception {
-        var said = run("", "", Map.of());
-        assertThat(said)
+    void redrawsProgressAndErasesItAtExit() throws Exception {
+        var output = run("", "", Map.of());
+        assertThat(output)
                 .containsPattern("waiting for cp1, cp2 to answer and to show their state, \\d s")
                 .contains("waiting for cp2");
-        var terminal = shown(said);
+        var terminal = emulate(output);
         assertThat(terminal.text()).containsExactly("begin", "cp1 has answered", "end", "");
-        assertThat(terminal.cursorShown()).isTrue();
+        assertThat(terminal.isCursorVisible()).isTrue();
     }
 
     @Test
-    void anInterruptLeavesTheScreenClean() throws Exception {
-        var seen = "until grep -qs 'waiting for cp2' '" + folder.resolve("log") + "'; do sleep 0.2; done";
-        var said = run("pid=$$; (" + seen + "; kill -INT $pid) & ", "for-ever", Map.of());
-        assertThat(said).contains("waiting for cp2");
-        assertThat(shown(said).text())
+    void clearsProgressOnInterrupt() throws Exception {
+        var seen = "until grep -qs 'waiting for cp2' '" + directory.resolve("log") + "'; do sleep 0.2; done";
+        var output = run("pid=$$; (" + seen + "; kill -INT $pid) & ", "for-ever", Map.of());
+        assertThat(output).contains("waiting for cp2");
+        assertThat(emulate(output).text())
                 .startsWith("begin", "cp1 has answered")
                 .noneMatch(line -> line.contains("waiting"));
-        assertThat(shown(said).cursorShown()).isTrue();
+        assertThat(emulate(output).isCursorVisible()).isTrue();
     }
 
     @Test
-    void aDumbTerminalGetsALog() throws Exception {
+    void printsPlainLinesOnDumbTerminal() throws Exception {
         assertThat(run("", "", Map.of("TERM", "dumb"))).isEqualTo("begin\ncp1 has answered\nend\n");
     }
 
     @Test
-    void noColourIsStillLive() throws Exception {
-        var said = run("", "", Map.of("NO_COLOR", "1"));
-        assertThat(said).contains("waiting for cp2").doesNotContainPattern("\u001b\\[[0-9;]*m");
+    void showsLiveProgressWithoutColor() throws Exception {
+        var output = run("", "", Map.of("NO_COLOR", "1"));
+        assertThat(output).contains("waiting for cp2").doesNotContainPattern("\u001b\\[[0-9;]*m");
     }
 }

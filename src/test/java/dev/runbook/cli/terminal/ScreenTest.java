@@ -2,9 +2,9 @@ package dev.runbook.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.report.live.HostsWait;
 import dev.runbook.report.live.LiveRow;
-import dev.runbook.report.live.Notice;
+import dev.runbook.report.live.PendingHostsProgress;
+import dev.runbook.report.live.ProgressNotice;
 import dev.runbook.text.Style;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -19,17 +19,17 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is written to a terminal, and what it then shows. */
+/** Tests the escape sequences that a screen writes and the resulting terminal content. */
 class ScreenTest {
     private final EmulatedTerminal emulated = new EmulatedTerminal(40, 8);
     private final List<String> writes = new ArrayList<>();
-    private final PrintStream out = stream();
-    private final PrintStream err = stream();
+    private final PrintStream out = createRecordingStream();
+    private final PrintStream err = createRecordingStream();
     private final Screen screen = new Screen(out, Style.PLAIN, first -> first.resize(new TerminalSize(40, 8)));
     private List<LiveRow> rows = List.of();
 
-    /** Each flush is a write. */
-    private PrintStream stream() {
+    /** Returns a stream that records each flush as one write. */
+    private PrintStream createRecordingStream() {
         var bytes = new ByteArrayOutputStream() {
             @Override
             public void flush() {
@@ -50,13 +50,13 @@ class ScreenTest {
         screen.redraw();
     }
 
-    private void begin() {
+    private void showBlock() {
         screen.show(_ -> rows);
     }
 
     @Test
-    void linesStayAboveTheBlockAndNothingIsLeftOfIt() {
-        begin();
+    void printsLinesAboveBlockAndErasesBlockAtEnd() {
+        showBlock();
         screen.print(out, "[1/2] stop\n");
         draw("  cp1  waiting, 1 s", "  cp2  waiting, 1 s");
         assertThat(emulated.text()).containsExactly("[1/2] stop", "  cp1  waiting, 1 s", "  cp2  waiting, 1 s", "");
@@ -77,12 +77,12 @@ class ScreenTest {
         screen.show(_ -> List.of());
         assertThat(emulated.text())
                 .containsExactly("[1/2] stop", "        cp1   ok", "Stopping: the run is rolled back.", "");
-        assertThat(emulated.cursorShown()).isTrue();
+        assertThat(emulated.isCursorVisible()).isTrue();
     }
 
     @Test
-    void onlyWhatChangedIsWrittenAndInOneWrite() {
-        begin();
+    void writesOnlyChangedRowsInSingleWrite() {
+        showBlock();
         draw("one", "two", "three");
         writes.clear();
         screen.redraw();
@@ -92,13 +92,13 @@ class ScreenTest {
         writes.clear();
         screen.print(out, "a line\n");
         assertThat(writes).hasSize(1);
-        // The cursor is shown at the end of each write, so that nothing can leave it hidden.
+        // Each write ends by showing the cursor, so the cursor can never be left hidden.
         assertThat(writes.getFirst()).startsWith("\u001b[?25l").endsWith("\u001b[?25h");
     }
 
     @Test
-    void aLongBlockScrollsWithoutALossOfLines() {
-        begin();
+    void scrollsWithoutLosingLines() {
+        showBlock();
         for (int line = 1; line <= 20; line++) {
             screen.print(out, "line " + line + "\n");
             draw("a " + line, "b", "c");
@@ -108,15 +108,15 @@ class ScreenTest {
     }
 
     @Test
-    void aRowNeverWraps() {
-        begin();
+    void truncatesRowsInsteadOfWrapping() {
+        showBlock();
         draw("x".repeat(200), "y".repeat(40));
         assertThat(emulated.text()).containsExactly("x".repeat(38) + "…", "y".repeat(38) + "…", "");
     }
 
     @Test
-    void aLineLongerThanARowStaysWhole() {
-        begin();
+    void doesNotTruncateLongPrintedLines() {
+        showBlock();
         draw("one", "two");
         screen.print(out, "x".repeat(100) + "\n");
         assertThat(String.join("", emulated.text())).startsWith("x".repeat(100) + "one");
@@ -124,8 +124,8 @@ class ScreenTest {
     }
 
     @Test
-    void nothingIsDrawnWhileTheOperatorTypes() {
-        begin();
+    void drawsNothingWhileOperatorTypes() {
+        showBlock();
         draw("one");
         screen.hold();
         screen.redraw();
@@ -137,11 +137,11 @@ class ScreenTest {
     }
 
     @Test
-    void aNarrowerTerminalThatWrapsTheBlockIsCleanAfterwards() {
-        begin();
+    void redrawsCleanlyAfterTerminalBecomesNarrower() {
+        showBlock();
         draw("x".repeat(30), "y".repeat(10));
         var narrow = new EmulatedTerminal(20, 8);
-        // As a terminal reflows it: the first row takes two now.
+        // Simulate the terminal's reflow, after which the first row occupies two lines.
         narrow.write("x".repeat(30) + "\n" + "y".repeat(10) + "\n");
         writes.clear();
         screen.resize(new TerminalSize(20, 8));
@@ -149,8 +149,8 @@ class ScreenTest {
         assertThat(narrow.text()).containsExactly("x".repeat(18) + "…", "y".repeat(10), "");
     }
 
-    /** A clock that a test moves. */
-    private static final class SetClock extends Clock {
+    /** A clock whose time is set by the test. */
+    private static final class ManualClock extends Clock {
         private Instant now = Instant.EPOCH;
 
         @Override
@@ -170,15 +170,15 @@ class ScreenTest {
     }
 
     @Test
-    void withoutATerminalALogSaysEveryTenSecondsWhatIsWaitedFor() {
-        var clock = new SetClock();
+    void logsProgressEveryTenSecondsWithoutTerminal() {
+        var clock = new ManualClock();
         var log = new ArrayList<String>();
-        var wait = new HostsWait(clock, List.of("cp1", "cp2"));
+        var wait = new PendingHostsProgress(clock, List.of("cp1", "cp2"));
         var terminal = new Terminal(out, err, Style.PLAIN, false, Optional.empty());
         for (int quarter = 0; quarter <= 100; quarter++) {
             clock.now = Instant.EPOCH.plus(Duration.ofMillis(250L * quarter));
             if (quarter == 60) {
-                wait.finished("cp1");
+                wait.markFinished("cp1");
             }
             LiveDisplay.tick(terminal, wait, log::add);
         }
@@ -190,9 +190,9 @@ class ScreenTest {
     }
 
     @Test
-    void programsReadJsonInItsPlace() {
-        var clock = new SetClock();
-        var wait = new HostsWait(clock, List.of("cp1"));
+    void emitsProgressAsJsonInJsonMode() {
+        var clock = new ManualClock();
+        var wait = new PendingHostsProgress(clock, List.of("cp1"));
         var terminal = new Terminal(out, err, Style.PLAIN, true, Optional.empty());
         clock.now = Instant.EPOCH.plusSeconds(10);
         LiveDisplay.tick(terminal, wait, _ -> {
@@ -202,10 +202,10 @@ class ScreenTest {
     }
 
     @Test
-    void aWaitThatNearsItsDeadlineLeavesAYellowLine() {
+    void printsYellowWarningWhenWaitNearsDeadline() {
         var coloured = new Screen(out, Style.COLOUR, _ -> {});
         var terminal = new Terminal(out, err, Style.COLOUR, false, Optional.empty(), Optional.of(coloured));
-        var notice = new Notice(
+        var notice = new ProgressNotice(
                 Instant.EPOCH,
                 Optional.of("etcd3"),
                 Optional.empty(),
@@ -218,19 +218,19 @@ class ScreenTest {
                 Optional.empty());
         LiveDisplay.tick(
                 terminal,
-                new dev.runbook.report.live.Live() {
+                new dev.runbook.report.live.LiveProgress() {
                     @Override
-                    public List<LiveRow> block(int most) {
+                    public List<LiveRow> renderRows(int most) {
                         return List.of();
                     }
 
                     @Override
-                    public List<Notice> due() {
+                    public List<ProgressNotice> pollDueNotices() {
                         throw new AssertionError("the steady log is for pipes");
                     }
 
                     @Override
-                    public List<Notice> warnings() {
+                    public List<ProgressNotice> pollDeadlineWarnings() {
                         return List.of(notice);
                     }
                 },

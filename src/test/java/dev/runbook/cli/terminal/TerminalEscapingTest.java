@@ -15,7 +15,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** Text from a backup cannot erase or forge lines, whichever method of the terminal prints it. */
+/**
+ * Verifies that text from a backup cannot erase or forge output lines, regardless of which terminal method prints it.
+ */
 class TerminalEscapingTest {
     private static final String NAME = "a\033[2K\r\nb" + (char) 0x9b + (char) 0x202e;
     private static final String ESCAPED = "a\\u001b[2K\\u000d\\nb\\u009b\\u202e";
@@ -52,7 +54,7 @@ class TerminalEscapingTest {
             output.reset();
             var tree = JsonMapper.shared().createObjectNode().put("value", value);
 
-            terminal(Style.PLAIN, false).document(KubectlYaml.of(tree));
+            terminal(Style.PLAIN, false).printDocument(KubectlYaml.of(tree));
 
             var document = output.toString(StandardCharsets.UTF_8);
             assertThat(document).matches("[\\p{Print}\\n]+");

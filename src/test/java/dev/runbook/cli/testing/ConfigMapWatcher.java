@@ -24,8 +24,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Caches the ConfigMaps of one namespace as an informer does. It lists them once, watches from the last resource version that it
- * has seen, and lists them again only when the API server answers 410 Gone.
+ * Caches the ConfigMaps of one namespace as an informer does. It lists them once, watches from the last resource
+ * version that it has seen, and lists them again only when the API server answers 410 Gone.
  */
 public final class ConfigMapWatcher implements AutoCloseable {
     private static final int OK = 200;
@@ -50,7 +50,8 @@ public final class ConfigMapWatcher implements AutoCloseable {
     /** Creates a service account in the namespace, and starts to watch through the first node's API server. */
     public static ConfigMapWatcher start(Fleet fleet, String namespace) throws IOException, GeneralSecurityException {
         var node = fleet.nodes().getFirst();
-        fleet.kubectl("-n", namespace, "create", "serviceaccount", "watcher").require("create the service account");
+        fleet.kubectl("-n", namespace, "create", "serviceaccount", "watcher")
+                .requireSuccess("create the service account");
         fleet.kubectl(
                         "-n",
                         namespace,
@@ -59,12 +60,12 @@ public final class ConfigMapWatcher implements AutoCloseable {
                         "watcher",
                         "--clusterrole=view",
                         "--serviceaccount=" + namespace + ":watcher")
-                .require("bind the role");
-        var token = fleet.kubectl("-n", namespace, "create", "token", "watcher").require("create a token");
-        var ca = node.exec("cat /etc/kubernetes/pki/ca.crt").require("read the CA certificate");
+                .requireSuccess("bind the role");
+        var token = fleet.kubectl("-n", namespace, "create", "token", "watcher").requireSuccess("create a token");
+        var ca = node.exec("cat /etc/kubernetes/pki/ca.crt").requireSuccess("read the CA certificate");
         var client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(trust(ca))
+                .sslContext(createSslContext(ca))
                 .build();
         var collection = "https://%s:6443/api/v1/namespaces/%s/configmaps".formatted(node.address(), namespace);
         var watcher = new ConfigMapWatcher(client, collection, token.strip());
@@ -72,7 +73,7 @@ public final class ConfigMapWatcher implements AutoCloseable {
         return watcher;
     }
 
-    private static SSLContext trust(String ca) throws IOException, GeneralSecurityException {
+    private static SSLContext createSslContext(String ca) throws IOException, GeneralSecurityException {
         var store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
         var pem = new ByteArrayInputStream(ca.getBytes(StandardCharsets.US_ASCII));
@@ -85,8 +86,8 @@ public final class ConfigMapWatcher implements AutoCloseable {
     }
 
     /**
-     * Waits until the cache holds exactly these ConfigMaps, given by name with the value of their key {@code value}. ConfigMaps
-     * without that key, such as {@code kube-root-ca.crt}, are ignored.
+     * Waits until the cache holds exactly these ConfigMaps, given by name with the value of their key {@code value}.
+     * ConfigMaps without that key, such as {@code kube-root-ca.crt}, are ignored.
      *
      * @throws dev.runbook.fleet.FleetException if the cache still differs after the limit
      */

@@ -15,23 +15,26 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * A real control plane, with queries that do not use the program under test.
+ * A real control plane for tests, with queries that are independent of the CLI under test.
  *
- * @param restoreRunbook the shipped runbook for this kind
+ * @param restoreRunbook the bundled restore runbook for this topology
  */
 public record ControlPlane(Fleet fleet, String restoreRunbook) {
     /** The value of the ConfigMaps that {@link #write} creates on a kubeadm cluster. */
     public static final String VALUE = "written-by-a-test";
 
-    /** A kubelet restarts a container that exits repeatedly after 10, 20, 40 and 80 seconds. */
-    private static final Duration HEALTHY = Duration.ofMinutes(3);
+    /**
+     * The timeout for becoming healthy. A kubelet restarts a crashing container with a back-off of 10, 20, 40 and 80
+     * seconds.
+     */
+    private static final Duration HEALTH_TIMEOUT = Duration.ofMinutes(3);
 
     public boolean isStacked() {
         return restoreRunbook.equals("restore.yml");
     }
 
-    /** The program's options to reach it. */
-    public List<String> target(Login login) {
+    /** Returns the CLI options for connecting to this control plane. */
+    public List<String> connectionArguments(Login login) {
         return List.of(
                 "-i",
                 fleet.inventory(login).toString(),
@@ -39,110 +42,119 @@ public record ControlPlane(Fleet fleet, String restoreRunbook) {
                 fleet.directory().resolve("known_hosts").toString());
     }
 
-    public List<String> apply(Path runbook, Login login, String value, String... more) {
+    public List<String> applyArguments(Path runbook, Login login, String value, String... extraArguments) {
         var arguments = new ArrayList<>(List.of("apply", runbook.toString()));
-        arguments.addAll(target(login));
+        arguments.addAll(connectionArguments(login));
         arguments.addAll(List.of("-e", value, "-y"));
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         return List.copyOf(arguments);
     }
 
-    /** {@code resume} or {@code rollback} of an earlier run. */
-    public List<String> onRun(String command, String run, String... more) {
+    /** Returns the arguments for a command on an earlier run, such as {@code resume} or {@code rollback}. */
+    public List<String> argumentsForRun(String command, String run, String... extraArguments) {
         var arguments = new ArrayList<>(List.of(command, run));
-        arguments.addAll(target(Login.ROOT));
+        arguments.addAll(connectionArguments(Login.ROOT));
         arguments.add("-y");
-        arguments.addAll(List.of(more));
+        arguments.addAll(List.of(extraArguments));
         return List.copyOf(arguments);
     }
 
-    /** Takes a snapshot as a user does. */
-    public Path backUp(Program program, Path file, Login login) {
-        program.run(apply(Program.shipped("backup.yml"), login, "to=" + file)).expect(ExitCode.DONE);
+    /** Takes a snapshot with the backup runbook, as a user would. */
+    public Path backUp(CliRunner program, Path file, Login login) {
+        program.run(applyArguments(CliRunner.shippedRunbook("backup.yml"), login, "to=" + file))
+                .expect(ExitCode.DONE);
         return file;
     }
 
     public void awaitHealthy() {
-        fleet.awaitHealthy(HEALTHY);
+        fleet.awaitHealthy(HEALTH_TIMEOUT);
     }
 
-    /** Waits until it is healthy, with restarted kubelets, which have no back-off delay for pods that tests restarted. */
+    /**
+     * Restarts the kubelets and waits until the control plane is healthy. The restart clears the back-off delay of pods
+     * that earlier tests restarted.
+     */
     public void awaitSettled() {
         if (isStacked()) {
-            onEach(node -> node.exec("systemctl restart kubelet").require("restart the kubelet of " + node.name()));
+            mapNodes(node ->
+                    node.exec("systemctl restart kubelet").requireSuccess("restart the kubelet of " + node.name()));
         }
         awaitHealthy();
     }
 
     /** Writes an object with an unused name, because objects of other tests may still exist. */
-    public String writeNew(String prefix) {
+    public String writeUniqueObject(String prefix) {
         var name = prefix + "-" + Long.toHexString(System.nanoTime());
         write(name);
         return name;
     }
 
-    /** Writes an object, by an API server if there is one. */
+    /** Writes an object, through an API server if the cluster has one. */
     public void write(String name) {
         if (isStacked()) {
-            fleet.api(
+            fleet.sendApiRequest(
                             fleet.nodes().getFirst(),
                             "POST",
                             "/api/v1/namespaces/default/configmaps",
                             "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"it\":\"" + VALUE + "\"}}")
-                    .require("write " + name);
+                    .requireSuccess("write " + name);
         } else {
             fleet.put(key(name), "{\"it\":\"right\"}");
         }
     }
 
-    /** For each node, whether its member has the object. */
-    public Map<String, Boolean> have(String name) {
-        return onEach(node -> fleet.get(node, key(name)).isPresent());
+    /** Returns, for each node, whether its member has the object. */
+    public Map<String, Boolean> objectPresence(String name) {
+        return mapNodes(node -> fleet.get(node, key(name)).isPresent());
     }
 
     private static String key(String name) {
         return "/registry/configmaps/default/" + name;
     }
 
-    /** For each node the member ID, from etcdctl; below likewise the cluster ID, and HashKV at one revision. */
+    /** Returns each node's member ID, as reported by etcdctl. */
     public Map<String, String> memberIds() {
-        return onEach(node -> hex(status(node), "member_id"));
+        return mapNodes(node -> extractHexId(status(node), "member_id"));
     }
 
     public Map<String, String> clusterIds() {
-        return onEach(node -> hex(status(node), "cluster_id"));
+        return mapNodes(node -> extractHexId(status(node), "cluster_id"));
     }
 
-    /** For each node member ID and cluster ID, with one query. */
+    /** Returns each node's member ID and cluster ID, using one query per node. */
     Map<String, List<String>> identities() {
-        return onEach(node -> {
+        return mapNodes(node -> {
             var status = status(node);
-            return List.of(hex(status, "member_id"), hex(status, "cluster_id"));
+            return List.of(extractHexId(status, "member_id"), extractHexId(status, "cluster_id"));
         });
     }
 
-    /** A member reads its whole database for that. */
+    /**
+     * Returns each member's HashKV at the given revision. Each member reads its entire database to compute the hash.
+     */
     public Map<String, String> hashes(long revision) {
-        return onEach(node -> field(
+        return mapNodes(node -> extractField(
                 fleet.etcdctl(node, "endpoint", "hashkv", "--rev=" + revision, "-w", "json", "--command-timeout=5m")
-                        .require("hash of " + node.name()),
+                        .requireSuccess("hash of " + node.name()),
                 "hash"));
     }
 
     public long revision() {
-        return Long.parseLong(field(status(fleet.nodes().getFirst()), "revision"));
+        return Long.parseLong(extractField(status(fleet.nodes().getFirst()), "revision"));
     }
 
     private String status(FleetNode node) {
-        return fleet.etcdctl(node, "endpoint", "status", "-w", "json").require("status of " + node.name());
+        return fleet.etcdctl(node, "endpoint", "status", "-w", "json").requireSuccess("status of " + node.name());
     }
 
-    /** etcdctl prints IDs as numbers, which may exceed a signed 64-bit integer. */
-    private static String hex(String json, String name) {
-        return Long.toHexString(Long.parseUnsignedLong(field(json, name)));
+    /**
+     * Converts an ID to hexadecimal. etcdctl prints IDs as decimal numbers that may overflow a signed 64-bit integer.
+     */
+    private static String extractHexId(String json, String name) {
+        return Long.toHexString(Long.parseUnsignedLong(extractField(json, name)));
     }
 
-    private static String field(String json, String name) {
+    private static String extractField(String json, String name) {
         var matcher = Pattern.compile("\"" + name + "\":(\\d+)").matcher(json);
         if (!matcher.find()) {
             throw new AssertionError("no " + name + " in " + json);
@@ -152,18 +164,19 @@ public record ControlPlane(Fleet fleet, String restoreRunbook) {
 
     /** Queries the readiness of the API server at every node's own address. */
     public Map<String, String> readiness() {
-        return onEach(node -> fleet.api(node, "GET", "/readyz", "").stdout().strip());
+        return mapNodes(node ->
+                fleet.sendApiRequest(node, "GET", "/readyz", "").stdout().strip());
     }
 
-    /** Asks all nodes at once. */
-    public <R> Map<String, R> onEach(Function<FleetNode, R> question) {
-        var given = Parallel.map(fleet.nodes(), question).iterator();
-        var answers = new LinkedHashMap<String, R>();
-        fleet.nodes().forEach(node -> answers.put(node.name(), given.next()));
-        return answers;
+    /** Runs a query on all nodes in parallel and returns the results by node name. */
+    public <R> Map<String, R> mapNodes(Function<FleetNode, R> query) {
+        var resultIterator = Parallel.map(fleet.nodes(), query).iterator();
+        var results = new LinkedHashMap<String, R>();
+        fleet.nodes().forEach(node -> results.put(node.name(), resultIterator.next()));
+        return results;
     }
 
-    public <R> Map<String, R> all(R value) {
-        return onEach(_ -> value);
+    public <R> Map<String, R> sameForAllNodes(R value) {
+        return mapNodes(_ -> value);
     }
 }

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The state of a control plane, which a failed run must not change.
+ * The state of a control plane, which a failed run must leave unchanged.
  *
- * @param files by node: configuration with type, mode, owner, bytes, and for plain files the time of the last change
- * @param data by node: attributes of the data folder and its direct children
- * @param services by node: units that run or have failed; {@link ControlPlane#awaitHealthy} checks the containers
- * @param hashes by node, at {@code revision}
+ * @param files each node's configuration files, with type, mode, owner, checksum and, for regular files, modification
+ *     time
+ * @param data the attributes of each node's data directory and its main entries
+ * @param services each node's running or failed units. {@link ControlPlane#awaitHealthy} checks the containers.
+ * @param hashes each node's HashKV at {@code revision}
  */
 public record ControlPlaneState(
         Map<String, String> files,
@@ -23,7 +24,7 @@ public record ControlPlaneState(
         long revision,
         Map<String, String> hashes) {
 
-    /** All configuration except the run's own folders, which it may leave. */
+    /** A script that lists all configuration files, except for the directories that a run may leave behind. */
     private static final String FILES = """
         cd / && for each in etc/kubernetes etc/default etc/etcd etc/systemd/system; do
             [ ! -d "$each" ] || find "$each" -name '*runbook-*' -prune -o \\
@@ -32,7 +33,10 @@ public record ControlPlaneState(
         done | sort
         """;
 
-    /** With inodes, because the files that were moved must be the ones that return. */
+    /**
+     * A script that lists the data directories with inode numbers, because a rollback must move the original files
+     * back.
+     */
     private static final String DATA = """
         for each in /var/lib/etcd /var/lib/etcd/default; do
             [ ! -d "$each/member" ] || stat -c '%n %F %a %u:%g %i' "$each" "$each/member" "$each/member/snap/db"
@@ -43,36 +47,39 @@ public record ControlPlaneState(
         systemctl list-units --type=service --state=running,failed --no-legend --plain | awk '{ print $1, $3, $4 }'
         """;
 
-    /** Between the answers; each query of a node from outside costs more than the query itself. */
-    private static final String NEXT = "\n=== next ===\n";
+    /**
+     * Separates the outputs of the scripts. They run in one call, because reaching a node costs more than the queries
+     * themselves.
+     */
+    private static final String OUTPUT_SEPARATOR = "\n=== next ===\n";
 
     public static ControlPlaneState of(ControlPlane controlPlane) {
         return of(controlPlane, controlPlane.revision());
     }
 
     private static ControlPlaneState of(ControlPlane controlPlane, long revision) {
-        var answers = controlPlane.onEach(node -> List.of(
-                node.exec(FILES + "printf '%s' '" + NEXT + "'\n" + DATA + "printf '%s' '" + NEXT + "'\n" + SERVICES)
-                        .require("query " + node.name())
-                        .split(NEXT, 3)));
+        var outputs = controlPlane.mapNodes(node -> List.of(node.exec(FILES + "printf '%s' '" + OUTPUT_SEPARATOR + "'\n"
+                        + DATA + "printf '%s' '" + OUTPUT_SEPARATOR + "'\n" + SERVICES)
+                .requireSuccess("query " + node.name())
+                .split(OUTPUT_SEPARATOR, 3)));
         var members = controlPlane.identities();
         return new ControlPlaneState(
-                part(answers, 0),
-                part(answers, 1),
-                part(answers, 2),
-                part(members, 0),
-                part(members, 1),
+                selectColumn(outputs, 0),
+                selectColumn(outputs, 1),
+                selectColumn(outputs, 2),
+                selectColumn(members, 0),
+                selectColumn(members, 1),
                 revision,
                 controlPlane.hashes(revision));
     }
 
-    private static Map<String, String> part(Map<String, List<String>> answers, int index) {
+    private static Map<String, String> selectColumn(Map<String, List<String>> outputs, int index) {
         var part = new LinkedHashMap<String, String>();
-        answers.forEach((node, answer) -> part.put(node, answer.get(index)));
+        outputs.forEach((node, output) -> part.put(node, output.get(index)));
         return part;
     }
 
-    /** Asserts that all is as it was, that members serve, and that no node is locked. */
+    /** Asserts that the state is unchanged, that all members are healthy, and that no node is locked. */
     public void assertUnchanged(ControlPlane controlPlane) {
         controlPlane.awaitHealthy();
         var now = of(controlPlane, revision);
@@ -80,11 +87,11 @@ public record ControlPlaneState(
         assertThat(now.data).as("data folders").isEqualTo(data);
         assertThat(now.services).as("services").isEqualTo(services);
         assertThat(now).isEqualTo(this);
-        assertThat(locks(controlPlane)).as("locks").isEqualTo(controlPlane.all(""));
+        assertThat(readLocks(controlPlane)).as("locks").isEqualTo(controlPlane.sameForAllNodes(""));
     }
 
-    public static Map<String, String> locks(ControlPlane controlPlane) {
-        return controlPlane.onEach(
+    public static Map<String, String> readLocks(ControlPlane controlPlane) {
+        return controlPlane.mapNodes(
                 node -> node.exec("cat /var/lib/runbook/lock/owner 2>/dev/null").stdout());
     }
 }

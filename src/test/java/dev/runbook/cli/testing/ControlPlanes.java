@@ -8,19 +8,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The real control planes, each started by the first test that needs it and shared by all: every test leaves them
- * healthy and checks that. A shutdown hook removes them.
+ * The real control planes that tests share. Each is started by the first test that needs it and is removed by a
+ * shutdown hook. Every test must leave its control plane healthy and verify that.
  */
 public final class ControlPlanes {
-    /** A resource that a test class locks, so that no other one uses the same nodes. */
+    /** The resource lock that gives a test class exclusive use of the external etcd fleet. */
     public static final String EXTERNAL_FLEET = "external";
 
-    /** A second one, for long tests. */
+    /** The resource lock for a second external etcd fleet, which long tests use. */
     public static final String SECOND_EXTERNAL_FLEET = "second-external";
 
     public static final String STACKED_FLEET = "stacked";
 
-    /** For tests that need the processor only: one class at a time beside the fleets. */
+    /**
+     * The resource lock for CPU-bound tests without a fleet. One such class runs at a time, in parallel with the fleet
+     * tests.
+     */
     public static final String NO_FLEET = "none";
 
     private static final Map<DebianSuite, ControlPlane> EXTERNAL = new EnumMap<>(DebianSuite.class);
@@ -33,32 +36,37 @@ public final class ControlPlanes {
 
     public static ControlPlane external(DebianSuite suite) {
         synchronized (EXTERNAL) {
-            var running = whole(Optional.ofNullable(EXTERNAL.get(suite))).orElseGet(() -> startExternal(suite));
+            var running =
+                    discardIfBroken(Optional.ofNullable(EXTERNAL.get(suite))).orElseGet(() -> startExternal(suite));
             EXTERNAL.put(suite, running);
-            return FleetGuard.awake(running);
+            return FleetGuard.resumeIfPaused(running);
         }
     }
 
     public static ControlPlane secondExternal() {
         synchronized (SECOND_LOCK) {
-            var running = whole(second).orElseGet(() -> startExternal(DebianSuite.TRIXIE));
+            var running = discardIfBroken(second).orElseGet(() -> startExternal(DebianSuite.TRIXIE));
             second = Optional.of(running);
-            return FleetGuard.awake(running);
+            return FleetGuard.resumeIfPaused(running);
         }
     }
 
-    /** A fleet that a failed test left broken is removed: the next class gets a new one. */
-    private static Optional<ControlPlane> whole(Optional<ControlPlane> running) {
-        if (running.isEmpty() || FleetGuard.broken(running.get()).isEmpty()) {
+    /**
+     * Returns the control plane if it is still usable. A fleet broken by a failed test is removed, so that the next
+     * class gets a new one.
+     */
+    private static Optional<ControlPlane> discardIfBroken(Optional<ControlPlane> running) {
+        if (running.isEmpty() || FleetGuard.findBrokenReason(running.get()).isEmpty()) {
             return running;
         }
-        System.out.println("new fleet: " + FleetGuard.broken(running.get()).get());
+        System.out.println(
+                "new fleet: " + FleetGuard.findBrokenReason(running.get()).get());
         running.get().fleet().close();
         return Optional.empty();
     }
 
-    /** Those that run under the lock of a test class. */
-    static List<ControlPlane> of(String lock) {
+    /** Returns the running control planes that the given resource lock protects. */
+    static List<ControlPlane> protectedBy(String lock) {
         return switch (lock) {
             case EXTERNAL_FLEET -> List.copyOf(EXTERNAL.values());
             case SECOND_EXTERNAL_FLEET -> second.stream().toList();
@@ -68,14 +76,15 @@ public final class ControlPlanes {
     }
 
     private static ControlPlane startExternal(DebianSuite suite) {
-        return new ControlPlane(Fleet.external(suite, 3), "restore-external.yml");
+        return new ControlPlane(Fleet.startExternal(suite, 3), "restore-external.yml");
     }
 
     public static ControlPlane stacked() {
         synchronized (STACKED_LOCK) {
-            var running = whole(stacked).orElseGet(() -> new ControlPlane(Fleet.stacked(3), "restore.yml"));
+            var running =
+                    discardIfBroken(stacked).orElseGet(() -> new ControlPlane(Fleet.startStacked(3), "restore.yml"));
             stacked = Optional.of(running);
-            return FleetGuard.awake(running);
+            return FleetGuard.resumeIfPaused(running);
         }
     }
 }

@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A record of the journal, after which the program is killed.
+ * A journal record after which the CLI is killed.
  *
- * @param number from 1
- * @param kind such as {@code step-began}
- * @param step from 1; 0 for records of the run as a whole
+ * @param number the position of the record, starting at 1
+ * @param kind the record type, such as {@code step-began}
+ * @param step the step number starting at 1, or 0 for a record about the whole run
  */
 public record CrashPoint(int number, String kind, int step) {
     private static final Pattern KIND = Pattern.compile("\\{\"type\":\"([a-z-]+)\",\"version\":\\d+,\"at\":");
     private static final Pattern STEP = Pattern.compile("\"step\":(\\d+)");
 
-    /** All records of a run that was printed with {@code --json}, except its end. */
-    public static List<CrashPoint> of(String stdout) {
+    /** Parses the {@code --json} output of a run and returns a crash point for every record except the last. */
+    public static List<CrashPoint> parseAll(String stdout) {
         var points = new ArrayList<CrashPoint>();
         for (var line : stdout.lines().toList()) {
             var kind = KIND.matcher(line);
@@ -34,15 +34,18 @@ public record CrashPoint(int number, String kind, int step) {
         return points.subList(0, points.size() - 1);
     }
 
-    /** What lasts is printed and not recorded, and how often depends on the machine. */
+    /**
+     * Returns whether a line is a journal record. Progress lines are printed but not journaled, and their number
+     * depends on the machine's speed.
+     */
     static boolean isRecord(String line) {
         return KIND.matcher(line)
                 .results()
                 .anyMatch(kind -> !List.of("transfer", "waiting").contains(kind.group(1)));
     }
 
-    /** The first and the last of each kind in each step. */
-    public static List<CrashPoint> ofEachKindAndStep(List<CrashPoint> all) {
+    /** Returns the first and the last record of each type in each step. */
+    public static List<CrashPoint> selectFirstAndLastPerKindAndStep(List<CrashPoint> all) {
         var first = new LinkedHashMap<String, CrashPoint>();
         var last = new LinkedHashMap<String, CrashPoint>();
         for (var point : all) {
@@ -54,7 +57,7 @@ public record CrashPoint(int number, String kind, int step) {
                 .toList();
     }
 
-    /** A sample of this size, spread over all points. */
+    /** Returns an evenly spaced sample of the given size. */
     public static List<CrashPoint> sample(List<CrashPoint> points, int size) {
         var sample = new ArrayList<CrashPoint>();
         for (int index = 0; index < Math.min(size, points.size()); index++) {
@@ -64,15 +67,15 @@ public record CrashPoint(int number, String kind, int step) {
     }
 
     /**
-     * The points that a system property selects: {@code all} of each kind and step, {@code every} record, or a number of
-     * them; by default the usual sample.
+     * Returns the crash points selected by a system property: {@code all} for each type and step, {@code every} for
+     * every record, or a sample size. Uses the default sample size if the property is not set.
      */
-    public static List<CrashPoint> wanted(List<CrashPoint> all, String property, int usual) {
-        var wanted = Optional.ofNullable(System.getProperty(property)).orElse(Integer.toString(usual));
-        return switch (wanted) {
+    public static List<CrashPoint> selectByProperty(List<CrashPoint> all, String property, int defaultSize) {
+        var selection = Optional.ofNullable(System.getProperty(property)).orElse(Integer.toString(defaultSize));
+        return switch (selection) {
             case "every" -> all;
-            case "all" -> ofEachKindAndStep(all);
-            default -> sample(ofEachKindAndStep(all), Integer.parseInt(wanted));
+            case "all" -> selectFirstAndLastPerKindAndStep(all);
+            default -> sample(selectFirstAndLastPerKindAndStep(all), Integer.parseInt(selection));
         };
     }
 
@@ -80,7 +83,10 @@ public record CrashPoint(int number, String kind, int step) {
         return all.stream().anyMatch(point -> point.kind().equals("committed") && point.number() <= number);
     }
 
-    /** Nodes store nothing before the plan, so no other controller can take the run over earlier, nor needs to. */
+    /**
+     * Returns whether the plan has been stored. Nodes store nothing earlier, so a takeover is neither possible nor
+     * needed before then.
+     */
     public boolean isAfterPlan() {
         return number > 2;
     }

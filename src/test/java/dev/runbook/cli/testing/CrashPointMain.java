@@ -9,10 +9,12 @@ import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The program, killed by SIGKILL right after its journal record number {@code args[0]}, counted from 1, or held there
- * until a line arrives on standard input: {@code args[1]} is {@code kill} or {@code hold}. The program prints each record as
- * a line of JSON once it is on disk and before it writes the next one, so its output marks the moment exactly: the thread
- * that prints the line blocks, and with it all other threads that write.
+ * Runs the CLI and stops it right after journal record number {@code args[0]}, counted from 1. If {@code args[1]} is
+ * {@code kill}, the process receives SIGKILL. If it is {@code hold}, the process pauses until a line arrives on
+ * standard input.
+ *
+ * <p>The CLI prints each record as JSON after syncing it and before writing the next one, so the output marks the exact
+ * moment. The printing thread blocks, which also blocks every other thread that writes.
  */
 public final class CrashPointMain {
     public static final String HELD = "held here";
@@ -20,22 +22,22 @@ public final class CrashPointMain {
     private CrashPointMain() {}
 
     public static void main(String[] args) {
-        Runnable reaction = args[1].equals("kill") ? CrashPointMain::kill : CrashPointMain::hold;
-        var counter = new RecordCounter(System.out, Integer.parseInt(args[0]), reaction);
+        Runnable action = args[1].equals("kill") ? CrashPointMain::kill : CrashPointMain::hold;
+        var counter = new RecordCounter(System.out, Integer.parseInt(args[0]), action);
         System.setOut(new PrintStream(counter, true, StandardCharsets.UTF_8));
         Main.main(Arrays.copyOfRange(args, 2, args.length));
     }
 
-    /** Forwards lines and counts those that are journal records. */
+    /** Forwards output lines and counts the journal records among them. */
     private static final class RecordCounter extends ByteArrayOutputStream {
         private final PrintStream out;
-        private final Runnable reaction;
-        private int left;
+        private final Runnable action;
+        private int remaining;
 
-        RecordCounter(PrintStream out, int last, Runnable reaction) {
+        RecordCounter(PrintStream out, int last, Runnable action) {
             this.out = out;
-            this.reaction = reaction;
-            this.left = last;
+            this.action = action;
+            this.remaining = last;
         }
 
         @Override
@@ -49,9 +51,9 @@ public final class CrashPointMain {
             writeBytes(text.substring(end + 1).getBytes(StandardCharsets.UTF_8));
             for (var line : text.substring(0, end).split("\n", -1)) {
                 out.println(line);
-                if (CrashPoint.isRecord(line) && --left == 0) {
+                if (CrashPoint.isRecord(line) && --remaining == 0) {
                     out.flush();
-                    reaction.run();
+                    action.run();
                 }
             }
             out.flush();

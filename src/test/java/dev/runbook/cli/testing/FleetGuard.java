@@ -19,31 +19,35 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * A test that fails hands its fleet on whole or not at all: after a failure the fleet is examined, and where it is not
- * healthy or still locked, the later tests of the class fail with that reason, and the next class gets a new fleet.
+ * Prevents a failed test from passing a broken fleet to later tests. After a failure, the fleet is checked. If it is
+ * unhealthy or still locked, the remaining tests of the class fail with that reason, and the next class gets a new
+ * fleet.
  */
 public final class FleetGuard implements InvocationInterceptor, BeforeAllCallback, AfterAllCallback {
     /**
-     * Two cores can run two fleets at a time. With a third, members miss the program's deadlines. One permit is reserved
-     * for the Kubernetes tests, which take longest, so that they never queue behind the other tests.
+     * Two cores can run two fleets at a time. With a third fleet, members miss the CLI's deadlines. One permit is
+     * reserved for the Kubernetes tests, which take longest, so that they never wait for the other tests.
      */
     private static final Semaphore KUBERNETES_PERMIT = new Semaphore(1, true);
 
     private static final Semaphore SYSTEMD_PERMIT = new Semaphore(1, true);
 
-    /** By the fleet, which test left it so, and how. */
+    /** For each broken fleet, a description of the test that broke it and how. */
     private static final Map<Fleet, String> BROKEN = new ConcurrentHashMap<>();
 
-    /** No class uses them now, and their members and kubelets would take a third of the processor time all the same. */
+    /**
+     * The fleets that are paused because no test class is using them. Their idle members and kubelets would otherwise
+     * use a third of the CPU time.
+     */
     private static final Set<Fleet> PAUSED = ConcurrentHashMap.newKeySet();
 
-    /** Why a fleet must not be used any more. */
-    static Optional<String> broken(ControlPlane controlPlane) {
+    /** Returns the reason why a fleet must no longer be used, or empty if it is usable. */
+    static Optional<String> findBrokenReason(ControlPlane controlPlane) {
         return Optional.ofNullable(BROKEN.get(controlPlane.fleet()));
     }
 
-    /** The control plane, running. */
-    static ControlPlane awake(ControlPlane controlPlane) {
+    /** Resumes the control plane's fleet if it is paused, and returns the control plane. */
+    static ControlPlane resumeIfPaused(ControlPlane controlPlane) {
         if (PAUSED.remove(controlPlane.fleet())) {
             controlPlane.fleet().resume();
         }
@@ -57,8 +61,8 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
 
     @Override
     public void afterAll(ExtensionContext context) {
-        ownFleets(context).stream()
-                .filter(controlPlane -> broken(controlPlane).isEmpty() && PAUSED.add(controlPlane.fleet()))
+        lockedControlPlanes(context).stream()
+                .filter(controlPlane -> findBrokenReason(controlPlane).isEmpty() && PAUSED.add(controlPlane.fleet()))
                 .forEach(controlPlane -> controlPlane.fleet().pause());
         permit(context).release();
     }
@@ -71,26 +75,27 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
     public void interceptTestMethod(
             Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
-        guarded(invocation, context);
+        invokeGuarded(invocation, context);
     }
 
     @Override
     public void interceptTestTemplateMethod(
             Invocation<@Nullable Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
-        guarded(invocation, context);
+        invokeGuarded(invocation, context);
     }
 
     @Override
     public void interceptDynamicTest(
             Invocation<@Nullable Void> invocation, DynamicTestInvocationContext test, ExtensionContext context)
             throws Throwable {
-        guarded(invocation, context);
+        invokeGuarded(invocation, context);
     }
 
-    private static void guarded(Invocation<@Nullable Void> invocation, ExtensionContext context) throws Throwable {
-        for (var controlPlane : ownFleets(context)) {
-            var reason = broken(controlPlane);
+    private static void invokeGuarded(Invocation<@Nullable Void> invocation, ExtensionContext context)
+            throws Throwable {
+        for (var controlPlane : lockedControlPlanes(context)) {
+            var reason = findBrokenReason(controlPlane);
             if (reason.isPresent()) {
                 invocation.skip();
                 throw new AssertionError("not run: " + reason.get());
@@ -99,28 +104,29 @@ public final class FleetGuard implements InvocationInterceptor, BeforeAllCallbac
         try {
             invocation.proceed();
         } catch (Throwable e) {
-            ownFleets(context).forEach(controlPlane -> examine(controlPlane, context.getDisplayName(), e));
+            lockedControlPlanes(context)
+                    .forEach(controlPlane -> checkFleetAfterFailure(controlPlane, context.getDisplayName(), e));
             throw e;
         }
     }
 
-    /** Those that run under the locks of the test class. */
-    private static List<ControlPlane> ownFleets(ExtensionContext context) {
+    /** Returns the control planes that the test class's resource locks protect. */
+    private static List<ControlPlane> lockedControlPlanes(ExtensionContext context) {
         var testClass = context.getTestClass();
         if (testClass.isEmpty()) {
-            // A dynamic test has none, but its factory's container.
-            return context.getParent().map(FleetGuard::ownFleets).orElse(List.of());
+            // A dynamic test has no test class, so use the parent context of its factory.
+            return context.getParent().map(FleetGuard::lockedControlPlanes).orElse(List.of());
         }
         return Arrays.stream(testClass.get().getAnnotationsByType(ResourceLock.class))
-                .flatMap(lock -> ControlPlanes.of(lock.value()).stream())
+                .flatMap(lock -> ControlPlanes.protectedBy(lock.value()).stream())
                 .toList();
     }
 
-    private static void examine(ControlPlane controlPlane, String test, Throwable failure) {
+    private static void checkFleetAfterFailure(ControlPlane controlPlane, String test, Throwable failure) {
         try {
             controlPlane.awaitHealthy();
-            var locks = ControlPlaneState.locks(controlPlane);
-            if (!locks.equals(controlPlane.all(""))) {
+            var locks = ControlPlaneState.readLocks(controlPlane);
+            if (!locks.equals(controlPlane.sameForAllNodes(""))) {
                 throw new AssertionError("its nodes are locked: " + locks);
             }
         } catch (RuntimeException | AssertionError e) {

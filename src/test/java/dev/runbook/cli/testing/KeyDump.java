@@ -12,15 +12,15 @@ import java.util.stream.StreamSupport;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * All keys of a cluster as etcdctl lists them, without code of this program.
+ * All keys of a cluster as listed by etcdctl, independently of the code under test.
  *
- * @param revisions of the last change, by key
+ * @param revisions the modification revision of each key
  */
 public record KeyDump(Map<String, Long> revisions) {
     public static KeyDump of(ControlPlane controlPlane) {
         var fleet = controlPlane.fleet();
         var json = fleet.etcdctl(fleet.nodes().getFirst(), "get", "/registry/", "--prefix", "-w", "json")
-                .require("list the keys");
+                .requireSuccess("list the keys");
         Map<String, Long> revisions = new TreeMap<>();
         var entries = JsonMapper.shared().readTree(json).path("kvs");
         StreamSupport.stream(entries.spliterator(), false)
@@ -30,7 +30,7 @@ public record KeyDump(Map<String, Long> revisions) {
         return new KeyDump(revisions);
     }
 
-    /** The change of every key that differs. */
+    /** Returns the type of change for every key that differs in the later dump. */
     public Map<String, String> changesTo(KeyDump later) {
         Map<String, String> changes = new TreeMap<>();
         collect(changes, "deleted", key -> !later.revisions.containsKey(key), later);

@@ -8,11 +8,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Every file of every node where the program could leave a file: type, mode, owner, size, inode, time of the last change, and
- * bytes of configuration. Of files that etcd writes all the time only names and inodes count. Two files are omitted, because
- * the container engine rewrites them when a network is connected again.
+ * A listing of every file on each node in the locations where the CLI could leave files. It records type, mode, owner,
+ * size, inode and modification time, plus checksums of configuration files. Size and time are ignored for the files
+ * that etcd writes continuously. Two files are omitted, because the container engine rewrites them when a network is
+ * reconnected.
  *
- * @param files by node
+ * @param files the listing of each node
  */
 public record NodeFiles(Map<String, String> files) {
     private static final String LIST = """
@@ -27,19 +28,20 @@ public record NodeFiles(Map<String, String> files) {
         """;
 
     public static NodeFiles of(ControlPlane controlPlane) {
-        return new NodeFiles(controlPlane.onEach(node -> node.exec(LIST).require("list the files of " + node.name())));
+        return new NodeFiles(
+                controlPlane.mapNodes(node -> node.exec(LIST).requireSuccess("list the files of " + node.name())));
     }
 
     public void assertUnchanged(ControlPlane controlPlane) {
         var now = of(controlPlane);
         now.files.forEach((node, listing) -> {
             var earlier = files.getOrDefault(node, "");
-            assertThat(without(listing, earlier)).as("new on %s", node).isEmpty();
-            assertThat(without(earlier, listing)).as("gone from %s", node).isEmpty();
+            assertThat(subtractLines(listing, earlier)).as("new on %s", node).isEmpty();
+            assertThat(subtractLines(earlier, listing)).as("gone from %s", node).isEmpty();
         });
     }
 
-    private static List<String> without(String listing, String other) {
+    private static List<String> subtractLines(String listing, String other) {
         var lines = new ArrayList<>(listing.lines().toList());
         lines.removeAll(other.lines().collect(Collectors.toSet()));
         return lines;

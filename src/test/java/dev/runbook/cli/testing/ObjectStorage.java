@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** A real S3 server in a process of its own: S3Proxy, which the engine's build copies. */
+/** A real S3 server (S3Proxy) that runs in a separate process. The engine's build provides the jar. */
 public final class ObjectStorage implements AutoCloseable {
-    /** What no log, journal, manifest or argument may show. */
+    /** The secret access key, which must never appear in a log, journal, manifest or process argument. */
     public static final String SECRET = "planted-secret-access-key";
 
-    private static final Path PROGRAM = Program.home().resolve("engine/core/target/s3server/s3proxy.jar");
+    private static final Path SERVER_JAR = CliRunner.home().resolve("engine/core/target/s3server/s3proxy.jar");
     private static final Pattern PORT = Pattern.compile("Started .*\\{[\\d.]+:(\\d+)}");
-    private static final Duration START = Duration.ofSeconds(60);
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private final Process process;
     private final String endpoint;
@@ -26,49 +26,49 @@ public final class ObjectStorage implements AutoCloseable {
         this.endpoint = endpoint;
     }
 
-    /** Starts it on a free port with an empty bucket {@code backups}. */
-    public static ObjectStorage start(Path folder) throws IOException {
-        return start(folder, "127.0.0.1");
+    /** Starts the server on a free port, with an empty bucket named {@code backups}. */
+    public static ObjectStorage start(Path directory) throws IOException {
+        return start(directory, "127.0.0.1");
     }
 
-    /** The same at another address of this machine, such as the one that nodes reach. */
-    public static ObjectStorage start(Path folder, String address) throws IOException {
-        Files.createDirectories(folder.resolve("data/backups"));
+    /** Starts the server on the given local address, such as an address that the nodes can reach. */
+    public static ObjectStorage start(Path directory, String address) throws IOException {
+        Files.createDirectories(directory.resolve("data/backups"));
         var configuration = Files.write(
-                folder.resolve("configuration"),
+                directory.resolve("configuration"),
                 List.of(
                         "s3proxy.endpoint=http://" + address + ":0",
                         "s3proxy.authorization=aws-v4",
                         "s3proxy.identity=tester",
                         "s3proxy.credential=" + SECRET,
                         "jclouds.provider=filesystem-nio2",
-                        "jclouds.filesystem.basedir=" + folder.resolve("data")));
+                        "jclouds.filesystem.basedir=" + directory.resolve("data")));
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-jar",
-                        PROGRAM.toString(),
+                        SERVER_JAR.toString(),
                         "--properties",
                         configuration.toString())
                 .redirectErrorStream(true)
                 .start();
-        var limit = Thread.ofVirtual().start(() -> endAfter(process, START));
+        var limit = Thread.ofVirtual().start(() -> killAfterTimeout(process, STARTUP_TIMEOUT));
         var lines = process.inputReader();
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
             var port = PORT.matcher(line);
             if (port.find()) {
                 limit.interrupt();
-                // A virtual thread would keep its carrier for as long as the server runs.
+                // Use a platform thread, because a virtual thread would pin its carrier for as long as the server runs.
                 Thread.ofPlatform().daemon().start(() -> lines.lines().forEach(_ -> {}));
                 return new ObjectStorage(process, "http://" + address + ":" + port.group(1));
             }
         }
-        throw new IOException(PROGRAM + " did not start within " + START.toSeconds() + " s; is it there?");
+        throw new IOException(SERVER_JAR + " did not start within " + STARTUP_TIMEOUT.toSeconds() + " s; is it there?");
     }
 
-    private static void endAfter(Process process, Duration limit) {
+    private static void killAfterTimeout(Process process, Duration limit) {
         try {
             if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
@@ -78,11 +78,11 @@ public final class ObjectStorage implements AutoCloseable {
         }
     }
 
-    public String url(String folder) {
-        return "s3://backups/" + folder + "?endpoint=" + endpoint;
+    public String url(String directory) {
+        return "s3://backups/" + directory + "?endpoint=" + endpoint;
     }
 
-    /** Credentials as a shell gives them to the program. */
+    /** Returns the environment variables that pass the credentials to the CLI. */
     public Map<String, String> environment() {
         return Map.of("AWS_ACCESS_KEY_ID", "tester", "AWS_SECRET_ACCESS_KEY", SECRET);
     }

@@ -5,10 +5,10 @@ import dev.runbook.backup.BackupJson;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
 import dev.runbook.backup.bundle.HostArchive;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.SnapshotFile;
+import dev.runbook.seal.EncodingStreams;
 import dev.runbook.seal.Recipients;
-import dev.runbook.seal.SealedOutput;
 import dev.runbook.seal.SshSigner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,13 +27,13 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
- * A folder with backups of real snapshots.
+ * A local store with backups of real snapshots, for tests.
  *
- * @param folder of the cluster {@code prod}
- * @param identity file of the only key that decrypts them
+ * @param directory the directory of the cluster {@code prod}
+ * @param identity the file with the only key that decrypts the backups
  */
-public record SampleStore(Path folder, Path identity, String recipient) {
-    public static SampleStore make(Path parent) throws IOException, GeneralSecurityException {
+public record SampleStore(Path directory, Path identity, String recipient) {
+    public static SampleStore create(Path parent) throws IOException, GeneralSecurityException {
         var keys = new X25519KeyPairGenerator().generateKeyPair();
         var identity = Files.writeString(parent.resolve("key.txt"), keys.getPrivate() + "\n");
         return new SampleStore(
@@ -43,23 +43,25 @@ public record SampleStore(Path folder, Path identity, String recipient) {
     }
 
     /**
-     * Adds a backup.
+     * Adds a backup of a snapshot from the test resources.
      *
-     * @param snapshot name of a resource
-     * @return the backup's name
+     * @param snapshot the name of the resource
+     * @return the name of the backup
      */
-    public String add(Instant taken, String snapshot) throws IOException, GeneralSecurityException, BadSnapshot {
-        var plain = folder.resolveSibling(snapshot + ".db");
-        try (var packed = Objects.requireNonNull(
+    public String add(Instant taken, String snapshot)
+            throws IOException, GeneralSecurityException, InvalidSnapshotException {
+        var plain = directory.resolveSibling(snapshot + ".db");
+        try (var compressed = Objects.requireNonNull(
                         SampleStore.class.getResourceAsStream("/snapshot/" + snapshot + ".db.gz"));
-                var unpacked = new GZIPInputStream(packed)) {
-            Files.write(plain, unpacked.readAllBytes());
+                var decompressed = new GZIPInputStream(compressed)) {
+            Files.write(plain, decompressed.readAllBytes());
         }
         return add(taken, plain);
     }
 
-    /** The same of a file, which is deleted. */
-    public String add(Instant taken, Path plain) throws IOException, GeneralSecurityException, BadSnapshot {
+    /** Adds a backup of a snapshot file, and then deletes the file. */
+    public String add(Instant taken, Path plain)
+            throws IOException, GeneralSecurityException, InvalidSnapshotException {
         try (var opened = SnapshotFile.open(plain)) {
             long revision = opened.summarize().revisions().latest();
             var stem = new BackupName("prod", taken, revision).stem();
@@ -77,19 +79,19 @@ public record SampleStore(Path folder, Path identity, String recipient) {
                     stem,
                     "db",
                     taken,
-                    seal(stem + ".db.zst.age", plain),
+                    encodeAndStore(stem + ".db.zst.age", plain),
                     content,
-                    new BackupManifest.Maker("root@admin", "20261218-030000-0a1b", "0.1.0"));
-            Files.write(folder.resolve(stem + ".db.json"), BackupJson.write(manifest));
+                    new BackupManifest.Creator("root@admin", "20261218-030000-0a1b", "0.1.0"));
+            Files.write(directory.resolve(stem + ".db.json"), BackupJson.write(manifest));
             return stem;
         } finally {
             Files.delete(plain);
         }
     }
 
-    /** Adds the archive of a host with one file to a backup, and signs its manifest. */
+    /** Adds a host archive that contains one file to a backup, and signs the archive's manifest. */
     public void addHostFiles(String stem, String host, SigningKey signer) throws IOException, GeneralSecurityException {
-        var plain = folder.resolveSibling(host + ".tar");
+        var plain = directory.resolveSibling(host + ".tar");
         try (var tar = new TarArchiveOutputStream(Files.newOutputStream(plain))) {
             tar.putArchiveEntry(new TarArchiveEntry("etc/kubernetes/notes"));
             tar.closeArchiveEntry();
@@ -99,23 +101,24 @@ public record SampleStore(Path folder, Path identity, String recipient) {
                 stem,
                 host,
                 BackupName.parse(stem).orElseThrow().taken(),
-                seal(stem + "." + host + ".tar.zst.age", plain),
+                encodeAndStore(stem + "." + host + ".tar.zst.age", plain),
                 new BackupManifest.Files(
                         host, "kubeadm", HostArchive.read(plain).listing()),
-                new BackupManifest.Maker("root@admin", "", "0.1.0")));
+                new BackupManifest.Creator("root@admin", "", "0.1.0")));
         Files.delete(plain);
-        Files.write(folder.resolve(stem + "." + host + ".json"), manifest);
+        Files.write(directory.resolve(stem + "." + host + ".json"), manifest);
         Files.writeString(
-                folder.resolve(stem + "." + host + ".json.sig"),
+                directory.resolve(stem + "." + host + ".json.sig"),
                 SshSigner.read(signer.privateKey(), Optional.empty()).sign(manifest, BackupManifest.NAMESPACE));
     }
 
-    private BackupManifest.Stored seal(String name, Path plain) throws IOException, GeneralSecurityException {
-        var object = folder.resolve(name);
-        try (var out = SealedOutput.to(Files.newOutputStream(object), Recipients.of(List.of(recipient)))) {
+    private BackupManifest.StoredData encodeAndStore(String name, Path plain)
+            throws IOException, GeneralSecurityException {
+        var object = directory.resolve(name);
+        try (var out = EncodingStreams.open(Files.newOutputStream(object), Recipients.of(List.of(recipient)))) {
             Files.copy(plain, out);
         }
-        return new BackupManifest.Stored(
+        return new BackupManifest.StoredData(
                 name, Files.size(object), sha256(object), Files.size(plain), sha256(plain), List.of(recipient));
     }
 

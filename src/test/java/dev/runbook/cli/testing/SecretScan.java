@@ -12,14 +12,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Looks for secrets where they must not be: in files, and, as long as it is open, in the arguments of every process of this
- * machine. Those of the containers are among them.
+ * Scans for leaked secrets in files and, until closed, in the arguments of all local processes, including those in
+ * containers.
  */
 public final class SecretScan implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final List<String> secrets;
-    private final ConcurrentSkipListSet<String> found = new ConcurrentSkipListSet<>();
+    private final ConcurrentSkipListSet<String> leakLocations = new ConcurrentSkipListSet<>();
     private final Thread watch = Thread.ofPlatform().daemon().unstarted(this::watchArguments);
 
     public SecretScan(List<String> secrets) {
@@ -35,32 +35,32 @@ public final class SecretScan implements AutoCloseable {
             ProcessHandle.allProcesses().forEach(process -> {
                 var arguments = Path.of("/proc", Long.toString(process.pid()), "cmdline");
                 try {
-                    look("arguments of " + process.pid(), Files.readString(arguments, StandardCharsets.ISO_8859_1));
+                    scan("arguments of " + process.pid(), Files.readString(arguments, StandardCharsets.ISO_8859_1));
                 } catch (IOException ended) {
-                    // It had no time to show anything.
+                    // The process exited before its arguments could be read.
                 }
             });
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
-    /** Looks through a text. */
-    public void look(String place, String text) {
-        secrets.stream().filter(text::contains).forEach(_ -> found.add(place));
+    /** Scans a text, and records the given location if the text contains a secret. */
+    public void scan(String location, String text) {
+        secrets.stream().filter(text::contains).forEach(_ -> leakLocations.add(location));
     }
 
-    /** Looks through all files of a folder. */
-    public void look(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    /** Scans all files in a directory tree. */
+    public void scan(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
             for (var file : files.filter(Files::isRegularFile).toList()) {
-                look(file.toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
+                scan(file.toString(), Files.readString(file, StandardCharsets.ISO_8859_1));
             }
         }
     }
 
-    /** Where secrets were found so far. */
-    public SequencedSet<String> found() {
-        return found;
+    /** Returns the locations in which secrets have been found so far. */
+    public SequencedSet<String> leakLocations() {
+        return leakLocations;
     }
 
     @Override

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A snapshot of the simulated nodes of {@code inventory/simulated.yml}: taken by the first test that needs one. */
+/**
+ * Provides a snapshot of the simulated nodes in {@code inventory/simulated.yml}. The snapshot is taken once, when a
+ * test first needs it.
+ */
 public final class SimulatedBackup {
     private static Optional<byte[]> bytes = Optional.empty();
 
@@ -16,12 +19,12 @@ public final class SimulatedBackup {
 
     public static synchronized Path writeTo(Path file) throws IOException {
         if (bytes.isEmpty()) {
-            new Program(file.resolveSibling("state-of-backup"))
+            new CliRunner(file.resolveSibling("state-of-backup"))
                     .run(
                             "apply",
-                            Program.shipped("backup.yml").toString(),
+                            CliRunner.shippedRunbook("backup.yml").toString(),
                             "-i",
-                            Program.home().resolve("inventory/simulated.yml").toString(),
+                            CliRunner.home().resolve("inventory/simulated.yml").toString(),
                             "-e",
                             "to=" + file,
                             "-y")

@@ -8,14 +8,17 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The texts that the program can print, from its sources: string literals with a blank, concatenations as one. */
+/**
+ * Extracts the messages that the CLI can print from its source code. A message is a string literal that contains a
+ * space, with concatenated literals joined.
+ */
 public final class SourceTexts {
     private static final Pattern COMMENT = Pattern.compile("(?ms)^\\s*/\\*.*?\\*/|^[ \\t]*//[^\n]*$");
     private static final Pattern LITERAL = Pattern.compile("\"((?:[^\"\\\\\n]|\\\\.)*)\"");
 
     private SourceTexts() {}
 
-    /** A text and its file. */
+    /** A text and the source file that contains it. */
     public record Text(String file, String text) {
         @Override
         public String toString() {
@@ -23,7 +26,7 @@ public final class SourceTexts {
         }
     }
 
-    /** The sources, without comments. */
+    /** Returns the content of all source files with comments removed. */
     public static List<String> sources() throws IOException {
         var sources = new ArrayList<String>();
         for (var file : files()) {
@@ -32,11 +35,11 @@ public final class SourceTexts {
         return sources;
     }
 
-    /** Returns each source file as one text. */
+    /** Returns the complete content of each source file, together with its path. */
     public static List<Text> sourcesByFile() throws IOException {
         var sources = new ArrayList<Text>();
         for (var file : files()) {
-            sources.add(new Text(Program.home().relativize(file).toString(), Files.readString(file)));
+            sources.add(new Text(CliRunner.home().relativize(file).toString(), Files.readString(file)));
         }
         return sources;
     }
@@ -45,13 +48,13 @@ public final class SourceTexts {
         var texts = new ArrayList<Text>();
         for (var file : files()) {
             var source = COMMENT.matcher(Files.readString(file)).replaceAll("");
-            // What stands between two literals is a value, which no test knows.
+            // An expression between two literals is only known at run time, so replace it with a placeholder.
             var joined =
                     source.replaceAll("\"\\s*\\+\\s*\"", "").replaceAll("\"\\s*\\+\\s*[\\w.()]+\\s*\\+\\s*\"", "VALUE");
             var matcher = LITERAL.matcher(joined);
             while (matcher.find()) {
                 if (matcher.group(1).strip().contains(" ")) {
-                    texts.add(new Text(Program.home().relativize(file).toString(), matcher.group(1)));
+                    texts.add(new Text(CliRunner.home().relativize(file).toString(), matcher.group(1)));
                 }
             }
         }
@@ -61,7 +64,7 @@ public final class SourceTexts {
     private static List<Path> files() throws IOException {
         var files = new ArrayList<Path>();
         for (var root : List.of("engine", "src")) {
-            try (Stream<Path> found = Files.walk(Program.home().resolve(root))) {
+            try (Stream<Path> found = Files.walk(CliRunner.home().resolve(root))) {
                 found.filter(file -> file.toString().matches(".*/main/java/.*[.]java"))
                         .sorted()
                         .forEach(files::add);

@@ -6,7 +6,10 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 
-/** A new namespace whose ConfigMaps a client watches. One of them is kept, one changed, one deleted and one added after a backup. */
+/**
+ * A new namespace whose ConfigMaps are watched by a client. After a backup, one ConfigMap is left unchanged, one is
+ * changed, one is deleted and one is added.
+ */
 public record WatchedNamespace(Fleet fleet, String name, ConfigMapWatcher watcher) implements AutoCloseable {
     public static final Map<String, String> AT_BACKUP = Map.of("kept", "old", "changed", "old", "deleted", "old");
     public static final Map<String, String> AFTER_BACKUP = Map.of("kept", "old", "changed", "new", "added", "new");
@@ -15,7 +18,7 @@ public record WatchedNamespace(Fleet fleet, String name, ConfigMapWatcher watche
     /** Creates the namespace with the content {@link #AT_BACKUP}. */
     public static WatchedNamespace create(Fleet fleet) throws IOException, GeneralSecurityException {
         var name = "watched-" + Long.toHexString(System.nanoTime());
-        fleet.kubectl("create", "namespace", name).require("create the namespace");
+        fleet.kubectl("create", "namespace", name).requireSuccess("create the namespace");
         var namespace = new WatchedNamespace(fleet, name, ConfigMapWatcher.start(fleet, name));
         AT_BACKUP.forEach((configMap, value) -> namespace.request("POST", "", body(configMap, value)));
         namespace.watcher.awaitContent(AT_BACKUP, WATCH_LIMIT);
@@ -31,8 +34,9 @@ public record WatchedNamespace(Fleet fleet, String name, ConfigMapWatcher watche
     }
 
     private void request(String method, String path, String body) {
-        fleet.api(fleet.nodes().getFirst(), method, "/api/v1/namespaces/" + name + "/configmaps" + path, body)
-                .require(method + " a ConfigMap");
+        fleet.sendApiRequest(
+                        fleet.nodes().getFirst(), method, "/api/v1/namespaces/" + name + "/configmaps" + path, body)
+                .requireSuccess(method + " a ConfigMap");
     }
 
     private static String body(String configMap, String value) {

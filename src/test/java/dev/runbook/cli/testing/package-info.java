@@ -1,4 +1,4 @@
-/** The program as a process, and real control planes, as the tests of the command line use them. */
+/** Support classes for CLI tests, which run the CLI as a process and provide real control planes. */
 @NullMarked
 package dev.runbook.cli.testing;
 

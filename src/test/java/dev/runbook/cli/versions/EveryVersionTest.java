@@ -2,13 +2,13 @@ package dev.runbook.cli.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.RestoreProof;
+import dev.runbook.cli.ExpectedRestoreState;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlaneState;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Backup, restore, a restore that fails after its switch, and a lost quorum, on each kind of control plane with each version of
- * etcd. {@code -Dversions=stacked-forky} runs one of them.
+ * Tests backup, restore, a restore that fails after the data switch, and quorum loss, on every control plane topology
+ * with every etcd version. {@code -Dversions=stacked-forky} selects one combination.
  */
 @Tag("fleet")
 @Tag("kubernetes")
@@ -38,19 +38,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class EveryVersionTest {
-    /** The last version whose probes of etcd work with etcd 3.4. */
+    /** The last Kubernetes version whose etcd probes work with etcd 3.4. */
     private static final KubernetesVersion FOR_ETCD_3_4 = new KubernetesVersion(30, 3);
 
-    enum Kind {
+    enum Topology {
         EXTERNAL,
         STACKED;
 
         private ControlPlane start(DebianSuite etcd) {
             return switch (this) {
-                case EXTERNAL -> new ControlPlane(Fleet.external(etcd, 3), "restore-external.yml");
+                case EXTERNAL -> new ControlPlane(Fleet.startExternal(etcd, 3), "restore-external.yml");
                 case STACKED ->
                     new ControlPlane(
-                            Fleet.stacked(
+                            Fleet.startStacked(
                                     etcd == DebianSuite.BOOKWORM ? FOR_ETCD_3_4 : KubernetesVersion.DEFAULT,
                                     etcd,
                                     3,
@@ -59,8 +59,8 @@ class EveryVersionTest {
             };
         }
 
-        /** Its disk is lost, and the member does not come back by itself. */
-        private String loseMember() {
+        /** Returns a command that deletes the member's data and prevents the member from restarting. */
+        private String deleteMemberCommand() {
             return switch (this) {
                 case EXTERNAL -> "systemctl stop etcd; rm -rf /var/lib/etcd/*/member";
                 case STACKED -> "systemctl stop kubelet; pkill -KILL -x etcd; rm -rf /var/lib/etcd/member";
@@ -69,68 +69,73 @@ class EveryVersionTest {
     }
 
     static Stream<Arguments> versions() {
-        var wanted = System.getProperty("versions", "");
-        return Stream.of(Kind.values())
+        var filter = System.getProperty("versions", "");
+        return Stream.of(Topology.values())
                 .flatMap(kind -> Stream.of(DebianSuite.values()).map(etcd -> Arguments.of(kind, etcd)))
                 .filter(each -> (each.get()[0] + "-" + each.get()[1])
                         .toLowerCase(Locale.ROOT)
-                        .contains(wanted));
+                        .contains(filter));
     }
 
     @ParameterizedTest
     @MethodSource("versions")
-    void restoresRollsBackAndSalvages(Kind kind, DebianSuite etcd, @TempDir Path folder) {
+    void restoresRollsBackAndSalvages(Topology kind, DebianSuite etcd, @TempDir Path directory) {
         var members = kind.start(etcd);
         try (var _ = members.fleet()) {
             members.awaitHealthy();
-            var program = new Program(folder.resolve("state"));
-            var before = members.writeNew("before");
-            var snapshot = members.backUp(program, folder.resolve("backup.db"), Login.OPS);
-            var after = members.writeNew("after");
+            var program = new CliRunner(directory.resolve("state"));
+            var before = members.writeUniqueObject("before");
+            var snapshot = members.backUp(program, directory.resolve("backup.db"), Login.OPS);
+            var after = members.writeUniqueObject("after");
 
-            rollsBack(members, program, snapshot, folder.resolve("fails"));
-            assertThat(members.have(after)).isEqualTo(members.all(true));
+            assertFailedRestoreRollsBack(members, program, snapshot, directory.resolve("fails"));
+            assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(true));
 
-            var restored = program.run(
-                            members.apply(Program.shipped(members.restoreRunbook()), Login.OPS, "snapshot=" + snapshot))
+            var restored = program.run(members.applyArguments(
+                            CliRunner.shippedRunbook(members.restoreRunbook()), Login.OPS, "snapshot=" + snapshot))
                     .expect(ExitCode.DONE);
-            assertThat(members.have(before)).isEqualTo(members.all(true));
-            assertThat(members.have(after)).isEqualTo(members.all(false));
-            RestoreProof.predictedIn(restored.stdout()).holdsOn(members);
+            assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
+            assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
+            ExpectedRestoreState.parse(restored.stdout()).assertMatches(members);
 
-            salvages(kind, members, program);
+            assertSalvageRestoresWrites(kind, members, program);
         }
     }
 
-    private static void rollsBack(ControlPlane members, Program program, Path snapshot, Path folder) {
+    private static void assertFailedRestoreRollsBack(
+            ControlPlane members, CliRunner program, Path snapshot, Path directory) {
         members.awaitSettled();
         var state = ControlPlaneState.of(members);
-        var fails = RunbookText.shipped(members.restoreRunbook())
-                .before("Verify the restored cluster", """
+        var failingRunbook = RunbookText.shipped(members.restoreRunbook())
+                .insertBefore("Verify the restored cluster", """
                     - name: Fail on one host
                       command: {argv: [sh, -c, 'test "$(hostname)" != %s'], read_only: true}
                     """.formatted(
                                 members.fleet().nodes().getLast().name()))
-                .writeTo(folder);
-        program.run(members.apply(fails, Login.OPS, "snapshot=" + snapshot)).expect(ExitCode.ROLLED_BACK);
+                .writeTo(directory);
+        program.run(members.applyArguments(failingRunbook, Login.OPS, "snapshot=" + snapshot))
+                .expect(ExitCode.ROLLED_BACK);
         state.assertUnchanged(members);
     }
 
-    /** Two of three members have lost their data; what the third one acknowledged is there afterwards. */
-    private static void salvages(Kind kind, ControlPlane members, Program program) {
+    /**
+     * Deletes the data of two of the three members, and asserts that every write acknowledged by the third is restored.
+     */
+    private static void assertSalvageRestoresWrites(Topology kind, ControlPlane members, CliRunner program) {
         members.awaitSettled();
-        var written =
-                Stream.generate(() -> members.writeNew("acknowledged")).limit(5).toList();
+        var written = Stream.generate(() -> members.writeUniqueObject("acknowledged"))
+                .limit(5)
+                .toList();
         List<FleetNode> lost =
                 members.fleet().nodes().subList(1, members.fleet().nodes().size());
-        lost.forEach(node -> node.exec(kind.loseMember()).require("lose the member of " + node.name()));
+        lost.forEach(node -> node.exec(kind.deleteMemberCommand()).requireSuccess("lose the member of " + node.name()));
 
-        var arguments = new ArrayList<>(
-                List.of("apply", Program.shipped("restore-lost-quorum.yml").toString(), "-y"));
-        arguments.addAll(members.target(Login.ROOT));
+        var arguments = new ArrayList<>(List.of(
+                "apply", CliRunner.shippedRunbook("restore-lost-quorum.yml").toString(), "-y"));
+        arguments.addAll(members.connectionArguments(Login.ROOT));
         program.run(arguments).expect(ExitCode.DONE);
 
         members.awaitHealthy();
-        written.forEach(name -> assertThat(members.have(name)).isEqualTo(members.all(true)));
+        written.forEach(name -> assertThat(members.objectPresence(name)).isEqualTo(members.sameForAllNodes(true)));
     }
 }

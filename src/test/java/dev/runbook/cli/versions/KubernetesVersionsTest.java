@@ -2,14 +2,14 @@ package dev.runbook.cli.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.FaultProof;
+import dev.runbook.cli.ExpectedRestoreState;
+import dev.runbook.cli.FaultTestHarness;
 import dev.runbook.cli.InjectedFault;
-import dev.runbook.cli.RestoreProof;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
 import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.cli.testing.WatchedNamespace;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
@@ -26,7 +26,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Backup, rollback and restore on each supported Kubernetes version. {@code -Dkubernetes=1.31.4,1.33.4} selects versions. */
+/**
+ * Tests backup, rollback and restore on each supported Kubernetes version. {@code -Dkubernetes=1.31.4,1.33.4} selects
+ * the versions.
+ */
 @Tag("thorough")
 @Tag("fleet")
 @Tag("kubernetes")
@@ -41,27 +44,28 @@ class KubernetesVersionsTest {
 
     @ParameterizedTest
     @MethodSource("versions")
-    void backsUpRollsBackAndRestores(KubernetesVersion version, @TempDir Path folder)
+    void backsUpRollsBackAndRestores(KubernetesVersion version, @TempDir Path directory)
             throws IOException, GeneralSecurityException {
-        try (var fleet = Fleet.stacked(version, DebianSuite.TRIXIE, 3, _ -> {});
+        try (var fleet = Fleet.startStacked(version, DebianSuite.TRIXIE, 3, _ -> {});
                 var namespace = WatchedNamespace.create(fleet)) {
             var cluster = new ControlPlane(fleet, "restore.yml");
-            assertThat(fleet.api(fleet.nodes().getFirst(), "GET", "/version", "")
+            assertThat(fleet.sendApiRequest(fleet.nodes().getFirst(), "GET", "/version", "")
                             .stdout())
                     .contains("\"v" + version + "\"");
-            var proof = FaultProof.on(cluster, folder);
+            var proof = FaultTestHarness.create(cluster, directory);
             namespace.change();
 
-            proof.failsAndRollsBack(
+            proof.assertFailsAndRollsBack(
                     InjectedFault.inStep(
                             "a command fails", "cp3", "Commit", "exit 3", InjectedFault.INJECTION, "status:  3"),
-                    folder);
+                    directory);
             namespace.watcher().awaitContent(WatchedNamespace.AFTER_BACKUP, WatchedNamespace.WATCH_LIMIT);
 
-            var restored = new Program(folder.resolve("state"))
-                    .run(cluster.apply(Program.shipped("restore.yml"), Login.OPS, "snapshot=" + proof.snapshot()))
+            var restored = new CliRunner(directory.resolve("state"))
+                    .run(cluster.applyArguments(
+                            CliRunner.shippedRunbook("restore.yml"), Login.OPS, "snapshot=" + proof.snapshot()))
                     .expect(ExitCode.DONE);
-            RestoreProof.predictedIn(restored.stdout()).holdsOn(cluster);
+            ExpectedRestoreState.parse(restored.stdout()).assertMatches(cluster);
             proof.assertRestored();
             namespace.watcher().awaitContent(WatchedNamespace.AT_BACKUP, WatchedNamespace.WATCH_LIMIT);
         }

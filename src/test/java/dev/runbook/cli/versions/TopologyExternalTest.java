@@ -2,10 +2,10 @@ package dev.runbook.cli.versions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.RestoreProof;
+import dev.runbook.cli.ExpectedRestoreState;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
 import dev.runbook.cli.testing.ControlPlane;
-import dev.runbook.cli.testing.Program;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.Fleet;
 import dev.runbook.fleet.FleetNode;
@@ -20,53 +20,56 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Members with names unlike their hosts', peers on IPv6, a disk of their own as data folder, the log on another one, and a user
- * without a name: restored, and rolled back after the commit.
+ * Tests restore and revert with an unusual setup: member names that differ from the host names, IPv6 peer URLs, a
+ * dedicated disk as the data directory, the WAL on another disk, and a UID without a user name.
  */
 @Tag("fleet")
 @Tag("thorough")
 class TopologyExternalTest {
     private static final List<String> NAMES = List.of("alpha", "beta", "gamma");
 
-    /** Folders with mode and owner, and the owners of all files; not the run's own folders. */
+    /**
+     * A script that lists the directories with mode and owner, and the owners of all files. Directories created by runs
+     * are excluded.
+     */
     private static final String OWNERS = """
         find /srv/etcd /srv/wal -name '*runbook-*' -prune -o -type d -printf '%p %m %U:%G\\n' -o -printf 'files %U:%G\\n' | sort -u
         """;
 
     @Test
-    void membersAsSomePeopleHaveThem(@TempDir Path folder) {
-        var members = new ControlPlane(Fleet.external(DebianSuite.TRIXIE, 3), "restore-external.yml");
+    void restoresAndRevertsMembersWithNonDefaultLayout(@TempDir Path directory) {
+        var members = new ControlPlane(Fleet.startExternal(DebianSuite.TRIXIE, 3), "restore-external.yml");
         try (var fleet = members.fleet()) {
             var nodes = fleet.nodes();
-            nodes.forEach(node -> node.exec("systemctl stop etcd").require("stop the member of " + node.name()));
-            IntStream.range(0, 3).forEach(index -> moveMember(nodes.get(index), index));
+            nodes.forEach(node -> node.exec("systemctl stop etcd").requireSuccess("stop the member of " + node.name()));
+            IntStream.range(0, 3).forEach(index -> reconfigureMember(nodes.get(index), index));
             members.awaitHealthy();
 
-            var owners = owners(members);
+            var owners = listOwners(members);
             assertThat(owners.values()).allMatch(each -> each.contains("/srv/etcd/member 700 1001:1001"));
-            var program = new Program(folder.resolve("state"));
-            var before = members.writeNew("before");
-            var snapshot = members.backUp(program, folder.resolve("backup.db"), Login.ROOT);
-            var after = members.writeNew("after");
-            var restored = program.run(members.apply(
-                            Program.shipped(members.restoreRunbook()), Login.ROOT, "snapshot=" + snapshot))
+            var program = new CliRunner(directory.resolve("state"));
+            var before = members.writeUniqueObject("before");
+            var snapshot = members.backUp(program, directory.resolve("backup.db"), Login.ROOT);
+            var after = members.writeUniqueObject("after");
+            var restored = program.run(members.applyArguments(
+                            CliRunner.shippedRunbook(members.restoreRunbook()), Login.ROOT, "snapshot=" + snapshot))
                     .expect(ExitCode.DONE);
-            assertThat(members.have(before)).isEqualTo(members.all(true));
-            assertThat(members.have(after)).isEqualTo(members.all(false));
-            RestoreProof.predictedIn(restored.stdout()).holdsOn(members);
-            assertThat(owners(members)).isEqualTo(owners);
+            assertThat(members.objectPresence(before)).isEqualTo(members.sameForAllNodes(true));
+            assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(false));
+            ExpectedRestoreState.parse(restored.stdout()).assertMatches(members);
+            assertThat(listOwners(members)).isEqualTo(owners);
 
-            program.run(members.onRun("revert", restored.run())).expect(ExitCode.DONE);
-            assertThat(members.have(after)).isEqualTo(members.all(true));
-            assertThat(owners(members)).isEqualTo(owners);
+            program.run(members.argumentsForRun("revert", restored.runId())).expect(ExitCode.DONE);
+            assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(true));
+            assertThat(listOwners(members)).isEqualTo(owners);
         }
     }
 
-    private static Map<String, String> owners(ControlPlane members) {
-        return members.onEach(node -> node.exec(OWNERS).require("owners on " + node.name()));
+    private static Map<String, String> listOwners(ControlPlane members) {
+        return members.mapNodes(node -> node.exec(OWNERS).requireSuccess("owners on " + node.name()));
     }
 
-    private static void moveMember(FleetNode node, int index) {
+    private static void reconfigureMember(FleetNode node, int index) {
         node.exec("""
             set -eu
             ip -6 address add %1$s/64 dev eth0 nodad
@@ -82,7 +85,7 @@ class TopologyExternalTest {
                 -e 's#^ETCD_INITIAL_CLUSTER=.*#ETCD_INITIAL_CLUSTER=%3$s#' /etc/default/etcd
             systemctl start --no-block etcd
             """.formatted(address(index), NAMES.get(index), initialCluster()))
-                .require("move the member of " + node.name());
+                .requireSuccess("move the member of " + node.name());
     }
 
     private static String initialCluster() {

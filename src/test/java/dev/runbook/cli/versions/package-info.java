@@ -1,7 +1,7 @@
 /**
- * Whole runs on every version of etcd that the node images have.
+ * End-to-end tests on every etcd version that the node images provide.
  *
- * <p>Uses the program and the fleet, as the other tests of whole runs.
+ * <p>May depend on the CLI and the fleet, like the other end-to-end tests.
  */
 @NullMarked
 package dev.runbook.cli.versions;

@@ -5,20 +5,21 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Result of a check of a whole backup, in {@code <stem>.check-<time>.json} beside it.
+ * The result of checking an entire backup, stored next to the backup as {@code <stem>.check-<time>.json}.
  *
- * @param result one sentence
- * @param recovery how long a drill took, from the first byte fetched until the throw-away cluster was proven and removed
+ * @param result a one-sentence description of the outcome
+ * @param recovery the duration of a restore drill, from the first byte fetched until the temporary cluster was verified
+ *     and removed
  */
 public record BackupCheck(
         int format, String backup, Kind kind, Instant at, boolean passed, String result, Optional<Duration> recovery) {
     public static final int FORMAT = 1;
 
-    /** How thorough it was. */
+    /** The thoroughness of a backup check. */
     public enum Kind {
-        /** Fetched, decrypted, and every page and hash compared. */
+        /** The backup was fetched and decrypted, and every page and hash was checked. */
         VERIFIED,
-        /** Restored and started as a cluster of its own. */
+        /** The backup was restored and started as a temporary cluster. */
         DRILLED
     }
 }

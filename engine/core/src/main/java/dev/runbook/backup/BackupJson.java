@@ -7,7 +7,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Manifests and checks as their objects in a store hold them. Unknown fields are passed over, unknown formats refused. */
+/**
+ * Reads and writes the JSON of backup manifests and check results. Unknown fields are ignored, and unknown format
+ * versions are rejected.
+ */
 public final class BackupJson {
     private static final JsonMapper MAPPER = RecordMapper.strict(List.of(BackupManifest.Content.class))
             .rebuild()
@@ -16,11 +19,11 @@ public final class BackupJson {
 
     private BackupJson() {}
 
-    /** The bytes are no manifest, or no check, that this version reads. */
-    public static final class Unreadable extends Exception {
+    /** Thrown when the data is not a manifest or check result that this version can read. */
+    public static final class UnreadableJsonException extends Exception {
         private static final long serialVersionUID = 1;
 
-        private Unreadable(String message) {
+        private UnreadableJsonException(String message) {
             super(message);
         }
     }
@@ -33,24 +36,25 @@ public final class BackupJson {
         return MAPPER.writeValueAsBytes(check);
     }
 
-    public static BackupManifest manifest(byte[] json) throws Unreadable {
+    public static BackupManifest parseManifest(byte[] json) throws UnreadableJsonException {
         return read(json, BackupManifest.class, BackupManifest.FORMAT);
     }
 
-    public static BackupCheck check(byte[] json) throws Unreadable {
+    public static BackupCheck parseCheck(byte[] json) throws UnreadableJsonException {
         return read(json, BackupCheck.class, BackupCheck.FORMAT);
     }
 
-    private static <T> T read(byte[] json, Class<T> type, int newest) throws Unreadable {
+    private static <T> T read(byte[] json, Class<T> type, int maxFormat) throws UnreadableJsonException {
         try {
             var tree = MAPPER.readTree(json);
             int format = tree.path("format").asInt(0);
-            if (format > newest) {
-                throw new Unreadable("it has format " + format + " of a newer runbook, and this one reads " + newest);
+            if (format > maxFormat) {
+                throw new UnreadableJsonException(
+                        "it has format " + format + " of a newer runbook, and this one reads " + maxFormat);
             }
             return MAPPER.treeToValue(tree, type);
         } catch (JacksonException e) {
-            throw new Unreadable(JsonErrors.describe(e));
+            throw new UnreadableJsonException(JsonErrors.describe(e));
         }
     }
 }

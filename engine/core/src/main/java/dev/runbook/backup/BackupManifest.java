@@ -8,48 +8,49 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Describes one part of a backup, in {@code <stem>.<part>.json} beside it. It is written last: a part without a manifest is
- * not complete. It holds no secret.
+ * Describes one part of a backup, and is stored next to the part as {@code <stem>.<part>.json}. The manifest is written
+ * last, so a part without a manifest is incomplete. A manifest contains no secrets.
  *
- * @param format version of this format
- * @param backup name of the backup, see {@link BackupName}
- * @param part {@code db}, or the name of the host whose files it holds
- * @param madeBy user, machine and run that made it
+ * @param format the version of the manifest format
+ * @param backup the name of the backup (see {@link BackupName})
+ * @param part {@code db}, or the name of the host whose files the part contains
+ * @param madeBy the user, machine and run that created the part
  */
 public record BackupManifest(
-        int format, String backup, String part, Instant taken, Stored stored, Content content, Maker madeBy) {
+        int format, String backup, String part, Instant taken, StoredData stored, Content content, Creator madeBy) {
     public static final int FORMAT = 1;
 
-    /** What signatures of manifests are for, as {@code ssh-keygen -Y verify -n} asks. */
+    /** The namespace of manifest signatures, as passed to {@code ssh-keygen -Y verify -n}. */
     public static final String NAMESPACE = "runbook-backup";
 
     /**
-     * The part's object.
+     * The stored object that holds the data of a part.
      *
-     * @param object its name in the store
-     * @param size in bytes, as stored
-     * @param sha256 of the bytes as stored, in hex
-     * @param plainSize in bytes, decrypted and decompressed
-     * @param plainSha256 of the decrypted and decompressed bytes, in hex
-     * @param recipients age public keys that it is encrypted to; none for no encryption
+     * @param object the name of the object in the store
+     * @param size the stored size in bytes
+     * @param sha256 the SHA-256 of the stored bytes, in hex
+     * @param plainSize the size in bytes after decryption and decompression
+     * @param plainSha256 the SHA-256 of the decrypted and decompressed bytes, in hex
+     * @param recipients the age public keys that the object is encrypted to, or empty if the object is not encrypted
      */
-    public record Stored(
+    public record StoredData(
             String object, long size, String sha256, long plainSize, String plainSha256, List<String> recipients) {
-        public Stored {
+        public StoredData {
             recipients = List.copyOf(recipients);
         }
     }
 
-    /** What the part holds. */
+    /** The content of a backup part: an etcd snapshot or the files of a host. */
     public sealed interface Content {}
 
     /**
-     * A snapshot of etcd.
+     * An etcd snapshot.
      *
-     * @param host that it was taken from
-     * @param revision of the last write in it
-     * @param hashKv of a member at that revision, where one could be asked
-     * @param objects live Kubernetes objects by resource, such as {@code deployments}; empty where they could not be counted
+     * @param host the host that the snapshot was taken from
+     * @param revision the revision of the last write in the snapshot
+     * @param hashKv a member's HashKV at that revision, if a member could be queried
+     * @param objects the number of live Kubernetes objects by resource, such as {@code deployments}, or empty if the
+     *     objects could not be counted
      */
     public record Snapshot(
             String host,
@@ -66,10 +67,10 @@ public record BackupManifest(
         }
     }
 
-    /** HashKV as a member reports it; comparable only where the compact revisions are equal. */
+    /** The HashKV that a member reports. Two hashes are comparable only if their compact revisions are equal. */
     public record HashKv(long hash, long compactRevision) {}
 
-    /** A member of the cluster when the backup was made. */
+    /** A cluster member at the time of the backup. */
     public record Member(String id, String name, List<String> peerUrls) {
         public Member {
             peerUrls = List.copyOf(peerUrls);
@@ -77,10 +78,10 @@ public record BackupManifest(
     }
 
     /**
-     * Files of a host, as a tar archive with their paths, modes and owners.
+     * The files of a host, stored as a tar archive with their paths, modes and owners.
      *
-     * @param profile what the host is: {@code kubeadm}, {@code external}, {@code k3s}, {@code rke2}
-     * @param files path to SHA-256; a link has {@code -> target}
+     * @param profile the type of host: {@code kubeadm}, {@code external}, {@code k3s} or {@code rke2}
+     * @param files the SHA-256 of each file by path, or {@code -> target} for a symbolic link
      */
     public record Files(String host, String profile, SortedMap<String, String> files) implements Content {
         public Files {
@@ -93,9 +94,9 @@ public record BackupManifest(
     }
 
     /**
-     * Who made a backup, and with what.
+     * The controller, run and runbook version that created a backup.
      *
-     * @param run empty for a backup that no run made
+     * @param run the run ID, or empty if the backup was not created by a run
      */
-    public record Maker(String controller, String run, String version) {}
+    public record Creator(String controller, String run, String version) {}
 }

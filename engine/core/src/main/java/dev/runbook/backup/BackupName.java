@@ -9,33 +9,34 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Name of a backup, the same for all its parts: {@code prod-20261218T145500Z-r12345}. Names of one cluster sort by time.
+ * The name that all parts of a backup share, such as {@code prod-20261218T145500Z-r12345}. The names of one cluster's
+ * backups sort by time.
  *
- * @param cluster last folder of the store's URL
- * @param taken in whole seconds
- * @param revision of the member when the backup began; the manifest has the exact one
+ * @param cluster the last directory in the store's URL
+ * @param taken the time of the backup, in whole seconds
+ * @param revision the member's revision when the backup started. The manifest has the exact revision.
  */
 public record BackupName(String cluster, Instant taken, long revision) {
-    private static final DateTimeFormatter STAMP =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
     private static final Pattern STEM = Pattern.compile("(" + CLUSTER + ")-(\\d{8}T\\d{6}Z)-r(\\d{1,18})");
 
     /**
-     * Names a new backup.
+     * Creates the name for a new backup.
      *
-     * @param store URL or folder of the cluster's backups; its last folder names the cluster
-     * @param revision the highest of any member
+     * @param store the URL or directory of the cluster's backups, whose last directory is the cluster name
+     * @param revision the highest revision of any member
      */
-    public static BackupName in(String store, Instant taken, long revision) {
+    public static BackupName forStore(String store, Instant taken, long revision) {
         return new BackupName(cluster(store), taken.truncatedTo(ChronoUnit.SECONDS), revision);
     }
 
     /**
-     * Checks that a store's URL or folder can name a cluster.
+     * Checks that a cluster name can be derived from a store's URL or directory.
      *
-     * @throws IllegalArgumentException when it cannot; the message says why
+     * @throws IllegalArgumentException if the store is invalid. The message gives the reason.
      */
     public static void checkStore(String store) {
         if (!store.startsWith("/") && !store.matches("[a-z][a-z0-9+.-]*://.+")) {
@@ -48,18 +49,18 @@ public record BackupName(String cluster, Instant taken, long revision) {
         }
     }
 
-    /** The cluster that a store's last folder names. */
+    /** Returns the cluster name, which is the last directory in the store's URL. */
     public static String cluster(String store) {
-        var folder = store.replaceFirst("[?#].*", "").replaceFirst("/+$", "");
-        return folder.substring(folder.lastIndexOf('/') + 1);
+        var directory = store.replaceFirst("[?#].*", "").replaceFirst("/+$", "");
+        return directory.substring(directory.lastIndexOf('/') + 1);
     }
 
-    /** The backup's name without any ending. */
+    /** Returns the name of the backup without any file extension. */
     public String stem() {
-        return cluster + "-" + STAMP.format(taken) + "-r" + revision;
+        return cluster + "-" + TIMESTAMP_FORMAT.format(taken) + "-r" + revision;
     }
 
-    /** Empty for a name that is no backup's. */
+    /** Parses a backup name. Returns empty if the text is not a valid backup name. */
     public static Optional<BackupName> parse(String stem) {
         var matcher = STEM.matcher(stem);
         if (!matcher.matches()) {
@@ -67,7 +68,9 @@ public record BackupName(String cluster, Instant taken, long revision) {
         }
         try {
             return Optional.of(new BackupName(
-                    matcher.group(1), STAMP.parse(matcher.group(2), Instant::from), Long.parseLong(matcher.group(3))));
+                    matcher.group(1),
+                    TIMESTAMP_FORMAT.parse(matcher.group(2), Instant::from),
+                    Long.parseLong(matcher.group(3))));
         } catch (DateTimeException e) {
             return Optional.empty();
         }

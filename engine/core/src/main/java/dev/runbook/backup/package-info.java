@@ -1,7 +1,8 @@
 /**
- * Backups in stores: their names, manifests, checks and retention.
+ * The names, manifests, checks and retention of backups in stores.
  *
- * <p>Knows {@code store}, {@code seal}, {@code json} and {@code etcd}; of nodes only how to connect to a host.
+ * <p>May depend on {@code store}, {@code seal}, {@code json} and {@code etcd}, and on the node packages only to connect
+ * to a host.
  */
 @NullMarked
 package dev.runbook.backup;

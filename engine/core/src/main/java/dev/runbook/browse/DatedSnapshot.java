@@ -1,9 +1,9 @@
 package dev.runbook.browse;
 
 import dev.runbook.backup.catalogue.Backup;
-import dev.runbook.backup.catalogue.BackupFetch;
-import dev.runbook.backup.catalogue.Part;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.backup.catalogue.BackupFetcher;
+import dev.runbook.backup.catalogue.BackupPart;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,20 +12,20 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A snapshot of some time, in a file or in a store.
+ * A timestamped snapshot in a file or a store.
  *
- * @param identity differs where the contents do
- * @param recipients to whom it is encrypted, and with it its index
+ * @param identity a string that changes whenever the snapshot's content changes
+ * @param recipients the recipients that the snapshot and its index are encrypted to
  */
 public record DatedSnapshot(String name, Instant taken, String identity, List<String> recipients, Opener opener) {
     public DatedSnapshot {
         recipients = List.copyOf(recipients);
     }
 
-    /** Opens it; the caller closes it. */
+    /** Opens a snapshot. The caller must close the snapshot. */
     @FunctionalInterface
     public interface Opener {
-        SnapshotFile open() throws IOException, BadSnapshot;
+        SnapshotFile open() throws IOException, InvalidSnapshotException;
     }
 
     public static DatedSnapshot of(Path file) throws IOException {
@@ -38,14 +38,17 @@ public record DatedSnapshot(String name, Instant taken, String identity, List<St
                 () -> SnapshotFile.open(file));
     }
 
-    /** Of a backup with a whole snapshot. */
-    public static DatedSnapshot of(Backup backup, BackupFetch fetch) {
-        var stored = backup.snapshot().flatMap(Part::described).orElseThrow().stored();
+    /** Creates an instance for a backup whose snapshot is complete. */
+    public static DatedSnapshot of(Backup backup, BackupFetcher fetcher) {
+        var stored = backup.snapshot()
+                .flatMap(BackupPart::parsedManifest)
+                .orElseThrow()
+                .stored();
         return new DatedSnapshot(
                 backup.name().stem(),
                 backup.name().taken(),
                 stored.sha256(),
                 stored.recipients(),
-                () -> fetch.toMemory(backup));
+                () -> fetcher.fetchToMemory(backup));
     }
 }

@@ -10,20 +10,26 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version of an object, without its contents.
+ * The metadata of one version of a Kubernetes object, without the object's content.
  *
- * @param checksum of the value: after a restore, another value can have the same revision
- * @param labels as {@code ,app=web,tier=front,}
+ * @param checksum the checksum of the value, which is needed because a different value can have the same revision after
+ *     a restore
+ * @param labels the labels in the form {@code ,app=web,tier=front,}
  */
 public record IndexEntry(String key, long revision, int checksum, int bytes, String labels) {
-    /** @param known a version of the same key, which saves reading the labels where it is this one */
-    static IndexEntry of(String name, StoredKey key, @Nullable IndexEntry known) {
+    /**
+     * Creates the index entry for a stored key.
+     *
+     * @param previous a previous entry for the same key. If the entry is unchanged, it is reused so that the labels
+     *     need not be parsed again.
+     */
+    static IndexEntry of(String name, StoredKey key, @Nullable IndexEntry previous) {
         var value = key.valueBytes();
         var sum = new CRC32C();
         sum.update(value);
         int checksum = (int) sum.getValue();
-        return known != null && known.revision == key.modRevision() && known.checksum == checksum
-                ? known
+        return previous != null && previous.revision == key.modRevision() && previous.checksum == checksum
+                ? previous
                 : new IndexEntry(name, key.modRevision(), checksum, value.length, labels(StoredObject.of(value)));
     }
 
@@ -43,13 +49,13 @@ public record IndexEntry(String key, long revision, int checksum, int bytes, Str
                                 .append(','));
             }
         } catch (IOException damaged) {
-            // It is found by its name, and shown as damaged.
+            // A corrupt object can still be found by name, and is displayed as corrupt.
             return ",";
         }
         return labels.toString().intern();
     }
 
-    public ObjectKey object() {
+    public ObjectKey objectKey() {
         return ObjectKey.of(key);
     }
 }

@@ -1,4 +1,4 @@
-/** Objects over many snapshots: an index of each, searches, and versions. */
+/** Indexes Kubernetes objects across multiple snapshots, to search them and list their versions. */
 @NullMarked
 package dev.runbook.browse;
 

@@ -4,13 +4,13 @@ import dev.cel.common.CelIssue;
 import java.util.regex.Pattern;
 
 /**
- * One of CEL's errors, in the words of this program.
+ * A CEL compilation error, reworded in the style of runbook's own messages.
  *
- * @param offset of the wrong part in the expression, in UTF-16 units
- * @param length of the wrong part, 1 or more
- * @param isSyntax whether the expression cannot be parsed; a type is wrong otherwise
+ * @param offset the offset of the invalid part in the expression, in UTF-16 code units
+ * @param length the length of the invalid part, at least 1
+ * @param isSyntax true for a syntax error, false for a type error
  */
-public record CelMessage(int offset, int length, boolean isSyntax, String summary, String next) {
+public record CelMessage(int offset, int length, boolean isSyntax, String summary, String hint) {
     private static final Pattern OVERLOAD =
             Pattern.compile("found no matching overload for '([^']+)' applied to '([^']*)'.*", Pattern.DOTALL);
     private static final Pattern SELECTION = Pattern.compile("type '([^']+)' does not support field selection.*");
@@ -32,7 +32,7 @@ public record CelMessage(int offset, int length, boolean isSyntax, String summar
                     Math.max(1, operator.length()),
                     false,
                     operator + " does not apply to " + types.replace(", ", " and "),
-                    conversion(types));
+                    conversionHint(types));
         }
         var selection = SELECTION.matcher(message);
         if (selection.matches()) {
@@ -40,18 +40,18 @@ public record CelMessage(int offset, int length, boolean isSyntax, String summar
         }
         var missing = MISSING.matcher(message);
         if (missing.matches()) {
-            return syntax(offset, 1, missing.group(1) + " is missing");
+            return syntaxError(offset, 1, missing.group(1) + " is missing");
         }
         var unexpected = UNEXPECTED.matcher(message);
         if (unexpected.matches()) {
             return unexpected.group(1).equals("<EOF>")
-                    ? syntax(offset, 1, "the expression ends too early")
-                    : syntax(offset, unexpected.group(1).length(), unexpected.group(1) + " is not expected here");
+                    ? syntaxError(offset, 1, "the expression ends too early")
+                    : syntaxError(offset, unexpected.group(1).length(), unexpected.group(1) + " is not expected here");
         }
-        return syntax(offset, 1, message.lines().findFirst().orElse(message));
+        return syntaxError(offset, 1, message.lines().findFirst().orElse(message));
     }
 
-    private static String conversion(String types) {
+    private static String conversionHint(String types) {
         if (types.contains("Duration")) {
             return "write a time as duration(\"25ms\")";
         }
@@ -61,11 +61,11 @@ public record CelMessage(int offset, int length, boolean isSyntax, String summar
         return types.contains(",") ? "convert one side, as in string(...) or int(...)" : "";
     }
 
-    private static CelMessage syntax(int offset, int length, String summary) {
+    private static CelMessage syntaxError(int offset, int length, String summary) {
         return new CelMessage(offset, Math.max(1, length), true, summary, "expressions are CEL: a == b, a && b, f(a)");
     }
 
-    /** From CEL's line and code point column to a UTF-16 offset in the expression. */
+    /** Converts CEL's line and code point column to a UTF-16 offset in the expression. */
     public static int offset(String expression, CelIssue error) {
         var line = error.getSourceLocation().getLine();
         var start = 0;

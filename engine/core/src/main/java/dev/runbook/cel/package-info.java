@@ -1,7 +1,7 @@
 /**
- * CEL for conditions whose values are known only while a run is under way, and CEL's messages in the words of this program.
+ * Evaluates CEL conditions whose values are known only during a run, and rewords CEL's error messages.
  *
- * <p>Knows {@code model} and CEL; nothing of runbooks, nodes or etcd.
+ * <p>May depend on {@code model} and CEL, but not on runbooks, nodes or etcd.
  */
 @NullMarked
 package dev.runbook.cel;

@@ -3,17 +3,17 @@ package dev.runbook.discover;
 import java.util.Optional;
 
 /**
- * A host of the cluster.
+ * A host that was discovered in the cluster.
  *
- * @param name for the inventory; unique
- * @param address that SSH connects to; empty where etcd knows it by an address of loopback alone
- * @param member the name of the etcd member here; empty text where it is not known
- * @param apiServer whether an API server belongs here
- * @param unreached why SSH does not reach it; empty when it does, or was not tried
+ * @param name the unique name for the inventory
+ * @param address the SSH address, or empty if etcd knows the host only by a loopback address
+ * @param member the name of the etcd member on the host, which is an empty string if the name is unknown
+ * @param apiServer whether the host runs an API server
+ * @param unreachableReason the reason why SSH cannot reach the host, or empty if the host is reachable or was not tried
  */
 public record DiscoveredHost(
         String name,
         Optional<String> address,
         Optional<String> member,
         boolean apiServer,
-        Optional<String> unreached) {}
+        Optional<String> unreachableReason) {}

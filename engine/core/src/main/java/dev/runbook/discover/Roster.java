@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What etcd has stored about the machines of its cluster.
+ * The information that etcd stores about the machines of its cluster.
  *
- * @param source for comments and messages, such as {@code the member list of etcd1}
- * @param clusterId hex; empty in a file, which does not have it
- * @param apiServers addresses that API servers lease
- * @param nodes Kubernetes nodes of the control plane, where they were read
+ * @param source a description for comments and messages, such as {@code the member list of etcd1}
+ * @param clusterId the cluster ID in hexadecimal, or empty if the roster comes from a file, which does not store it
+ * @param apiServers the addresses in the API servers' leases
+ * @param nodes the Kubernetes control-plane nodes, if they were read
  */
 public record Roster(
         String source,
@@ -24,7 +24,7 @@ public record Roster(
         nodes = List.copyOf(nodes);
     }
 
-    /** A Kubernetes node with the label of a control plane. */
+    /** A Kubernetes node that has the control-plane label. */
     public record ControlPlaneNode(String name, List<String> addresses) {
         public ControlPlaneNode {
             addresses = List.copyOf(addresses);

@@ -1,6 +1,6 @@
 package dev.runbook.discover;
 
-import dev.runbook.etcd.bbolt.DamagedPage;
+import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
@@ -8,14 +8,17 @@ import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Problem;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.Node;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads from one host what etcd knows of all: from the member there, or from the members that its API server uses. */
+/**
+ * Reads the cluster's roster through one host, either from the host's own member or from the members that its API
+ * server uses.
+ */
 public final class RosterReader {
     private final Node node;
     private final HostFacts facts;
@@ -25,14 +28,14 @@ public final class RosterReader {
         this.facts = facts;
     }
 
-    /** The roster, or why there is none. */
+    /** The roster, or the reason why it could not be read. */
     public sealed interface Result {
         record Read(Roster roster) implements Result {}
 
         /**
-         * There is none.
+         * The roster could not be read.
          *
-         * @param problems beside those of the host
+         * @param problems the problems in addition to those in the host's facts
          */
         record Failed(List<Problem> problems) implements Result {
             public Failed {
@@ -46,10 +49,10 @@ public final class RosterReader {
         if (member.isPresent()) {
             return switch (member.get().live()) {
                 case LiveMember.Answers answers -> new Result.Read(of(member.get(), answers));
-                case LiveMember.Silent silent -> ofData(member.get(), silent);
+                case LiveMember.Silent silent -> readFromDatabase(member.get(), silent);
             };
         }
-        return ofApiServer();
+        return readThroughApiServer();
     }
 
     static Roster of(MemberFacts member, LiveMember.Answers answers) {
@@ -61,52 +64,52 @@ public final class RosterReader {
                 List.of());
     }
 
-    private Result ofData(MemberFacts member, LiveMember.Silent silent) {
-        var database = member.database();
+    private Result readFromDatabase(MemberFacts member, LiveMember.Silent silent) {
+        var database = member.databasePath();
         var unread = "the member here does not answer (" + silent.why() + "), and its database " + database;
-        var next = "name another host, or give a snapshot with --from FILE";
+        var hint = "name another host, or give a snapshot with --from FILE";
         try {
-            return new Result.Read(DataRoster.read(node, database));
-        } catch (DataRoster.Missing missing) {
-            return failed("no-member-answers", unread + " is missing, empty or not readable", next);
-        } catch (DamagedPage | IllegalArgumentException damaged) {
-            return failed("no-member-answers", unread + " is damaged: " + damaged.getMessage(), next);
-        } catch (NodeUnreachable lost) {
-            return failed("unreachable", lost.without(facts.host()), lost.next());
+            return new Result.Read(DatabaseRosterReader.read(node, database));
+        } catch (DatabaseRosterReader.MissingDatabaseException missing) {
+            return failure("no-member-answers", unread + " is missing, empty or not readable", hint);
+        } catch (CorruptPageException | IllegalArgumentException damaged) {
+            return failure("no-member-answers", unread + " is damaged: " + damaged.getMessage(), hint);
+        } catch (NodeUnreachableException lost) {
+            return failure("unreachable", lost.messageWithoutHost(facts.host()), lost.advice());
         }
     }
 
-    /** The way of an API server to an external etcd, with its own certificate. */
-    private Result ofApiServer() {
+    /** Reads the roster from an external etcd cluster, using the API server's endpoints and client certificate. */
+    private Result readThroughApiServer() {
         var server = ApiServerFacts.of(facts);
         var reasons = new ArrayList<String>();
         for (var url : server.flatMap(found -> found.flag("etcd-servers"))
                 .map(urls -> urls.split(",", -1))
                 .orElse(new String[0])) {
-            var access = EtcdAccess.at(url, tls(server.orElseThrow()));
+            var access = EtcdAccess.fromUrl(url, tlsFiles(server.orElseThrow()));
             if (access.isPresent()) {
                 try (var reader = node.openMember(access.get())) {
                     return new Result.Read(of(url, reader));
-                } catch (MemberUnreachable | NodeUnreachable e) {
+                } catch (MemberUnreachableException | NodeUnreachableException e) {
                     reasons.add(url + ": " + e.getMessage());
                 }
             }
         }
         if (!reasons.isEmpty()) {
-            return failed(
+            return failure(
                     "no-member-answers",
                     "no member that the API server here uses answers: " + String.join("; ", reasons),
                     "name a host that runs etcd, whose data folder is read then; or give a snapshot with --from FILE");
         }
         return facts.problems().stream().anyMatch(Problem::isError)
                 ? new Result.Failed(List.of())
-                : failed(
+                : failure(
                         "no-member-here",
                         "this host has neither an etcd member nor an API server, so it does not know the cluster",
                         "name a host of the control plane, or give a snapshot with --from FILE");
     }
 
-    private static Optional<EtcdAccess.TlsFiles> tls(ApiServerFacts server) {
+    private static Optional<EtcdAccess.TlsFiles> tlsFiles(ApiServerFacts server) {
         var certificate = server.flag("etcd-certfile");
         var key = server.flag("etcd-keyfile");
         return Optional.of(new EtcdAccess.TlsFiles(
@@ -116,7 +119,7 @@ public final class RosterReader {
                         : Optional.empty()));
     }
 
-    private static Roster of(String url, MemberReader reader) throws MemberUnreachable {
+    private static Roster of(String url, MemberReader reader) throws MemberUnreachableException {
         return new Roster(
                 "the member list that etcd gives at " + url,
                 Optional.of(reader.status().clusterId()),
@@ -128,7 +131,7 @@ public final class RosterReader {
                 List.of());
     }
 
-    private Result.Failed failed(String code, String summary, String next) {
-        return new Result.Failed(List.of(Problem.on(facts.host(), code, summary, next)));
+    private Result.Failed failure(String code, String summary, String hint) {
+        return new Result.Failed(List.of(Problem.onHost(facts.host(), code, summary, hint)));
     }
 }

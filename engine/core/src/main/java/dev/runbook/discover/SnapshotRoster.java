@@ -1,6 +1,6 @@
 package dev.runbook.discover;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.identity.Member;
 import dev.runbook.etcd.objects.ObjectTree;
 import dev.runbook.etcd.objects.StoredObject;
@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/** Reads a roster from a snapshot: its member list, the leases of API servers, and the control plane's nodes. */
+/** Reads a roster from a snapshot: the member list, the API server leases, and the control-plane nodes. */
 public final class SnapshotRoster {
-    /** Of an API server, below whatever {@code --etcd-prefix}. */
+    /** Matches the key of an API server's lease, under any {@code --etcd-prefix}. */
     private static final Pattern LEASE = Pattern.compile("(/[^/]+){1,2}/masterleases/[^/]+");
 
     private static final String NODES = "/registry/minions/";
@@ -26,13 +26,13 @@ public final class SnapshotRoster {
     private SnapshotRoster() {}
 
     /**
-     * Reads the roster.
+     * Reads the roster from a snapshot.
      *
-     * @param name of the snapshot as the operator gave it
-     * @throws BadSnapshot when the file is damaged
+     * @param name the snapshot's name as the operator provided it
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public static Roster read(SnapshotFile snapshot, String name) throws BadSnapshot {
-        var contents = snapshot.readUnhashed();
+    public static Roster read(SnapshotFile snapshot, String name) throws InvalidSnapshotException {
+        var contents = snapshot.readWithoutChecksum();
         var summary = contents.summary();
         var removed = summary.leftovers().removed();
         var apiServers = new ArrayList<String>();
@@ -42,7 +42,7 @@ public final class SnapshotRoster {
             if (LEASE.matcher(text).matches()) {
                 apiServers.add(text.substring(text.lastIndexOf('/') + 1));
             } else if (text.startsWith(NODES)) {
-                controlPlane(key).ifPresent(nodes::add);
+                parseControlPlaneNode(key).ifPresent(nodes::add);
             }
         });
         return new Roster(
@@ -50,32 +50,32 @@ public final class SnapshotRoster {
                 Optional.empty(),
                 summary.members().stream()
                         .filter(member -> !removed.contains(member.id()))
-                        .map(SnapshotRoster::peer)
+                        .map(SnapshotRoster::toPeer)
                         .toList(),
                 apiServers,
                 nodes);
     }
 
-    static LiveMember.Peer peer(Member member) {
+    static LiveMember.Peer toPeer(Member member) {
         return new LiveMember.Peer(member.id().toString(), member.name(), member.peerUrls(), member.learner());
     }
 
-    private static Optional<Roster.ControlPlaneNode> controlPlane(StoredKey key) {
+    private static Optional<Roster.ControlPlaneNode> parseControlPlaneNode(StoredKey key) {
         try {
             return ObjectTree.of(StoredObject.of(key.valueBytes()))
                     .map(ObjectTree::fields)
                     .filter(node -> CONTROL_PLANE.stream()
                             .anyMatch(node.path("metadata").path("labels")::has))
                     .map(node -> new Roster.ControlPlaneNode(
-                            node.path("metadata").path("name").asString(""), addresses(node)))
+                            node.path("metadata").path("name").asString(""), internalAddresses(node)))
                     .filter(node -> !node.addresses().isEmpty());
         } catch (IOException damaged) {
-            // The leases and the member list name it too.
+            // Skip a corrupt Node object, because the leases and the member list also identify the machine.
             return Optional.empty();
         }
     }
 
-    private static List<String> addresses(JsonNode node) {
+    private static List<String> internalAddresses(JsonNode node) {
         var addresses = new ArrayList<String>();
         for (var address : node.path("status").path("addresses")) {
             if (address.path("type").asString("").equals("InternalIP")) {

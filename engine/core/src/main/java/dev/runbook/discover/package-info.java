@@ -1,7 +1,8 @@
 /**
- * The hosts of a cluster as etcd itself knows them, found from one host or one file, and written as an inventory.
+ * Discovers the hosts of a cluster from etcd's own data, starting from one host or one file, and writes them as an
+ * inventory.
  *
- * <p>Knows {@code model}, {@code facts}, {@code etcd}, {@code node} and {@code survey}.
+ * <p>May depend on {@code model}, {@code facts}, {@code etcd}, {@code node} and {@code survey}.
  */
 @NullMarked
 package dev.runbook.discover;

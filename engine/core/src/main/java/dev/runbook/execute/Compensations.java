@@ -13,30 +13,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What has to be undone of one step on one host, last action first, according to the journal.
+ * The undo actions that one step requires on one host according to the journal, in reverse order of execution.
  *
- * @param undos what can be undone automatically
- * @param impossible the action before them that cannot, with the reason
+ * @param undos the undo actions that can run automatically
+ * @param irreversible the earlier action that cannot be undone automatically, if any
  */
-record Compensations(List<Undo> undos, Optional<Impossible> impossible) {
+record Compensations(List<Undo> undos, Optional<IrreversibleAction> irreversible) {
     Compensations {
         undos = List.copyOf(undos);
     }
 
     /**
-     * One undo.
+     * A single undo action.
      *
-     * @param index of the action that it undoes
-     * @param number the same in every attempt, because a node tells programs of a run apart by it
+     * @param index the index of the action that it undoes
+     * @param number the undo number, which is stable across retries because a node uses it to distinguish the commands
+     *     of a run
      */
     record Undo(int index, int number, Action action) {
-        /** Whether the others are done only where it finds that they may be. */
-        boolean permits() {
-            return action instanceof Await await && await.probe().permitsUndo();
+        /** Returns whether this action is a precondition that must hold before the other undo actions run. */
+        boolean isPrecondition() {
+            return action instanceof Await await && await.probe().isUndoPrecondition();
         }
 
-        /** Whether it starts a service again, or awaits what only one that was started fulfils. */
-        boolean startsOrAwaitsIt() {
+        /** Returns whether this action starts a service or waits for a condition that requires a running service. */
+        boolean startsOrAwaitsService() {
             return action instanceof ServiceAction.StartUnit
                     || action instanceof ServiceAction.RestartUnit
                     || (action instanceof Await await
@@ -47,35 +48,35 @@ record Compensations(List<Undo> undos, Optional<Impossible> impossible) {
     }
 
     /** An action that cannot be undone automatically. */
-    record Impossible(Action action, String because) {}
+    record IrreversibleAction(Action action, String reason) {}
 
-    boolean any() {
-        return !undos.isEmpty() || impossible.isPresent();
+    boolean hasAnythingToUndo() {
+        return !undos.isEmpty() || irreversible.isPresent();
     }
 
     static Compensations of(StepState step, String host) {
         var undos = new ArrayList<Undo>();
-        var actions = step.of(host);
+        var actions = step.actionsOn(host);
         for (int index = actions.size() - 1; index >= 0; index--) {
-            if (!isToBeUndone(step, host, index)) {
+            if (!needsUndo(step, host, index)) {
                 continue;
             }
-            if (actions.get(index).compensation() instanceof Compensation.Impossible(var because)) {
-                return new Compensations(undos, Optional.of(new Impossible(actions.get(index), because)));
+            if (actions.get(index).compensation() instanceof Compensation.Impossible(var reason)) {
+                return new Compensations(undos, Optional.of(new IrreversibleAction(actions.get(index), reason)));
             }
-            int due = index;
-            all(actions).stream()
-                    .filter(item -> item.index() == due && !item.permits())
+            int actionIndex = index;
+            allPossibleUndos(actions).stream()
+                    .filter(item -> item.index() == actionIndex && !item.isPrecondition())
                     .forEach(undos::add);
         }
         if (!undos.isEmpty()) {
-            all(actions).stream().filter(Undo::permits).forEach(undos::addFirst);
+            allPossibleUndos(actions).stream().filter(Undo::isPrecondition).forEach(undos::addFirst);
         }
         return new Compensations(undos, Optional.empty());
     }
 
-    /** What differs from before the run once it is rolled back. */
-    static List<String> remaining(RunState state) {
+    /** Returns descriptions of the changes that remain after the run is rolled back. */
+    static List<String> findRemainingChanges(RunState state) {
         var remains = new ArrayList<String>();
         new TreeMap<>(state.steps())
                 .values()
@@ -91,12 +92,12 @@ record Compensations(List<Undo> undos, Optional<Impossible> impossible) {
                         }
                     }
                 }));
-        // Hosts that share a difference report it once.
+        // Report a change only once, even if it remains on several hosts.
         return remains.stream().distinct().toList();
     }
 
-    /** All that these actions could ever need, in the order in which it is done. */
-    static List<Undo> all(List<Action> actions) {
+    /** Returns every undo action that the given actions could require, in execution order. */
+    static List<Undo> allPossibleUndos(List<Action> actions) {
         var undos = new ArrayList<Undo>();
         for (int index = actions.size() - 1; index >= 0; index--) {
             if (actions.get(index).compensation() instanceof Compensation.By(var by)) {
@@ -108,35 +109,41 @@ record Compensations(List<Undo> undos, Optional<Impossible> impossible) {
         return undos;
     }
 
-    private static boolean isToBeUndone(StepState step, String host, int index) {
+    private static boolean needsUndo(StepState step, String host, int index) {
         return switch (step.status(host, index)) {
             case ALREADY_DONE, NOT_STARTED -> false;
-            case UNDONE -> isStartedInVain(step, host, index);
+            case UNDONE -> didUnitFailToStart(step, host, index);
             case DONE, FAILED, IN_DOUBT ->
-                step.of(host).get(index).hasEffectToUndo() || hasEffectAfter(step, host, index);
+                step.actionsOn(host).get(index).hasEffectToUndo() || hasLaterEffectToUndo(step, host, index);
         };
     }
 
-    /** A unit that an earlier attempt started and that did not run is started again, because its fault may be repaired now. */
-    private static boolean isStartedInVain(StepState step, String host, int index) {
-        var actions = step.of(host);
+    /**
+     * Returns whether an earlier rollback attempt started a unit that never became active. Such a unit is started
+     * again, because the problem may have been fixed since.
+     */
+    private static boolean didUnitFailToStart(StepState step, String host, int index) {
+        var actions = step.actionsOn(host);
         return index > 0
                 && actions.get(index) instanceof ServiceAction.StopUnit stopped
-                && stopped.direction().forward()
+                && stopped.direction().includesForward()
                 && actions.get(index - 1) instanceof Await(Probe.UnitActive(var awaited), var _, var _)
                 && awaited.equals(stopped.unit())
-                && isToBeUndone(step, host, index - 1);
+                && needsUndo(step, host, index - 1);
     }
 
-    /** What is awaited after an undo may never have held where this run did not perform the action. */
-    private static boolean hasEffectAfter(StepState step, String host, int index) {
-        var actions = step.of(host);
+    /**
+     * Returns whether this run changed something in a later action of the step. If it did not, a condition that an undo
+     * action waits for may never have been true.
+     */
+    private static boolean hasLaterEffectToUndo(StepState step, String host, int index) {
+        var actions = step.actionsOn(host);
         for (int later = index + 1; later < actions.size(); later++) {
-            boolean ours = switch (step.status(host, later)) {
+            boolean executedByThisRun = switch (step.status(host, later)) {
                 case ALREADY_DONE, NOT_STARTED -> false;
                 case DONE, FAILED, IN_DOUBT, UNDONE -> true;
             };
-            if (ours && actions.get(later).hasEffectToUndo()) {
+            if (executedByThisRun && actions.get(later).hasEffectToUndo()) {
                 return true;
             }
         }

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The operator's request to stop, made from another thread. */
+/** Carries the operator's request to stop a run. The request is made from another thread. */
 public final class Interrupt {
-    /** What is requested. */
+    /** The kind of stop that the operator requested. */
     public enum Request {
         NONE,
-        /** Finish or end the action in flight, then roll back. */
+        /** Finish or cancel the current action, and then roll back. */
         ROLL_BACK,
-        /** Stop at once; the run can be rolled back or resumed later. */
+        /** Stop immediately. The run can be rolled back or resumed later. */
         STOP_NOW
     }
 
@@ -22,13 +22,15 @@ public final class Interrupt {
         return request.get();
     }
 
-    /** A stronger request replaces a weaker one, never the other way round. */
-    public void ask(Request asked) {
-        request.updateAndGet(before -> asked.compareTo(before) > 0 ? asked : before);
+    /**
+     * Requests a stop. A stronger request replaces a weaker one, but a weaker request never replaces a stronger one.
+     */
+    public void requestStop(Request requested) {
+        request.updateAndGet(before -> requested.compareTo(before) > 0 ? requested : before);
         listeners.forEach(Runnable::run);
     }
 
-    void onAsk(Runnable listener) {
+    void addListener(Runnable listener) {
         listeners.add(listener);
     }
 }

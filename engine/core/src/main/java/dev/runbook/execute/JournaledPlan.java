@@ -12,20 +12,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A plan in the form of journals: what another controller needs to resume it, and what the operator saw beside it. */
+/**
+ * Converts a plan to its journal record. The record holds everything that another controller needs to resume the run,
+ * as well as the file edits and warnings that the operator reviewed.
+ */
 public final class JournaledPlan {
     private JournaledPlan() {}
 
     public static RunEvent.RunPlanned of(Plan plan, Instant at) {
         return new RunEvent.RunPlanned(
                 at,
-                new RunPlan(plan.steps().stream().map(JournaledPlan::step).toList()),
+                new RunPlan(
+                        plan.steps().stream().map(JournaledPlan::toJournalStep).toList()),
                 Optional.of(new RunEvent.Review(
-                        edits(plan),
-                        plan.warnings().stream().map(JournaledPlan::line).toList())));
+                        collectFileEdits(plan),
+                        plan.warnings().stream()
+                                .map(JournaledPlan::formatWarning)
+                                .toList())));
     }
 
-    private static RunPlan.Step step(PlannedStep step) {
+    private static RunPlan.Step toJournalStep(PlannedStep step) {
         var actions = new TreeMap<String, List<Action>>();
         step.hosts().forEach((host, planned) -> actions.put(host, planned.actions()));
         return new RunPlan.Step(
@@ -39,7 +45,7 @@ public final class JournaledPlan {
                 step.barrier());
     }
 
-    private static List<RunEvent.FileEdit> edits(Plan plan) {
+    private static List<RunEvent.FileEdit> collectFileEdits(Plan plan) {
         var edits = new ArrayList<RunEvent.FileEdit>();
         for (var step : plan.steps()) {
             step.hosts()
@@ -49,8 +55,8 @@ public final class JournaledPlan {
         return edits;
     }
 
-    private static String line(Problem problem) {
-        var host = problem.where() instanceof Problem.Where.OnHost(var name, var _) ? name + ": " : "";
+    private static String formatWarning(Problem problem) {
+        var host = problem.where() instanceof Problem.Location.OnHost(var name, var _) ? name + ": " : "";
         return host + problem.summary() + (problem.next().isEmpty() ? "" : "; " + problem.next());
     }
 }

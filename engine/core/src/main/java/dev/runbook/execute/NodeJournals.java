@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Resolves actions that a controller left in doubt from the nodes' own journals. */
+/** Uses the node journals to resolve the actions that a controller left in doubt. */
 final class NodeJournals {
     private final Map<String, NodeJournal> journals;
 
@@ -25,14 +25,14 @@ final class NodeJournals {
         this.journals = new TreeMap<>(journals);
     }
 
-    /** A host that started anew after the run had changed it: what was in its memory is gone. */
-    Optional<Cause> reboot(RunState state) {
+    /** Finds a host that rebooted after the run changed it, and that has therefore lost the run's in-memory state. */
+    Optional<Cause> findReboot(RunState state) {
         return journals.entrySet().stream()
                 .filter(each -> each.getValue().rebooted())
                 .flatMap(each -> new TreeMap<>(state.steps())
                         .descendingMap().entrySet().stream()
                                 .filter(step -> Compensations.of(step.getValue(), each.getKey())
-                                        .any())
+                                        .hasAnythingToUndo())
                                 .map(step -> (Cause) new Cause.HostLost(
                                         step.getKey(),
                                         step.getValue().name(),
@@ -41,32 +41,32 @@ final class NodeJournals {
                 .findFirst();
     }
 
-    /** The status of each action in doubt, where its node knows it. */
-    List<RunEvent> resolved(RunState state, Instant at) {
+    /** Returns a resolution event for each in-doubt action whose status the node journal records. */
+    List<RunEvent> resolveInDoubtActions(RunState state, Instant at) {
         var events = new ArrayList<RunEvent>();
         state.steps()
                 .forEach((number, step) -> journals.forEach((host, journal) -> {
-                    if (journal.records().isEmpty() && hasActed(state, host)) {
-                        // Its journal is gone, so a missing record proves nothing.
+                    if (journal.records().isEmpty() && hasChangedHost(state, host)) {
+                        // The node's journal was lost, so a missing record does not prove that the action never ran.
                         return;
                     }
-                    for (int index = 0; index < step.of(host).size(); index++) {
-                        var known = known(step, host, index, number, journal);
-                        if (known.isPresent()) {
+                    for (int index = 0; index < step.actionsOn(host).size(); index++) {
+                        var resolvedStatus = resolveStatus(step, host, index, number, journal);
+                        if (resolvedStatus.isPresent()) {
                             events.add(new RunEvent.InDoubtResolved(
-                                    at, number, host, index, known.get(), "the journal of " + host));
+                                    at, number, host, index, resolvedStatus.get(), "the journal of " + host));
                         }
                     }
                 }));
         return events;
     }
 
-    private static boolean hasActed(RunState state, String host) {
+    private static boolean hasChangedHost(RunState state, String host) {
         return state.steps().values().stream().anyMatch(step -> {
-            var actions = step.of(host);
+            var actions = step.actionsOn(host);
             for (int index = 0; index < actions.size(); index++) {
                 if (actions.get(index).mutates()
-                        && actions.get(index).direction().forward()
+                        && actions.get(index).direction().includesForward()
                         && step.status(host, index) == ActionStatus.DONE) {
                     return true;
                 }
@@ -75,101 +75,116 @@ final class NodeJournals {
         });
     }
 
-    private static Optional<ActionStatus> known(
+    private static Optional<ActionStatus> resolveStatus(
             StepState step, String host, int index, int number, NodeJournal journal) {
-        var actions = step.of(host);
+        var actions = step.actionsOn(host);
         return switch (step.status(host, index)) {
             case ALREADY_DONE, NOT_STARTED, UNDONE -> Optional.empty();
-            case DONE, FAILED -> undone(actions, index, number, journal);
+            case DONE, FAILED -> findUndoneStatus(actions, index, number, journal);
             case IN_DOUBT ->
-                undone(actions, index, number, journal)
+                findUndoneStatus(actions, index, number, journal)
                         .or(() -> actions.get(index).mutates()
-                                        && actions.get(index).direction().forward()
-                                ? done(journal, ActionNumbers.forward(number, actions, index))
-                                        .filter(status -> !mayHaveSentAPart(actions.get(index), status))
+                                        && actions.get(index).direction().includesForward()
+                                ? findForwardStatus(journal, ActionNumbers.forwardNumber(number, actions, index))
+                                        .filter(status -> !isPossiblePartialTransfer(actions.get(index), status))
                                 : Optional.empty());
         };
     }
 
-    /** A node records a file only once all of it is there. */
-    private static boolean mayHaveSentAPart(Action action, ActionStatus status) {
+    /**
+     * Returns whether a file may have been partially sent. A node records a file transfer only after the entire file
+     * has arrived.
+     */
+    private static boolean isPossiblePartialTransfer(Action action, ActionStatus status) {
         return action instanceof TransferAction.SendFile && status == ActionStatus.NOT_STARTED;
     }
 
-    /** A host undoes one action after the other: all that comes before an undo that it has begun is undone. */
-    private static Optional<ActionStatus> undone(List<Action> actions, int index, int step, NodeJournal journal) {
-        var last = Compensations.all(actions).stream()
+    /**
+     * Returns UNDONE if the node journal shows that the action was undone. A host undoes actions sequentially, so once
+     * an undo action has started, all earlier undo actions are complete.
+     */
+    private static Optional<ActionStatus> findUndoneStatus(
+            List<Action> actions, int index, int step, NodeJournal journal) {
+        var last = Compensations.allPossibleUndos(actions).stream()
                 .filter(item -> item.index() == index)
-                .map(item -> ActionNumbers.undo(step, item.number()))
+                .map(item -> ActionNumbers.undoNumber(step, item.number()))
                 .reduce((_, next) -> next);
-        return last.filter(number -> hasBegunBehind(journal, step, number) || hasEnded(journal, number))
+        return last.filter(number -> hasLaterUndoStarted(journal, step, number) || hasCompleted(journal, number))
                 .map(_ -> ActionStatus.UNDONE);
     }
 
-    private static boolean hasBegunBehind(NodeJournal journal, int step, long number) {
+    private static boolean hasLaterUndoStarted(NodeJournal journal, int step, long number) {
         return journal.records().stream()
                 .filter(record -> record.kind() != NodeRecord.Kind.NOTE && ActionNumbers.isUndo(record.number()))
-                .map(record -> ActionNumbers.usual(record.number()))
-                .anyMatch(begun -> ActionNumbers.stepOfUndo(begun) < step
-                        || (ActionNumbers.stepOfUndo(begun) == step && begun > number));
+                .map(record -> ActionNumbers.baseNumber(record.number()))
+                .anyMatch(startedNumber -> ActionNumbers.stepOfUndo(startedNumber) < step
+                        || (ActionNumbers.stepOfUndo(startedNumber) == step && startedNumber > number));
     }
 
-    private static boolean hasEnded(NodeJournal journal, long number) {
-        var ofIt = of(journal, number);
-        return !ofIt.isEmpty()
-                && switch (ofIt.getLast().kind()) {
+    private static boolean hasCompleted(NodeJournal journal, long number) {
+        var actionRecords = recordsOf(journal, number);
+        return !actionRecords.isEmpty()
+                && switch (actionRecords.getLast().kind()) {
                     case DONE, ALREADY -> true;
                     case STARTED, REFUSED, FAILED, NOTE -> false;
                 };
     }
 
-    private static Optional<ActionStatus> done(NodeJournal journal, long number) {
-        var ofIt = of(journal, number);
-        if (ofIt.isEmpty()) {
+    private static Optional<ActionStatus> findForwardStatus(NodeJournal journal, long number) {
+        var actionRecords = recordsOf(journal, number);
+        if (actionRecords.isEmpty()) {
             return Optional.of(ActionStatus.NOT_STARTED);
         }
-        return switch (ofIt.getLast().kind()) {
+        return switch (actionRecords.getLast().kind()) {
             case DONE -> Optional.of(ActionStatus.DONE);
-            case ALREADY -> Optional.of(wasDoneBefore(ofIt) ? ActionStatus.ALREADY_DONE : ActionStatus.DONE);
-            case REFUSED -> attempts(ofIt) > 1 ? Optional.empty() : Optional.of(ActionStatus.NOT_STARTED);
+            case ALREADY -> Optional.of(wasAlreadyDone(actionRecords) ? ActionStatus.ALREADY_DONE : ActionStatus.DONE);
+            case REFUSED -> countAttempts(actionRecords) > 1 ? Optional.empty() : Optional.of(ActionStatus.NOT_STARTED);
             case FAILED -> Optional.of(ActionStatus.FAILED);
-            case STARTED -> ended(journal, ofIt.getLast().number());
+            case STARTED -> statusFromExitCode(journal, actionRecords.getLast().number());
             case NOTE -> throw new IllegalStateException("a note has no number");
         };
     }
 
-    /** A node's records of an action, from all controllers. */
-    static List<NodeRecord> of(NodeJournal journal, long number) {
+    /** Returns a node's records of an action, from all controllers. */
+    static List<NodeRecord> recordsOf(NodeJournal journal, long number) {
         return journal.records().stream()
                 .filter(record -> record.kind() != NodeRecord.Kind.NOTE)
-                .filter(record -> ActionNumbers.usual(record.number()) == number)
+                .filter(record -> ActionNumbers.baseNumber(record.number()) == number)
                 .toList();
     }
 
-    /** Found done at the first attempt; at a later one the effect may be this run's own. */
-    static boolean wasDoneBefore(List<NodeRecord> ofIt) {
-        return !ofIt.isEmpty() && ofIt.getLast().kind() == NodeRecord.Kind.ALREADY && attempts(ofIt) == 1;
+    /**
+     * Returns whether the first attempt found the action already done. On a later attempt, the effect may have been
+     * caused by this run.
+     */
+    static boolean wasAlreadyDone(List<NodeRecord> actionRecords) {
+        return !actionRecords.isEmpty()
+                && actionRecords.getLast().kind() == NodeRecord.Kind.ALREADY
+                && countAttempts(actionRecords) == 1;
     }
 
-    private static long attempts(List<NodeRecord> ofIt) {
-        return ofIt.stream()
+    private static long countAttempts(List<NodeRecord> actionRecords) {
+        return actionRecords.stream()
                 .filter(record -> record.kind() == NodeRecord.Kind.STARTED)
                 .count();
     }
 
-    /** A program outlives the shell that began it, and leaves its status. */
-    private static Optional<ActionStatus> ended(NodeJournal journal, long number) {
-        return Optional.ofNullable(journal.programs().get(number))
+    /**
+     * Returns the status of a command based on its exit code. A command outlives the shell that started it and records
+     * its own exit code.
+     */
+    private static Optional<ActionStatus> statusFromExitCode(NodeJournal journal, long number) {
+        return Optional.ofNullable(journal.exitStatuses().get(number))
                 .map(status -> status == 0 ? ActionStatus.DONE : ActionStatus.FAILED);
     }
 
-    /** The number under which a host's program still runs, when it is this action's. */
-    Optional<Long> running(String host, long number, Action action) {
+    /** Returns the number under which this action's command is still running on the host, if it is running. */
+    Optional<Long> findRunningCommand(String host, long number, Action action) {
         var journal = journals.get(host);
         return journal == null
                         || !(action instanceof RunProgram)
                         || journal.running().isEmpty()
                 ? Optional.empty()
-                : Optional.of(journal.running().getAsLong()).filter(live -> ActionNumbers.usual(live) == number);
+                : Optional.of(journal.running().getAsLong()).filter(live -> ActionNumbers.baseNumber(live) == number);
     }
 }

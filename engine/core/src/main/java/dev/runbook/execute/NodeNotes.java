@@ -2,20 +2,23 @@ package dev.runbook.execute;
 
 import dev.runbook.node.Claim;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.util.Collection;
 
-/** Notes in the node journals, which a takeover reads where the controller's journal is lost. */
+/** Writes notes to the node journals, which a takeover reads if the controller's journal is lost. */
 final class NodeNotes {
     private NodeNotes() {}
 
-    /** Where a host does not answer, the next step finds that out, and a takeover reads the note of another host. */
+    /**
+     * Writes a note to each host and ignores unreachable hosts. The next step detects those hosts, and a takeover can
+     * read the note from another host.
+     */
     static void write(NodeSet fleet, Claim claim, Collection<String> hosts, String text) {
-        NodeSet.onEach(hosts, host -> {
+        NodeSet.runInParallel(hosts, host -> {
             try {
-                fleet.node(host).record(claim, text);
+                fleet.node(host).appendJournalNote(claim, text);
                 return true;
-            } catch (NodeUnreachable e) {
+            } catch (NodeUnreachableException e) {
                 return false;
             }
         });

@@ -1,15 +1,18 @@
 package dev.runbook.execute;
 
-import dev.runbook.model.Question;
+import dev.runbook.model.OperatorPrompt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** The operator who answers the questions of a run. */
+/** The operator who answers the confirmation prompts of a run. */
 @FunctionalInterface
 public interface Operator {
     /** An operator who confirmed everything before the run began. */
-    Operator AGREED = _ -> CompletableFuture.completedFuture(true);
+    Operator AUTO_APPROVE = _ -> CompletableFuture.completedFuture(true);
 
-    /** Puts a question; the answer may come at any later time, or never, or be cancelled. */
-    Future<Boolean> ask(Question question);
+    /**
+     * Prompts the operator for confirmation. The returned future may complete at any later time, never complete, or be
+     * cancelled.
+     */
+    Future<Boolean> ask(OperatorPrompt question);
 }

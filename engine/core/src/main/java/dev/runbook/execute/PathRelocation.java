@@ -14,24 +14,24 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * Adapts a run to another machine than the one it began on: the files that it reads and writes lie elsewhere here.
+ * Rewrites the local file paths of a run that continues on a different controller.
  *
- * @param from the run's folder on the machine where it began
- * @param to its folder here
- * @param files on this machine, by SHA-256: they replace files to be sent that have the same
+ * @param from the run directory on the original controller
+ * @param to the run directory on this controller
+ * @param files local files by SHA-256, which replace any files to be sent that have the same checksum
  */
 public record PathRelocation(Path from, Path to, Map<String, Path> files) {
     public PathRelocation {
         files = Map.copyOf(files);
     }
 
-    public RunEvent applied(RunEvent event) {
+    public RunEvent relocate(RunEvent event) {
         return switch (event) {
             case RunEvent.RunPlanned planned ->
                 new RunEvent.RunPlanned(
                         planned.at(),
                         new RunPlan(planned.plan().steps().stream()
-                                .map(this::applied)
+                                .map(this::relocate)
                                 .toList()),
                         planned.review());
             case RunEvent.StepIntended intended ->
@@ -40,48 +40,49 @@ public record PathRelocation(Path from, Path to, Map<String, Path> files) {
                         intended.step(),
                         intended.name(),
                         intended.type(),
-                        actions(intended.actions(), this::applied));
+                        mapActions(intended.actions(), this::relocate));
             case RunEvent other -> other;
         };
     }
 
-    private RunPlan.Step applied(RunPlan.Step step) {
+    private RunPlan.Step relocate(RunPlan.Step step) {
         return new RunPlan.Step(
                 step.index(),
                 step.name(),
                 step.type(),
-                actions(step.actions(), this::applied),
+                mapActions(step.actions(), this::relocate),
                 step.commits(),
                 step.rollsBack(),
                 step.question(),
                 step.barrier());
     }
 
-    private static Map<String, List<Action>> actions(Map<String, List<Action>> actions, UnaryOperator<Action> change) {
+    private static Map<String, List<Action>> mapActions(
+            Map<String, List<Action>> actions, UnaryOperator<Action> change) {
         var changed = new TreeMap<String, List<Action>>();
         actions.forEach(
                 (host, list) -> changed.put(host, list.stream().map(change).toList()));
         return changed;
     }
 
-    private Action applied(Action action) {
-        return action instanceof TransferAction transfer ? transfer.relocated(this::here, files) : action;
+    private Action relocate(Action action) {
+        return action instanceof TransferAction transfer ? transfer.relocate(this::toLocalPath, files) : action;
     }
 
-    private Path here(Path path) {
+    private Path toLocalPath(Path path) {
         return path.startsWith(from) ? to.resolve(from.relativize(path).toString()) : path;
     }
 
-    /** Files that are still to be sent from this machine, or may be. */
-    public static List<TransferAction.SendFile> toBeSent(RunState state) {
+    /** Returns the file transfers that this controller must, or may have to, execute. */
+    public static List<TransferAction.SendFile> findPendingTransfers(RunState state) {
         var sends = new ArrayList<TransferAction.SendFile>();
         state.plan().stream().flatMap(plan -> plan.steps().stream()).forEach(step -> {
-            var begun = state.steps().get(step.index());
+            var stepState = state.steps().get(step.index());
             step.actions().forEach((host, actions) -> {
                 for (int index = 0; index < actions.size(); index++) {
                     if (actions.get(index) instanceof TransferAction.SendFile send
                             && send.needsSource()
-                            && (begun == null || isOpen(begun.status(host, index)))) {
+                            && (stepState == null || isPending(stepState.status(host, index)))) {
                         sends.add(send);
                     }
                 }
@@ -90,7 +91,7 @@ public record PathRelocation(Path from, Path to, Map<String, Path> files) {
         return sends;
     }
 
-    private static boolean isOpen(ActionStatus status) {
+    private static boolean isPending(ActionStatus status) {
         return switch (status) {
             case IN_DOUBT, FAILED, NOT_STARTED -> true;
             case DONE, ALREADY_DONE, UNDONE -> false;

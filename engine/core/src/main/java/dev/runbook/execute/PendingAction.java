@@ -10,72 +10,80 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A forward action that is still to be done.
+ * A forward action that has yet to be executed.
  *
- * @param step that it belongs to
- * @param index in the step's actions of its host
- * @param number in the node's journal
- * @param maybeDone it may have been done before: when it is found done, this run did it
+ * @param step the index of the action's step
+ * @param index the action's index among the host's actions in the step
+ * @param number the action's number in the node journal
+ * @param maybeDone whether an earlier attempt may have executed the action. If so, and the action is found already
+ *     done, this run caused the effect.
  */
 record PendingAction(int step, int index, long number, Action action, boolean maybeDone) {
     /**
-     * What is left of a step on a host, in order.
+     * Returns the remaining actions of a step on a host, in order.
      *
-     * @param fresh the step begins now for the first time
-     * @param epoch of the controller that is going to do it
-     * @param known what the nodes' own journals hold
+     * @param firstAttempt whether the step is starting for the first time
+     * @param epoch the epoch of the controller that will execute the actions
+     * @param nodeJournals the contents of the node journals
      */
-    static List<PendingAction> of(
-            int number, StepState step, String host, boolean fresh, long epoch, NodeJournals known) {
+    static List<PendingAction> findRemaining(
+            int number, StepState step, String host, boolean firstAttempt, long epoch, NodeJournals nodeJournals) {
         var pending = new ArrayList<PendingAction>();
-        var actions = step.of(host);
+        var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
             var action = actions.get(index);
-            if (!action.direction().forward()) {
+            if (!action.direction().includesForward()) {
                 continue;
             }
-            long usual = ActionNumbers.forward(number, actions, index);
+            long baseNumber = ActionNumbers.forwardNumber(number, actions, index);
             switch (step.status(host, index)) {
                 case DONE, ALREADY_DONE -> {}
                 case IN_DOUBT, FAILED -> {
-                    // What still runs is found again under its number.
-                    long next =
-                            known.running(host, usual, action).orElseGet(() -> numbered(action, fresh, usual, epoch));
-                    pending.add(new PendingAction(number, index, next, action, !fresh));
+                    // A command that is still running keeps its number, so that the node can reattach to it.
+                    long next = nodeJournals
+                            .findRunningCommand(host, baseNumber, action)
+                            .orElseGet(() -> assignNumber(action, firstAttempt, baseNumber, epoch));
+                    pending.add(new PendingAction(number, index, next, action, !firstAttempt));
                 }
                 case NOT_STARTED, UNDONE ->
-                    pending.add(new PendingAction(number, index, numbered(action, fresh, usual, epoch), action, false));
+                    pending.add(new PendingAction(
+                            number, index, assignNumber(action, firstAttempt, baseNumber, epoch), action, false));
             }
         }
         return pending;
     }
 
-    /** All forward actions, whatever their status. */
-    static List<PendingAction> repeated(int number, StepState step, String host) {
+    /** Returns all forward actions of a step on a host, regardless of their status. */
+    static List<PendingAction> allForwardActions(int number, StepState step, String host) {
         var pending = new ArrayList<PendingAction>();
-        var actions = step.of(host);
+        var actions = step.actionsOn(host);
         for (int index = 0; index < actions.size(); index++) {
-            if (actions.get(index).direction().forward()) {
+            if (actions.get(index).direction().includesForward()) {
                 pending.add(new PendingAction(
-                        number, index, ActionNumbers.forward(number, actions, index), actions.get(index), true));
+                        number, index, ActionNumbers.forwardNumber(number, actions, index), actions.get(index), true));
             }
         }
         return pending;
     }
 
-    /** The same actions, which were sent when the connection was lost, and may have been done. */
-    static List<PendingAction> again(List<PendingAction> pending) {
+    /** Marks actions as possibly done, because they had already been sent when the connection was lost. */
+    static List<PendingAction> markPossiblyDone(List<PendingAction> pending) {
         return pending.stream()
                 .map(each -> new PendingAction(each.step(), each.index(), each.number(), each.action(), true))
                 .toList();
     }
 
-    RunEvent.ActionEnded ended(Instant at, String host, ActionResult result) {
+    RunEvent.ActionEnded toEndedEvent(Instant at, String host, ActionResult result) {
         return new RunEvent.ActionEnded(at, step, host, index, result);
     }
 
-    /** A program's earlier result lies under its number, so a repeated program gets another one. */
-    private static long numbered(Action action, boolean fresh, long usual, long epoch) {
-        return fresh || !(action instanceof RunProgram) ? usual : ActionNumbers.again(usual, epoch);
+    /**
+     * Returns the journal number for an action. A repeated command gets a new number, because its previous result is
+     * stored under the old number.
+     */
+    private static long assignNumber(Action action, boolean firstAttempt, long baseNumber, long epoch) {
+        return firstAttempt || !(action instanceof RunProgram)
+                ? baseNumber
+                : ActionNumbers.rerunNumber(baseNumber, epoch);
     }
 }

@@ -16,17 +16,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The journal of a run as its lost controller must have had it, from what the nodes wrote down. Where one node has begun a
- * step, all have finished those before its last barrier. What no node has written down stays in doubt.
+ * Reconstructs the journal of a lost controller from the node journals. If any node has started a step, then all nodes
+ * have finished the steps before that step's last barrier. Actions that no node has recorded remain in doubt.
  */
 final class ReconstructedJournal {
     static final String COMMIT_NOTE = "commit";
 
-    /** Written before anything is undone, so that a commit record on some nodes is not taken for a commit. */
+    /**
+     * The note written before a rollback starts, so that commit records on only some nodes are not mistaken for a
+     * completed commit.
+     */
     static final String ROLLBACK_NOTE = "rollback";
 
-    /** Before the time at which the step of this number began. */
-    private static final String BEGAN_NOTE = "began ";
+    /** The prefix of a note that records a step's index and start time. */
+    private static final String STEP_START_NOTE_PREFIX = "began ";
 
     private final RunPlan plan;
     private final List<String> hosts;
@@ -34,8 +37,10 @@ final class ReconstructedJournal {
     private final Instant at;
 
     /**
-     * @param hosts of the run, all of them
-     * @param journals of those that can be reached
+     * Creates a reconstruction from the available node journals.
+     *
+     * @param hosts all hosts of the run
+     * @param journals the journals of the reachable hosts
      */
     ReconstructedJournal(RunPlan plan, List<String> hosts, Map<String, NodeJournal> journals, Instant at) {
         this.plan = plan;
@@ -44,38 +49,41 @@ final class ReconstructedJournal {
         this.at = at;
     }
 
-    /** Whether the run is committed, as far as the nodes know. */
-    enum Commit {
+    /** The commit status of a run according to the node journals. */
+    enum CommitStatus {
         NO,
-        /** Some nodes have the record, and at least one has not. */
+        /** Some nodes have the commit record, but at least one does not. */
         BEGUN,
         YES,
-        /** Every node that can be reached has the record, and nothing shows that the others have it. */
+        /** Every reachable node has the commit record, but it is unknown whether the unreachable nodes have it. */
         UNKNOWN
     }
 
-    Commit commit() {
-        long noted = journals.values().stream()
-                .filter(journal -> journal.noted(COMMIT_NOTE))
+    CommitStatus commitStatus() {
+        long commitRecords = journals.values().stream()
+                .filter(journal -> journal.hasNote(COMMIT_NOTE))
                 .count();
-        if (rollbackBegan() || noted == 0) {
-            return noted == 0 ? Commit.NO : Commit.BEGUN;
+        if (hasRollbackStarted() || commitRecords == 0) {
+            return commitRecords == 0 ? CommitStatus.NO : CommitStatus.BEGUN;
         }
-        if (lastBegun() > commitStep() || noted == hosts.size()) {
-            return Commit.YES;
+        if (lastStartedStep() > commitStep() || commitRecords == hosts.size()) {
+            return CommitStatus.YES;
         }
-        return noted == journals.size() ? Commit.UNKNOWN : Commit.BEGUN;
+        return commitRecords == journals.size() ? CommitStatus.UNKNOWN : CommitStatus.BEGUN;
     }
 
-    /** A note of when the step begins, where a takeover has to know it: the outage begins with this one. */
-    static Optional<String> began(RunPlan.Step step, Instant at) {
+    /**
+     * Returns a note with the step's start time if a takeover needs that time, which is the case for the step that
+     * begins the API downtime.
+     */
+    static Optional<String> stepStart(RunPlan.Step step, Instant at) {
         return step.type().equals("stop-apiserver")
-                ? Optional.of(BEGAN_NOTE + step.index() + " " + at)
+                ? Optional.of(STEP_START_NOTE_PREFIX + step.index() + " " + at)
                 : Optional.empty();
     }
 
-    private Instant began(RunPlan.Step step) {
-        var note = BEGAN_NOTE + step.index() + " ";
+    private Instant stepStart(RunPlan.Step step) {
+        var note = STEP_START_NOTE_PREFIX + step.index() + " ";
         return journals.values().stream()
                 .flatMap(journal -> journal.records().stream())
                 .filter(record -> !isAction(record) && record.text().startsWith(note))
@@ -84,30 +92,34 @@ final class ReconstructedJournal {
                 .orElse(at);
     }
 
-    /** The events after the beginning and the plan; must not be asked for with {@link Commit#UNKNOWN}. */
-    List<RunEvent> events() {
-        var commit = commit();
+    /**
+     * Returns the events that follow the run's start and plan records. Must not be called if the commit status is
+     * {@link CommitStatus#UNKNOWN}.
+     */
+    List<RunEvent> reconstructEvents() {
+        var commit = commitStatus();
         var events = new ArrayList<RunEvent>();
-        int reached = commit == Commit.NO ? lastBegun() : Math.max(lastBegun(), commitStep());
+        int reached = commit == CommitStatus.NO ? lastStartedStep() : Math.max(lastStartedStep(), commitStep());
         for (var step : plan.steps()) {
             if (step.index() > reached) {
                 break;
             }
             if (step.commits()) {
                 events.add(new RunEvent.CommitBegan(at, step.index()));
-                if (commit == Commit.YES) {
+                if (commit == CommitStatus.YES) {
                     events.add(new RunEvent.Committed(at, step.index()));
                 }
                 continue;
             }
-            events.add(new RunEvent.StepIntended(began(step), step.index(), step.name(), step.type(), step.actions()));
+            events.add(
+                    new RunEvent.StepIntended(stepStart(step), step.index(), step.name(), step.type(), step.actions()));
             boolean barrier =
-                    step.index() < lastBarrier(reached) && (commit != Commit.YES || step.index() < commitStep());
+                    step.index() < lastBarrier(reached) && (commit != CommitStatus.YES || step.index() < commitStep());
             if (barrier) {
-                finish(step, events);
+                addCompletionEvents(step, events);
             }
         }
-        if (rollbackBegan()) {
+        if (hasRollbackStarted()) {
             events.add(new RunEvent.RollbackBegan(
                     at, new Cause.Requested("an earlier controller, according to the node journals")));
             plan.steps().reversed().stream()
@@ -124,43 +136,45 @@ final class ReconstructedJournal {
                 : plan.steps().get(step).barrier().orElse(step);
     }
 
-    private void finish(RunPlan.Step step, List<RunEvent> events) {
+    private void addCompletionEvents(RunPlan.Step step, List<RunEvent> events) {
         step.actions().forEach((host, actions) -> {
             for (int index = 0; index < actions.size(); index++) {
-                boolean was = actions.get(index).direction().forward()
-                        && wasDoneBefore(host, ActionNumbers.forward(step.index(), actions, index));
+                boolean alreadyDone = actions.get(index).direction().includesForward()
+                        && wasAlreadyDone(host, ActionNumbers.forwardNumber(step.index(), actions, index));
                 events.add(new RunEvent.ActionEnded(
-                        began(step),
+                        stepStart(step),
                         step.index(),
                         host,
                         index,
-                        was ? new ActionResult.AlreadyDone(Duration.ZERO) : new ActionResult.Done(Duration.ZERO)));
+                        alreadyDone
+                                ? new ActionResult.AlreadyDone(Duration.ZERO)
+                                : new ActionResult.Done(Duration.ZERO)));
             }
         });
         events.add(new RunEvent.StepEnded(at, step.index()));
     }
 
-    private boolean wasDoneBefore(String host, long number) {
+    private boolean wasAlreadyDone(String host, long number) {
         var journal = journals.get(host);
-        return journal != null && NodeJournals.wasDoneBefore(NodeJournals.of(journal, number));
+        return journal != null && NodeJournals.wasAlreadyDone(NodeJournals.recordsOf(journal, number));
     }
 
-    private boolean rollbackBegan() {
-        return journals.values().stream().anyMatch(ReconstructedJournal::hasBegunRollback);
+    private boolean hasRollbackStarted() {
+        return journals.values().stream().anyMatch(ReconstructedJournal::recordsRollbackStart);
     }
 
-    static boolean hasBegunRollback(NodeJournal journal) {
-        return journal.noted(ROLLBACK_NOTE)
+    static boolean recordsRollbackStart(NodeJournal journal) {
+        return journal.hasNote(ROLLBACK_NOTE)
                 || journal.records().stream()
                         .anyMatch(record -> isAction(record) && ActionNumbers.isUndo(record.number()));
     }
 
-    /** The last step that any node has a record of; -1 when none has. */
-    private int lastBegun() {
+    /** Returns the index of the last step that any node has recorded, or -1 if there is none. */
+    private int lastStartedStep() {
         return journals.values().stream()
                 .flatMap(journal -> journal.records().stream())
                 .filter(record -> isAction(record) && !ActionNumbers.isUndo(record.number()))
-                .mapToInt(record -> ActionNumbers.step(record.number()))
+                .mapToInt(record -> ActionNumbers.stepOf(record.number()))
                 .max()
                 .orElse(-1);
     }

@@ -10,7 +10,7 @@ import dev.runbook.model.Probe;
 import dev.runbook.model.action.Await;
 import dev.runbook.node.Batch;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.ProbeResult;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,14 +25,15 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Rolls a run back: steps in reverse, each on all its hosts before the one before it. A host whose undo fails is left at
- * that point, because what lies before it may not hold there; the others continue, unless {@link Quorum} forbids it.
+ * Rolls back a run by undoing its steps in reverse order. Each step is undone on all of its hosts before the preceding
+ * step. If an undo fails on a host, the rollback stops on that host, because the preconditions of the remaining undo
+ * actions may not hold. The other hosts continue unless {@link RollbackQuorumGuard} prevents it.
  */
 final class Rollback {
-    private static final Duration ONE_LOOK = Duration.ofSeconds(20);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** How often an undo is repeated on a host whose connection was lost. */
-    private static final int MORE_ATTEMPTS = 2;
+    /** The number of times an undo action is retried after the connection to a host is lost. */
+    private static final int MAX_RETRIES = 2;
 
     private final NodeSet fleet;
     private final RunLog log;
@@ -43,7 +44,11 @@ final class Rollback {
     private final boolean superseded;
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
-    /** @param superseded whether the cluster from before the run is gone, so that nothing of it is started again */
+    /**
+     * Creates a rollback.
+     *
+     * @param superseded whether the original cluster no longer exists, in which case its services are not restarted
+     */
     Rollback(NodeSet fleet, RunLog log, Clock clock, Interrupt interrupt, String run, long epoch, boolean superseded) {
         this.superseded = superseded;
         this.fleet = fleet;
@@ -55,211 +60,228 @@ final class Rollback {
     }
 
     /**
-     * How far the rollback came.
+     * The result of a rollback.
      *
-     * @param left by host, what could not be undone
-     * @param unreachable those of them that could not be reached
-     * @param whole whether every step was reached
+     * @param unresolvedByHost the action that could not be undone, by host
+     * @param unreachable the subset of those hosts that were unreachable
+     * @param reachedAllSteps whether the rollback reached every step
      */
-    record Result(Map<String, RunOutcome.Leftover> left, Set<String> unreachable, boolean whole) {
+    record Result(
+            Map<String, RunOutcome.UnresolvedAction> unresolvedByHost,
+            Set<String> unreachable,
+            boolean reachedAllSteps) {
         Result {
-            left = Collections.unmodifiableMap(new LinkedHashMap<>(left));
+            unresolvedByHost = Collections.unmodifiableMap(new LinkedHashMap<>(unresolvedByHost));
             unreachable = Set.copyOf(unreachable);
         }
 
-        boolean complete() {
-            return whole && left.isEmpty();
+        boolean isComplete() {
+            return reachedAllSteps && unresolvedByHost.isEmpty();
         }
 
-        List<RunOutcome.Leftover> leftovers() {
-            return List.copyOf(left.values());
+        List<RunOutcome.UnresolvedAction> unresolvedActions() {
+            return List.copyOf(unresolvedByHost.values());
         }
 
-        Map<String, RunOutcome.Leftover> leftoversBut(Set<String> hosts) {
-            var others = new LinkedHashMap<>(left);
+        Map<String, RunOutcome.UnresolvedAction> unresolvedExcluding(Set<String> hosts) {
+            var others = new LinkedHashMap<>(unresolvedByHost);
             others.keySet().removeAll(hosts);
             return others;
         }
     }
 
-    /** @param without hosts on which nothing is done, and why */
-    Result run(RunState state, Map<String, RunOutcome.Leftover> without) {
-        var left = new LinkedHashMap<>(without);
-        left.keySet().retainAll(UnfinishedHosts.of(state));
+    /**
+     * Undoes the steps of a run.
+     *
+     * @param skippedHosts the hosts to skip, with the reason for each
+     */
+    Result run(RunState state, Map<String, RunOutcome.UnresolvedAction> skippedHosts) {
+        var unresolved = new LinkedHashMap<>(skippedHosts);
+        unresolved.keySet().retainAll(UnfinishedHosts.of(state));
         unreachable.clear();
-        unreachable.addAll(left.keySet());
+        unreachable.addAll(unresolved.keySet());
         for (var entry : new TreeMap<>(state.steps()).descendingMap().entrySet()) {
-            if (stoppedNow()) {
-                return new Result(left, unreachable, false);
+            if (isStopRequested()) {
+                return new Result(unresolved, unreachable, false);
             }
             var step = entry.getValue();
             var hosts = step.actions().keySet().stream()
-                    .filter(host -> !left.containsKey(host) && fleet.nodes().containsKey(host))
-                    .filter(host -> Compensations.of(step, host).any())
+                    .filter(host ->
+                            !unresolved.containsKey(host) && fleet.nodes().containsKey(host))
+                    .filter(host -> Compensations.of(step, host).hasAnythingToUndo())
                     .sorted()
                     .toList();
             if (!hosts.isEmpty()) {
                 log.write(new RunEvent.StepUndoBegan(clock.instant(), entry.getKey(), hosts));
             }
-            Map<String, Optional<RunOutcome.Leftover>> results =
-                    hosts.stream().anyMatch(host -> permit(step, host).isPresent())
-                            ? oneAtATime(entry.getKey(), step, hosts)
-                            : NodeSet.onEach(hosts, host -> onHost(entry.getKey(), step, host));
-            results.forEach((host, leftover) -> leftover.ifPresent(why -> left.put(host, why)));
-            if (results.size() < hosts.size() || Quorum.mayServeOn(step, left.keySet())) {
-                return new Result(left, unreachable, false);
+            Map<String, Optional<RunOutcome.UnresolvedAction>> results =
+                    hosts.stream().anyMatch(host -> findPrecondition(step, host).isPresent())
+                            ? undoOneHostAtATime(entry.getKey(), step, hosts)
+                            : NodeSet.runInParallel(hosts, host -> undoOnHost(entry.getKey(), step, host));
+            results.forEach((host, leftover) -> leftover.ifPresent(reason -> unresolved.put(host, reason)));
+            if (results.size() < hosts.size() || RollbackQuorumGuard.mayRetainQuorum(step, unresolved.keySet())) {
+                return new Result(unresolved, unreachable, false);
             }
         }
-        return new Result(left, unreachable, true);
+        return new Result(unresolved, unreachable, true);
     }
 
     /**
-     * Undoes a step that restarts services. A host whose service is down goes first, because the others cannot be spared
-     * before it is back.
+     * Undoes a step that restarts services, one host at a time. A host whose service is down goes first, because no
+     * other service can safely be stopped until that one is back.
      */
-    private Map<String, Optional<RunOutcome.Leftover>> oneAtATime(int number, StepState step, List<String> hosts) {
-        var results = new LinkedHashMap<String, Optional<RunOutcome.Leftover>>();
+    private Map<String, Optional<RunOutcome.UnresolvedAction>> undoOneHostAtATime(
+            int number, StepState step, List<String> hosts) {
+        var results = new LinkedHashMap<String, Optional<RunOutcome.UnresolvedAction>>();
         var remaining = new ArrayList<>(hosts);
-        while (!remaining.isEmpty() && !stoppedNow()) {
+        while (!remaining.isEmpty() && !isStopRequested()) {
             var next = remaining.stream()
                     .filter(host -> remaining.size() == 1
-                            || permit(step, host)
-                                    .map(probe -> holds(host, probe))
+                            || findPrecondition(step, host)
+                                    .map(probe -> isProbeSatisfied(host, probe))
                                     .orElse(true))
                     .findFirst()
                     .orElse(remaining.getFirst());
             remaining.remove(next);
-            results.put(next, onHost(number, step, next));
+            results.put(next, undoOnHost(number, step, next));
         }
         return results;
     }
 
     /** Returns the first condition that must hold before the step is undone on the host. */
-    private static Optional<Probe> permit(StepState step, String host) {
+    private static Optional<Probe> findPrecondition(StepState step, String host) {
         return Compensations.of(step, host).undos().stream()
-                .filter(Compensations.Undo::permits)
+                .filter(Compensations.Undo::isPrecondition)
                 .map(undo -> ((Await) undo.action()).probe())
                 .findFirst();
     }
 
-    private boolean stoppedNow() {
+    private boolean isStopRequested() {
         return interrupt.request() == Interrupt.Request.STOP_NOW;
     }
 
-    private Optional<RunOutcome.Leftover> onHost(int number, StepState step, String host) {
+    private Optional<RunOutcome.UnresolvedAction> undoOnHost(int number, StepState step, String host) {
         var undos = Compensations.of(step, host);
-        var leftover = perform(number, step, host, superseded ? withoutStarts(number, host, undos) : undos.undos());
-        return leftover.or(() -> undos.impossible()
-                .map(impossible -> new RunOutcome.Leftover(
+        var leftover =
+                executeUndos(number, step, host, superseded ? skipServiceStarts(number, host, undos) : undos.undos());
+        return leftover.or(() -> undos.irreversible()
+                .map(impossible -> new RunOutcome.UnresolvedAction(
                         host,
                         step.name(),
                         "undo: " + impossible.action().describe(),
-                        Failure.of("it cannot be undone automatically: " + impossible.because()))));
+                        Failure.of("it cannot be undone automatically: " + impossible.reason()))));
     }
 
-    private List<Compensations.Undo> withoutStarts(int step, String host, Compensations undos) {
+    private List<Compensations.Undo> skipServiceStarts(int step, String host, Compensations undos) {
         undos.undos().stream()
-                .filter(undo -> undo.startsOrAwaitsIt())
+                .filter(undo -> undo.startsOrAwaitsService())
                 .forEach(undo -> log.write(new RunEvent.UndoEnded(
                         clock.instant(), step, host, undo.index(), new ActionResult.AlreadyDone(Duration.ZERO))));
-        return undos.undos().stream().filter(undo -> !undo.startsOrAwaitsIt()).toList();
+        return undos.undos().stream()
+                .filter(undo -> !undo.startsOrAwaitsService())
+                .toList();
     }
 
-    private Optional<RunOutcome.Leftover> perform(
+    private Optional<RunOutcome.UnresolvedAction> executeUndos(
             int number, StepState step, String host, List<Compensations.Undo> undos) {
         int attempts = 0;
         for (int from = 0; from < undos.size(); ) {
-            var left = undos.subList(from, undos.size());
-            var ended = new ArrayList<ActionResult>();
-            var items = left.stream()
-                    .map(each -> new HostActivity.Item(number, each.index(), each.action()))
+            var remaining = undos.subList(from, undos.size());
+            var results = new ArrayList<ActionResult>();
+            var items = remaining.stream()
+                    .map(each -> new HostProgressReporter.Item(number, each.index(), each.action()))
                     .toList();
-            var activity = new HostActivity(log.observer(), host, items, (index, result) -> {
-                log.stopWhenFenced(host, result);
-                var item = left.get(index);
-                var judged = judged(step, host, item.index(), result);
-                ended.add(judged);
-                log.write(new RunEvent.UndoEnded(clock.instant(), number, host, item.index(), judged));
+            var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
+                log.throwIfFenced(host, result);
+                var item = remaining.get(index);
+                var reconciled = reconcileResult(step, host, item.index(), result);
+                results.add(reconciled);
+                log.write(new RunEvent.UndoEnded(clock.instant(), number, host, item.index(), reconciled));
             });
-            fleet.node(host).perform(batch(number, left), activity.begun());
-            if (ended.isEmpty()) {
-                ended.add(new ActionResult.Refused(Failure.of("the connection to the host is lost"), Duration.ZERO));
+            fleet.node(host).execute(buildBatch(number, remaining), activity.start());
+            if (results.isEmpty()) {
+                results.add(new ActionResult.Refused(Failure.of("the connection to the host is lost"), Duration.ZERO));
             }
-            if (ended.getLast() instanceof ActionResult.InDoubt && attempts++ < MORE_ATTEMPTS && !stoppedNow()) {
-                // Undos may be repeated, each by itself; the host, or sshd on it, may only be restarting.
-                from += ended.size() - 1 + passed(number, host, left.subList(ended.size() - 1, left.size()));
+            if (results.getLast() instanceof ActionResult.InDoubt && attempts++ < MAX_RETRIES && !isStopRequested()) {
+                // Retry, because each undo action is idempotent and the host or its sshd may just be restarting.
+                from += results.size()
+                        - 1
+                        + recoverCompletedUndos(number, host, remaining.subList(results.size() - 1, remaining.size()));
                 continue;
             }
-            var failure = StepRunner.failure(ended.getLast());
+            var failure = StepRunner.failureOf(results.getLast());
             if (failure.isPresent()) {
-                if (ended.getLast() instanceof ActionResult.InDoubt || ended.getLast() instanceof ActionResult.Barred) {
+                if (results.getLast() instanceof ActionResult.InDoubt
+                        || results.getLast() instanceof ActionResult.Barred) {
                     unreachable.add(host);
                 }
-                undos.subList(from + ended.size(), undos.size())
+                undos.subList(from + results.size(), undos.size())
                         .forEach(item -> log.write(new RunEvent.UndoEnded(
                                 clock.instant(), number, host, item.index(), new ActionResult.NotBegun())));
-                return Optional.of(leftover(step, host, left.get(ended.size() - 1), failure.get()));
+                return Optional.of(toUnresolvedAction(step, host, remaining.get(results.size() - 1), failure.get()));
             }
-            // A refusal that turned out to be none ended the batch all the same: continue after it.
-            from += ended.size();
+            // A rejection ends the batch even if it proves harmless, so continue with the next undo action.
+            from += results.size();
         }
         return Optional.empty();
     }
 
-    /** How many of the undos in doubt the host did after the connection was lost. */
-    private int passed(int step, String host, List<Compensations.Undo> doubted) {
-        var batch = batch(step, doubted);
-        log.observer().waits(host, StepRunner.RECONNECTS);
+    /** Journals and counts the in-doubt undo actions that the host completed after the connection was lost. */
+    private int recoverCompletedUndos(int step, String host, List<Compensations.Undo> inDoubt) {
+        var batch = buildBatch(step, inDoubt);
+        log.observer().onWaiting(host, StepRunner.RECONNECTING_MESSAGE);
         try {
-            int passed = new ActionsAfterDisconnect(fleet.node(host).settle(batch), epoch).passed(batch.numbers());
-            for (var item : doubted.subList(0, passed)) {
+            int completed = new ActionsAfterDisconnect(fleet.node(host).awaitPendingActions(batch), epoch)
+                    .countCompleted(batch.numbers());
+            for (var item : inDoubt.subList(0, completed)) {
                 log.write(new RunEvent.UndoEnded(
                         clock.instant(), step, host, item.index(), new ActionResult.Done(Duration.ZERO)));
             }
-            return passed;
-        } catch (NodeUnreachable e) {
-            // It is still unreachable, and the next undo reports that.
+            return completed;
+        } catch (NodeUnreachableException e) {
+            // The host is still unreachable. The next undo attempt reports the error.
             return 0;
         }
     }
 
-    private static RunOutcome.Leftover leftover(StepState step, String host, Compensations.Undo item, Failure failure) {
-        return new RunOutcome.Leftover(host, step.name(), item.action().describe(), failure);
+    private static RunOutcome.UnresolvedAction toUnresolvedAction(
+            StepState step, String host, Compensations.Undo item, Failure failure) {
+        return new RunOutcome.UnresolvedAction(host, step.name(), item.action().describe(), failure);
     }
 
-    private Batch batch(int step, List<Compensations.Undo> undos) {
+    private Batch buildBatch(int step, List<Compensations.Undo> undos) {
         return new Batch(
                 run,
                 epoch,
                 undos.stream()
-                        .map(each -> ActionNumbers.undo(step, each.number()))
+                        .map(each -> ActionNumbers.undoNumber(step, each.number()))
                         .toList(),
                 undos.stream().map(Compensations.Undo::action).toList());
     }
 
     /**
-     * An undo refuses where the action never happened, and where another controller undid it and died before it could
-     * journal that. A node's reason for a refusal is only text, so a probe finds out. For any other action that was done a
-     * refusal is a failure.
+     * Treats a rejected undo action as already done if a probe shows that there is nothing to undo. This happens if the
+     * action never ran, or if another controller undid it and died before journaling the result. A probe is needed
+     * because a node reports rejections only as text. For any other completed action, a rejection is a failure.
      */
-    private ActionResult judged(StepState step, String host, int index, ActionResult result) {
-        boolean mayBeSo = step.status(host, index) != ActionStatus.DONE || step.undoInDoubt(host, index);
+    private ActionResult reconcileResult(StepState step, String host, int index, ActionResult result) {
+        boolean mayBeAlreadyUndone = step.status(host, index) != ActionStatus.DONE || step.isUndoInDoubt(host, index);
         return result instanceof ActionResult.Refused
-                        && mayBeSo
-                        && step.of(host)
+                        && mayBeAlreadyUndone
+                        && step.actionsOn(host)
                                 .get(index)
-                                .neverPerformed()
-                                .filter(probe -> holds(host, probe))
+                                .notExecutedProbe()
+                                .filter(probe -> isProbeSatisfied(host, probe))
                                 .isPresent()
                 ? new ActionResult.AlreadyDone(result.took())
                 : result;
     }
 
-    private boolean holds(String host, Probe probe) {
+    private boolean isProbeSatisfied(String host, Probe probe) {
         try {
-            return fleet.node(host).check(probe, ONE_LOOK) instanceof ProbeResult.Holds;
-        } catch (NodeUnreachable e) {
-            // The probe could not be asked, so the refusal counts.
+            return fleet.node(host).check(probe, PROBE_TIMEOUT) instanceof ProbeResult.Satisfied;
+        } catch (NodeUnreachableException e) {
+            // The probe could not be run, so the rejection stands.
             return false;
         }
     }

@@ -8,28 +8,31 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Writes events to the journal, folds them into the state, and shows them, one after the other from any thread. */
+/**
+ * Appends each event to the journal, applies it to the run state and passes it to the observer. Events from different
+ * threads are serialized.
+ */
 final class RunLog {
     private final Journal journal;
-    private final RunObserver view;
+    private final RunObserver observer;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Runnable whenFenced;
+    private final Runnable onFenced;
     private RunState state;
-    private final Runnable whenUnwritable;
-    private Optional<String> fenced = Optional.empty();
-    private Optional<UncheckedIOException> unwritable = Optional.empty();
+    private final Runnable onWriteError;
+    private Optional<String> fencedBy = Optional.empty();
+    private Optional<UncheckedIOException> writeError = Optional.empty();
 
     /**
-     * For one run.
+     * Creates the event log of a run.
      *
-     * @param whenFenced called once, when another controller has the run
-     * @param whenUnwritable called once, when the journal can no longer be written
+     * @param onFenced called once if another controller takes over the run
+     * @param onWriteError called once if the journal can no longer be written
      */
-    RunLog(Journal journal, RunObserver view, RunState state, Runnable whenFenced, Runnable whenUnwritable) {
-        this.whenFenced = whenFenced;
-        this.whenUnwritable = whenUnwritable;
+    RunLog(Journal journal, RunObserver observer, RunState state, Runnable onFenced, Runnable onWriteError) {
+        this.onFenced = onFenced;
+        this.onWriteError = onWriteError;
         this.journal = journal;
-        this.view = view;
+        this.observer = observer;
         this.state = state;
     }
 
@@ -37,91 +40,101 @@ final class RunLog {
         boolean first = false;
         lock.lock();
         try {
-            if (fenced.isPresent()) {
-                throw new Fenced(fenced.get());
+            if (fencedBy.isPresent()) {
+                throw new FencedException(fencedBy.get());
             }
-            first = unwritable.isEmpty();
+            first = writeError.isEmpty();
             if (first) {
                 append(event);
             }
-            if (unwritable.isEmpty()) {
-                state = state.after(event);
-                view.accept(event);
+            if (writeError.isEmpty()) {
+                state = state.apply(event);
+                observer.accept(event);
                 return;
             }
         } finally {
             lock.unlock();
         }
         if (first) {
-            whenUnwritable.run();
+            onWriteError.run();
         }
-        throw unwritable.orElseThrow();
+        throw writeError.orElseThrow();
     }
 
-    /** After the first event that is lost none is written: the journal would tell of results without their beginning. */
+    /**
+     * Appends an event to the journal. After one write fails, no further events are written, because the journal would
+     * then contain results without their intents.
+     */
     private void append(RunEvent event) {
         try {
             journal.append(event);
         } catch (UncheckedIOException e) {
-            unwritable = Optional.of(e);
+            writeError = Optional.of(e);
         }
     }
 
-    /** Why the journal can no longer be written; empty as long as it can. */
-    Optional<String> unwritable() {
+    /** Returns the error that made the journal unwritable, or empty if the journal is still writable. */
+    Optional<String> writeError() {
         lock.lock();
         try {
-            return unwritable.map(why -> String.valueOf(why.getMessage()));
+            return writeError.map(error -> String.valueOf(error.getMessage()));
         } finally {
             lock.unlock();
         }
     }
 
-    /** Who is told what hosts do between two events. */
+    /** Returns the observer that receives host progress between events. */
     RunObserver observer() {
-        return view;
+        return observer;
     }
 
-    /** This controller lost a node's lock to another one: nothing is written any more, so nothing can be begun. */
-    static final class Fenced extends RuntimeException {
-        Fenced(String by) {
-            super(by);
+    /**
+     * Thrown when this controller has lost a node's lock to another controller. No more events are journaled, so no
+     * further action can start.
+     */
+    static final class FencedException extends RuntimeException {
+        FencedException(String newOwner) {
+            super(newOwner);
         }
     }
 
     /**
-     * Ends the log.
+     * Marks this controller as fenced, which stops all further writes.
      *
-     * @param by who has the run now, in the words of a node
-     * @return to be thrown
+     * @param newOwner the node's description of the controller that now owns the run
+     * @return the exception for the caller to throw
      */
-    Fenced fenced(String by) {
+    FencedException markFenced(String newOwner) {
         boolean first;
         lock.lock();
         try {
-            first = fenced.isEmpty();
-            fenced = Optional.of(fenced.orElse(by));
+            first = fencedBy.isEmpty();
+            fencedBy = Optional.of(fencedBy.orElse(newOwner));
         } finally {
             lock.unlock();
         }
         if (first) {
-            whenFenced.run();
+            onFenced.run();
         }
-        return new Fenced(by);
+        return new FencedException(newOwner);
     }
 
-    /** @throws Fenced when the node says that its lock is not this controller's any more */
-    void stopWhenFenced(String host, ActionResult result) {
+    /**
+     * Stops the run if an action result shows that this controller has been fenced.
+     *
+     * @throws FencedException if the node reports that this controller no longer holds its lock
+     */
+    void throwIfFenced(String host, ActionResult result) {
         if (result instanceof ActionResult.Fenced lost) {
-            throw fenced(host + ": " + lost.failure().summary());
+            throw markFenced(host + ": " + lost.failure().summary());
         }
     }
 
-    /** Who has the run now; empty as long as this controller has it. */
+    /** Returns a description of the controller that took over the run, or empty if this controller still owns it. */
     Optional<String> fencedBy() {
         lock.lock();
         try {
-            return fenced;
+            return fencedBy;
         } finally {
             lock.unlock();
         }

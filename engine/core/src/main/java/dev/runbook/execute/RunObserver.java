@@ -5,34 +5,35 @@ import dev.runbook.model.action.Action;
 import java.util.OptionalLong;
 
 /**
- * Who watches a run: its events, as they are journaled, and between them what each host does now, which no journal holds.
- * Called from the threads of the hosts, so it must return soon; events come one after the other, the rest from any thread.
+ * Receives a run's events as they are journaled, as well as live host progress that is not journaled. Methods are
+ * called on the hosts' threads and must return quickly. Events are delivered sequentially, but progress callbacks may
+ * be concurrent.
  */
 @FunctionalInterface
 public interface RunObserver {
-    /** The event is in the journal. */
+    /** Called after an event has been written to the journal. */
     void accept(RunEvent event);
 
     /**
-     * A host begins an action, or its undo.
+     * Called when a host starts an action or an undo action.
      *
-     * @param index of the action, or of the one that is undone, among the step's actions of that host
-     * @param action what the host does
+     * @param index the position of the action, or of the action being undone, among the host's actions in the step
+     * @param action the action that the host executes
      */
-    default void begins(int step, String host, int index, Action action) {}
+    default void onActionStart(int step, String host, int index, Action action) {}
 
     /**
-     * What the host's action waits for is not there yet.
+     * Called while a host is waiting for a condition that is not yet met.
      *
-     * @param seen what was found last; whatever a program of the node printed may be in it
+     * @param observed the last observed state, which may contain arbitrary output from a command on the node
      */
-    default void waits(String host, String seen) {}
+    default void onWaiting(String host, String observed) {}
 
     /**
-     * The host's action moves bytes.
+     * Called to report the progress of a file transfer.
      *
-     * @param bytes that have left this machine, or have arrived on it
-     * @param total how many there will be; empty where that is not known
+     * @param bytes the number of bytes that the controller has sent or received so far
+     * @param total the total number of bytes, or empty if unknown
      */
-    default void transferred(String host, long bytes, OptionalLong total) {}
+    default void onTransferProgress(String host, long bytes, OptionalLong total) {}
 }

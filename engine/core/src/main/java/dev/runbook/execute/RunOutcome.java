@@ -6,77 +6,80 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** How a run ended. */
+/** The outcome of a run. */
 public sealed interface RunOutcome {
-    /** All steps done, and proven where a step proves. */
+    /** All steps completed, including any verification steps. */
     record Succeeded() implements RunOutcome {}
 
     /**
-     * An action failed before the commit, and every host is as it was.
+     * An action failed before the commit, and every host was returned to its original state.
      *
-     * @param remains what differs from before the run all the same, outside the hosts
+     * @param remainingChanges the changes outside the hosts that the rollback did not undo
      */
-    record RolledBack(Cause cause, List<String> remains) implements RunOutcome {
+    record RolledBack(Cause cause, List<String> remainingChanges) implements RunOutcome {
         public RolledBack {
-            remains = List.copyOf(remains);
+            remainingChanges = List.copyOf(remainingChanges);
         }
     }
 
     /**
-     * Manual intervention is required.
+     * The run cannot finish without manual intervention.
      *
-     * @param unreachable hosts that an incomplete rollback could not reach
+     * @param unreachable the hosts that an incomplete rollback could not reach
      */
-    record Stuck(Cause cause, boolean committed, List<Leftover> leftovers, Set<String> unreachable)
+    record Stuck(Cause cause, boolean committed, List<UnresolvedAction> unresolvedActions, Set<String> unreachable)
             implements RunOutcome {
-        public Stuck(Cause cause, boolean committed, List<Leftover> leftovers) {
-            this(cause, committed, leftovers, Set.of());
+        public Stuck(Cause cause, boolean committed, List<UnresolvedAction> unresolvedActions) {
+            this(cause, committed, unresolvedActions, Set.of());
         }
 
         public Stuck {
-            leftovers = List.copyOf(leftovers);
+            unresolvedActions = List.copyOf(unresolvedActions);
             unreachable = Set.copyOf(unreachable);
         }
     }
 
     /**
-     * Stopped in the middle; nothing was rolled back.
+     * The run stopped before completion, and nothing was rolled back.
      *
-     * @param onlyForward why the run can only be resumed, if that is so
+     * @param rollbackBlocker the reason why the run cannot be rolled back and must be resumed, if any
      */
-    record Interrupted(Cause cause, Optional<String> onlyForward) implements RunOutcome {
-        /** It can be resumed or rolled back. */
+    record Interrupted(Cause cause, Optional<String> rollbackBlocker) implements RunOutcome {
+        /** Creates the outcome of a run that can be either resumed or rolled back. */
         public Interrupted(Cause cause) {
             this(cause, Optional.empty());
         }
     }
 
     /**
-     * Another controller has the run now, or its locks were released: this one stopped at once, and nothing is known here
-     * of what follows.
+     * Another controller took over the run, or the run's locks were released. This controller stopped immediately and
+     * does not know the final result.
      *
-     * @param by who has the run now, and who says so
+     * @param newOwner a description of the run's new owner and of the host that reported the takeover
      */
-    record TakenOver(String by) implements RunOutcome {}
+    record TakenOver(String newOwner) implements RunOutcome {}
 
-    /** The operator has to decide on programs that may have run and must not be repeated on a guess; nothing was done. */
+    /**
+     * Nothing was executed, because the operator must first decide whether the in-doubt commands completed. These
+     * commands are not safe to repeat.
+     */
     record Undecided(List<InDoubtAction> inDoubtActions) implements RunOutcome {
         public Undecided {
             inDoubtActions = List.copyOf(inDoubtActions);
         }
     }
 
-    /** Another run has a host, or one could not be reached: nothing was done. */
-    record NotBegun(List<Leftover> reasons) implements RunOutcome {
-        public NotBegun {
+    /** Nothing was executed, because a host is locked by another run or is unreachable. */
+    record NotStarted(List<UnresolvedAction> reasons) implements RunOutcome {
+        public NotStarted {
             reasons = List.copyOf(reasons);
         }
     }
 
     /**
-     * What is left to do on a host.
+     * An action that still needs to be completed on a host.
      *
-     * @param what the action that did not work
+     * @param action a description of the action that failed
      */
-    record Leftover(String host, String step, String what, Failure failure) {}
+    record UnresolvedAction(String host, String step, String action, Failure failure) {}
 }

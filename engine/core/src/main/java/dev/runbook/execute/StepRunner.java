@@ -7,7 +7,7 @@ import dev.runbook.model.Failure;
 import dev.runbook.node.Batch;
 import dev.runbook.node.NodeJournal;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,12 +20,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Performs pending actions on all their hosts at once. */
+/** Executes pending actions on all of their hosts in parallel. */
 final class StepRunner {
-    /** How often actions are continued on a host whose connection was lost. */
-    private static final int MORE_ATTEMPTS = 2;
+    /** The number of times execution is resumed on a host after its connection is lost. */
+    private static final int MAX_RETRIES = 2;
 
-    static final String RECONNECTS = "the connection to the host is lost, and is made again";
+    static final String RECONNECTING_MESSAGE = "the connection to the host is lost, and is made again";
 
     private final NodeSet fleet;
     private final RunLog log;
@@ -43,40 +43,42 @@ final class StepRunner {
         this.epoch = epoch;
     }
 
-    /** Which hosts a failure on one host concerns. */
+    /** Specifies how a failure on one host affects the other hosts. */
     enum FailureScope {
-        /** They are cancelled, because what they wait for is going to be undone. */
+        /** The other hosts are cancelled, because the conditions that they wait for are about to be undone. */
         ALL_HOSTS,
-        /** They continue. */
+        /** The other hosts continue. */
         PER_HOST
     }
 
     /**
-     * Performs the actions on all hosts at once; each host does its own in order.
+     * Executes the actions on all hosts in parallel, and in order on each host.
      *
-     * @param results is told of each action that has ended, from any thread
-     * @return by host, why it failed there, what failed first being first; empty when all hosts did them
+     * @param results receives the result of each action, from any thread
+     * @return the cause of failure by host, in the order in which the failures occurred, or an empty map if all hosts
+     *     succeeded
      */
-    SequencedMap<String, Cause> perform(
+    SequencedMap<String, Cause> execute(
             Map<String, List<PendingAction>> pending, FailureScope scope, Consumer<RunEvent.ActionEnded> results) {
         var failures = Collections.synchronizedMap(new LinkedHashMap<String, Cause>());
-        var working = ConcurrentHashMap.<String>newKeySet();
-        working.addAll(pending.keySet());
-        NodeSet.onEach(pending.keySet(), host -> {
-            var ofHost = pending.getOrDefault(host, List.of());
+        var activeHosts = ConcurrentHashMap.<String>newKeySet();
+        activeHosts.addAll(pending.keySet());
+        NodeSet.runInParallel(pending.keySet(), host -> {
+            var hostActions = pending.getOrDefault(host, List.of());
             Optional<Cause> cause = Optional.empty();
             if (scope == FailureScope.ALL_HOSTS && !failures.isEmpty()) {
-                // Another host failed before this one began.
-                notBegun(host, ofHost, results);
+                // Another host failed before this host started.
+                reportNotStarted(host, hostActions, results);
             } else {
-                cause = new OnHost(host, results).perform(ofHost, left -> back(host, left, scope, failures));
+                cause = new HostRunner(host, results)
+                        .execute(hostActions, remaining -> awaitReconnect(host, remaining, scope, failures));
             }
-            working.remove(host);
-            cause.ifPresent(why -> {
+            activeHosts.remove(host);
+            cause.ifPresent(failureCause -> {
                 boolean first = failures.isEmpty();
-                failures.put(host, why);
+                failures.put(host, failureCause);
                 if (first && scope == FailureScope.ALL_HOSTS) {
-                    working.forEach(other -> fleet.node(other).cancel());
+                    activeHosts.forEach(other -> fleet.node(other).cancel());
                 }
             });
             return cause;
@@ -84,33 +86,34 @@ final class StepRunner {
         return new LinkedHashMap<>(failures);
     }
 
-    /** What an earlier attempt has left in doubt stays so. */
-    void notBegun(String host, List<PendingAction> pending, Consumer<RunEvent.ActionEnded> results) {
+    /** Reports actions as not started, except for those that an earlier attempt left in doubt. */
+    void reportNotStarted(String host, List<PendingAction> pending, Consumer<RunEvent.ActionEnded> results) {
         pending.stream()
                 .filter(each -> !each.maybeDone())
-                .forEach(each -> results.accept(each.ended(clock.instant(), host, new ActionResult.NotBegun())));
+                .forEach(each -> results.accept(each.toEndedEvent(clock.instant(), host, new ActionResult.NotBegun())));
     }
 
     /**
-     * The node journal once the host is back, when its actions may continue there. Before the commit a host that rebooted
-     * has lost what was in its memory, and the run is rolled back.
+     * Waits for a host to reconnect, and returns its node journal if execution may continue there. A host that rebooted
+     * before the commit has lost its in-memory state, so the run is rolled back instead.
      */
-    private Optional<NodeJournal> back(String host, Batch left, FailureScope scope, Map<String, Cause> failures) {
-        boolean givenUp = scope == FailureScope.ALL_HOSTS && !failures.isEmpty();
-        if (givenUp || interrupt.request() != Interrupt.Request.NONE) {
+    private Optional<NodeJournal> awaitReconnect(
+            String host, Batch remaining, FailureScope scope, Map<String, Cause> failures) {
+        boolean aborted = scope == FailureScope.ALL_HOSTS && !failures.isEmpty();
+        if (aborted || interrupt.request() != Interrupt.Request.NONE) {
             return Optional.empty();
         }
-        log.observer().waits(host, RECONNECTS);
+        log.observer().onWaiting(host, RECONNECTING_MESSAGE);
         try {
-            var journal = fleet.node(host).settle(left);
+            var journal = fleet.node(host).awaitPendingActions(remaining);
             return scope == FailureScope.ALL_HOSTS && journal.rebooted() ? Optional.empty() : Optional.of(journal);
-        } catch (NodeUnreachable e) {
-            // It did not come back in time: the lost connection is the failure.
+        } catch (NodeUnreachableException e) {
+            // The host did not reconnect in time, so the lost connection is reported as the failure.
             return Optional.empty();
         }
     }
 
-    private Batch batch(List<PendingAction> pending) {
+    private Batch buildBatch(List<PendingAction> pending) {
         return new Batch(
                 run,
                 epoch,
@@ -118,91 +121,98 @@ final class StepRunner {
                 pending.stream().map(PendingAction::action).toList());
     }
 
-    /** The part of one host. */
-    private final class OnHost {
+    /** Executes the pending actions of a single host. */
+    private final class HostRunner {
         private final String host;
         private final Consumer<RunEvent.ActionEnded> results;
 
-        OnHost(String host, Consumer<RunEvent.ActionEnded> results) {
+        HostRunner(String host, Consumer<RunEvent.ActionEnded> results) {
             this.host = host;
             this.results = results;
         }
 
-        Optional<Cause> perform(List<PendingAction> pending, Function<Batch, Optional<NodeJournal>> back) {
+        Optional<Cause> execute(List<PendingAction> pending, Function<Batch, Optional<NodeJournal>> reconnect) {
             int attempts = 0;
-            var left = pending;
-            while (!left.isEmpty()) {
-                var ended = send(left);
-                var cause = cause(left, ended);
+            var remaining = pending;
+            while (!remaining.isEmpty()) {
+                var actionResults = send(remaining);
+                var cause = findFailureCause(remaining, actionResults);
                 if (cause.isEmpty()) {
-                    left = left.subList(ended.size(), left.size());
+                    remaining = remaining.subList(actionResults.size(), remaining.size());
                     continue;
                 }
-                var doubted = left.subList(Math.max(0, ended.size() - 1), left.size());
-                var journal = isLost(ended) && attempts++ < MORE_ATTEMPTS
-                        ? back.apply(batch(doubted))
+                var inDoubt = remaining.subList(Math.max(0, actionResults.size() - 1), remaining.size());
+                var journal = isConnectionLost(actionResults) && attempts++ < MAX_RETRIES
+                        ? reconnect.apply(buildBatch(inDoubt))
                         : Optional.<NodeJournal>empty();
                 if (journal.isEmpty()) {
-                    // After a connection lost without an answer the node performs all that it was sent: the rest is in
-                    // doubt too.
-                    notBegun(host, left.subList(isLost(ended) ? left.size() : ended.size(), left.size()), results);
+                    // A node continues executing its batch after the connection is lost, so the remaining actions are
+                    // also in doubt.
+                    reportNotStarted(
+                            host,
+                            remaining.subList(
+                                    isConnectionLost(actionResults) ? remaining.size() : actionResults.size(),
+                                    remaining.size()),
+                            results);
                     return cause;
                 }
-                // Only the connection was lost: continue after what the node has done by itself.
-                left = PendingAction.again(doubted.subList(passed(doubted, journal.get()), doubted.size()));
+                // Only the connection was lost, so continue after the actions that the node completed on its own.
+                remaining = PendingAction.markPossiblyDone(
+                        inDoubt.subList(recoverCompletedActions(inDoubt, journal.get()), inDoubt.size()));
             }
             return Optional.empty();
         }
 
-        /** How many of the actions in doubt the node did after the connection was lost. */
-        private int passed(List<PendingAction> doubted, NodeJournal journal) {
+        /** Reports and counts the in-doubt actions that the node completed after the connection was lost. */
+        private int recoverCompletedActions(List<PendingAction> inDoubt, NodeJournal journal) {
             var afterDisconnect = new ActionsAfterDisconnect(journal, epoch);
-            int passed = afterDisconnect.passed(batch(doubted).numbers());
-            for (var each : doubted.subList(0, passed)) {
-                results.accept(each.ended(clock.instant(), host, judged(each, afterDisconnect.of(each.number()))));
+            int completed = afterDisconnect.countCompleted(buildBatch(inDoubt).numbers());
+            for (var each : inDoubt.subList(0, completed)) {
+                results.accept(each.toEndedEvent(
+                        clock.instant(), host, reconcileResult(each, afterDisconnect.resultOf(each.number()))));
             }
-            return passed;
+            return completed;
         }
 
         private List<ActionResult> send(List<PendingAction> pending) {
-            var ended = new ArrayList<ActionResult>();
+            var actionResults = new ArrayList<ActionResult>();
             var items = pending.stream()
-                    .map(each -> new HostActivity.Item(each.step(), each.index(), each.action()))
+                    .map(each -> new HostProgressReporter.Item(each.step(), each.index(), each.action()))
                     .toList();
-            var activity = new HostActivity(log.observer(), host, items, (index, result) -> {
-                log.stopWhenFenced(host, result);
-                var judged = judged(pending.get(index), result);
-                ended.add(judged);
-                results.accept(pending.get(index).ended(clock.instant(), host, judged));
+            var activity = new HostProgressReporter(log.observer(), host, items, (index, result) -> {
+                log.throwIfFenced(host, result);
+                var reconciled = reconcileResult(pending.get(index), result);
+                actionResults.add(reconciled);
+                results.accept(pending.get(index).toEndedEvent(clock.instant(), host, reconciled));
             });
-            fleet.node(host).perform(batch(pending), activity.begun());
-            return ended;
+            fleet.node(host).execute(buildBatch(pending), activity.start());
+            return actionResults;
         }
 
-        private Optional<Cause> cause(List<PendingAction> pending, List<ActionResult> ended) {
-            var last = pending.get(Math.max(0, ended.size() - 1));
+        private Optional<Cause> findFailureCause(List<PendingAction> pending, List<ActionResult> actionResults) {
+            var last = pending.get(Math.max(0, actionResults.size() - 1));
             var name = Optional.ofNullable(log.state().steps().get(last.step()))
                     .orElseThrow()
                     .name();
-            if (ended.isEmpty()) {
+            if (actionResults.isEmpty()) {
                 return Optional.of(new Cause.HostLost(
                         last.step(), name, host, "no action was begun: the connection to it is lost"));
             }
-            return failure(ended.getLast())
+            return failureOf(actionResults.getLast())
                     .map(failure -> new Cause.ActionFailed(
                             last.step(), name, host, last.action().describe(), failure));
         }
     }
 
-    private static boolean isLost(List<ActionResult> ended) {
-        return !ended.isEmpty() && ended.getLast() instanceof ActionResult.InDoubt;
+    private static boolean isConnectionLost(List<ActionResult> actionResults) {
+        return !actionResults.isEmpty() && actionResults.getLast() instanceof ActionResult.InDoubt;
     }
 
     /**
-     * What an earlier attempt may have done is this run's, and has to be undone by it: found done, and also where this attempt touched
-     * nothing, because it was refused.
+     * Adjusts the result of an action that an earlier attempt may have executed, so that a rollback will undo it.
+     * "Already done" counts as done by this run, and a rejection counts as a failure with possible effects.
      */
-    private static ActionResult judged(PendingAction pending, ActionResult result) {
+    private static ActionResult reconcileResult(PendingAction pending, ActionResult result) {
         if (!pending.maybeDone()) {
             return result;
         }
@@ -218,7 +228,7 @@ final class StepRunner {
         };
     }
 
-    static Optional<Failure> failure(ActionResult result) {
+    static Optional<Failure> failureOf(ActionResult result) {
         return switch (result) {
             case ActionResult.Done _, ActionResult.AlreadyDone _ -> Optional.empty();
             case ActionResult.Refused refused -> Optional.of(refused.failure());

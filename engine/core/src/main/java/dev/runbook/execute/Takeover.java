@@ -7,7 +7,7 @@ import dev.runbook.node.Claim;
 import dev.runbook.node.NodeJournal;
 import dev.runbook.node.NodeRecord;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Takes a run over from its nodes alone: each keeps the plan and a journal of its own actions. */
+/**
+ * Takes over a run without the original controller's journal. Each node stores the plan and a journal of its own
+ * actions, from which the run is reconstructed.
+ */
 public final class Takeover {
     private static final String PLAN = "plan";
 
@@ -25,43 +28,45 @@ public final class Takeover {
     /** The result of a takeover. */
     public sealed interface Result {
         /**
-         * The run is ours.
+         * This controller now owns the run.
          *
-         * @param events the journal as the lost controller must have had it, and the beginning of this one
-         * @param away hosts that do not answer, and have not been fenced
+         * @param events the reconstructed journal of the lost controller, followed by this controller's start event
+         * @param unreachable the hosts that are unreachable and have therefore not been fenced
          */
-        record Taken(List<RunEvent> events, Claim claim, List<RunOutcome.Leftover> away) implements Result {
-            public Taken {
+        record Acquired(List<RunEvent> events, Claim claim, List<RunOutcome.UnresolvedAction> unreachable)
+                implements Result {
+            public Acquired {
                 events = List.copyOf(events);
-                away = List.copyOf(away);
+                unreachable = List.copyOf(unreachable);
             }
         }
 
-        /** Nothing was changed, but for the locks of the run. */
-        record Refused(List<RunOutcome.Leftover> reasons) implements Result {
-            public Refused {
+        /** The takeover was rejected. Nothing was changed except for the run's locks. */
+        record Rejected(List<RunOutcome.UnresolvedAction> reasons) implements Result {
+            public Rejected {
                 reasons = List.copyOf(reasons);
             }
         }
     }
 
-    /** The beginning and the plan of a run, as a node keeps them. */
-    public record Beginning(RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
-        /** The text that each node keeps. */
-        Claim.Kept text() {
-            return new Claim.Kept(PLAN, JournalFile.text(List.of(began, planned)));
+    /** The start event and the plan of a run, as stored on each node. */
+    public record StoredPlan(RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
+        /** Returns the serialized form that each node stores. */
+        Claim.RunFile serialize() {
+            return new Claim.RunFile(PLAN, JournalFile.serialize(List.of(began, planned)));
         }
     }
 
     /**
-     * The beginning and the plan that a node keeps of a run.
+     * Reads a run's start event and plan from a node.
      *
-     * @return empty when it keeps nothing: then nothing was done on it
-     * @throws IOException when what it keeps is damaged
+     * @return empty if the node has no stored plan, in which case no action was executed on the node
+     * @throws IOException if the stored plan is corrupt
      */
-    public static Optional<Beginning> plan(NodeSet fleet, String host, String run) throws NodeUnreachable, IOException {
-        // It is empty where the run was refused.
-        var text = fleet.node(host).kept(run, PLAN).filter(kept -> !kept.isEmpty());
+    public static Optional<StoredPlan> readStoredPlan(NodeSet fleet, String host, String run)
+            throws NodeUnreachableException, IOException {
+        // The stored plan is empty if the run failed to acquire its locks.
+        var text = fleet.node(host).readRunFile(run, PLAN).filter(kept -> !kept.isEmpty());
         if (text.isEmpty()) {
             return Optional.empty();
         }
@@ -69,7 +74,7 @@ public final class Takeover {
         if (events.size() == 2
                 && events.getFirst() instanceof RunEvent.RunBegan began
                 && events.getLast() instanceof RunEvent.RunPlanned planned) {
-            return Optional.of(new Beginning(began, planned));
+            return Optional.of(new StoredPlan(began, planned));
         }
         throw new IOException("it does not hold a beginning and a plan");
     }
@@ -79,11 +84,11 @@ public final class Takeover {
      *
      * @return empty if the hosts that respond cannot decide it
      */
-    public static Optional<Boolean> isCommitted(NodeSet fleet, Beginning beginning, Clock clock) {
-        var began = beginning.began();
-        var journals = new Locks(fleet, new Claim(began.run(), 1, "", clock.instant())).journals();
-        return switch (new ReconstructedJournal(beginning.planned().plan(), began.hosts(), journals, clock.instant())
-                .commit()) {
+    public static Optional<Boolean> isCommitted(NodeSet fleet, StoredPlan storedPlan, Clock clock) {
+        var began = storedPlan.began();
+        var journals = new RunLocks(fleet, new Claim(began.run(), 1, "", clock.instant())).readJournals();
+        return switch (new ReconstructedJournal(storedPlan.planned().plan(), began.hosts(), journals, clock.instant())
+                .commitStatus()) {
             case YES -> Optional.of(true);
             case NO, BEGUN -> journals.isEmpty() ? Optional.empty() : Optional.of(false);
             case UNKNOWN -> Optional.empty();
@@ -91,47 +96,48 @@ public final class Takeover {
     }
 
     /** Returns whether a host's journal shows that a rollback began there. */
-    public static boolean hasBegunRollback(NodeJournal journal) {
-        return ReconstructedJournal.hasBegunRollback(journal);
+    public static boolean hasRollbackStarted(NodeJournal journal) {
+        return ReconstructedJournal.recordsRollbackStart(journal);
     }
 
     /** Returns whether a host's journal has the commit record, and no rollback followed it. */
     public static boolean hasCommitRecord(NodeJournal journal) {
-        return journal.noted(ReconstructedJournal.COMMIT_NOTE) && !hasBegunRollback(journal);
+        return journal.hasNote(ReconstructedJournal.COMMIT_NOTE) && !hasRollbackStarted(journal);
     }
 
-    /** Fences the earlier controller on every host that answers, and reconstructs the journal from the nodes' own. */
-    public static Result take(NodeSet fleet, Beginning beginning, String owner, Clock clock) {
-        var run = beginning.began().run();
+    /** Fences the previous controller on every reachable host and reconstructs its journal from the node journals. */
+    public static Result takeOver(NodeSet fleet, StoredPlan storedPlan, String owner, Clock clock) {
+        var run = storedPlan.began().run();
         var since = clock.instant();
-        var before = new Locks(fleet, new Claim(run, 1, owner, since)).journals();
-        var claim = new Claim(run, 1 + highest(beginning, before), owner, since);
-        var locks = new Locks(fleet, claim);
-        var taken = locks.take();
-        if (!taken.refused().isEmpty() || before.isEmpty()) {
-            return new Result.Refused(taken.all());
+        var before = new RunLocks(fleet, new Claim(run, 1, owner, since)).readJournals();
+        var claim = new Claim(run, 1 + highestEpoch(storedPlan, before), owner, since);
+        var locks = new RunLocks(fleet, claim);
+        var lockResult = locks.acquire();
+        if (!lockResult.rejected().isEmpty() || before.isEmpty()) {
+            return new Result.Rejected(lockResult.allFailures());
         }
-        var others = otherPlans(fleet, beginning);
-        if (!others.isEmpty()) {
-            return new Result.Refused(others);
+        var mismatches = findPlanMismatches(fleet, storedPlan);
+        if (!mismatches.isEmpty()) {
+            return new Result.Rejected(mismatches);
         }
-        // Once more, because the earlier controller may have continued until now.
-        var journals = locks.journals();
+        // Read the journals again, because the previous controller may have been active until it was fenced.
+        var journals = locks.readJournals();
         var rebuilt = new ReconstructedJournal(
-                beginning.planned().plan(), beginning.began().hosts(), journals, since);
-        if (rebuilt.commit() == ReconstructedJournal.Commit.UNKNOWN) {
-            return new Result.Refused(
-                    taken.away().stream().map(Takeover::mayBeCommitted).toList());
+                storedPlan.planned().plan(), storedPlan.began().hosts(), journals, since);
+        if (rebuilt.commitStatus() == ReconstructedJournal.CommitStatus.UNKNOWN) {
+            return new Result.Rejected(lockResult.unavailable().stream()
+                    .map(Takeover::describeUnknownCommit)
+                    .toList());
         }
-        var events = new ArrayList<RunEvent>(List.of(beginning.began(), beginning.planned()));
-        events.addAll(rebuilt.events());
-        events.addAll(new NodeJournals(journals).resolved(JournalFile.fold(events), since));
-        events.add(again(beginning.began(), claim, clock));
-        return new Result.Taken(events, claim, taken.away());
+        var events = new ArrayList<RunEvent>(List.of(storedPlan.began(), storedPlan.planned()));
+        events.addAll(rebuilt.reconstructEvents());
+        events.addAll(new NodeJournals(journals).resolveInDoubtActions(JournalFile.replay(events), since));
+        events.add(createResumeEvent(storedPlan.began(), claim, clock));
+        return new Result.Acquired(events, claim, lockResult.unavailable());
     }
 
-    /** A later controller's own beginning. */
-    public static RunEvent.RunBegan again(RunEvent.RunBegan began, Claim claim, Clock clock) {
+    /** Creates the start event of a controller that continues an existing run. */
+    public static RunEvent.RunBegan createResumeEvent(RunEvent.RunBegan began, Claim claim, Clock clock) {
         return new RunEvent.RunBegan(
                 clock.instant(),
                 began.run(),
@@ -142,8 +148,8 @@ public final class Takeover {
                 Optional.of(claim.owner()));
     }
 
-    private static long highest(Beginning beginning, Map<String, NodeJournal> journals) {
-        var run = beginning.began().run();
+    private static long highestEpoch(StoredPlan storedPlan, Map<String, NodeJournal> journals) {
+        var run = storedPlan.began().run();
         var held = journals.values().stream()
                 .flatMap(journal -> journal.holder().stream())
                 .filter(holder -> holder.run().equals(run))
@@ -153,48 +159,48 @@ public final class Takeover {
                 .mapToLong(NodeRecord::epoch);
         return LongStream.concat(
                         LongStream.concat(held, written),
-                        LongStream.of(beginning.began().epoch()))
+                        LongStream.of(storedPlan.began().epoch()))
                 .max()
                 .orElseThrow();
     }
 
-    private static List<RunOutcome.Leftover> otherPlans(NodeSet fleet, Beginning beginning) {
-        var wanted = beginning.planned().plan().fingerprint();
-        var reasons = new ArrayList<RunOutcome.Leftover>();
-        NodeSet.onEach(beginning.began().hosts(), host -> {
+    private static List<RunOutcome.UnresolvedAction> findPlanMismatches(NodeSet fleet, StoredPlan storedPlan) {
+        var expectedFingerprint = storedPlan.planned().plan().fingerprint();
+        var reasons = new ArrayList<RunOutcome.UnresolvedAction>();
+        NodeSet.runInParallel(storedPlan.began().hosts(), host -> {
                     try {
-                        return plan(fleet, host, beginning.began().run())
+                        return readStoredPlan(fleet, host, storedPlan.began().run())
                                 .filter(other ->
-                                        !other.planned().plan().fingerprint().equals(wanted))
+                                        !other.planned().plan().fingerprint().equals(expectedFingerprint))
                                 .map(_ -> "the plan there differs from the one on the host that was named");
-                    } catch (NodeUnreachable e) {
-                        // It did not answer the claim either, and is named there.
+                    } catch (NodeUnreachableException e) {
+                        // The attempt to lock this host also failed and already reports the error.
                         return Optional.<String>empty();
                     } catch (IOException e) {
                         return Optional.of("the plan there cannot be used: " + e.getMessage());
                     }
                 })
-                .forEach((host, why) -> why.ifPresent(text -> reasons.add(
-                        new RunOutcome.Leftover(host, "takeover", "use its copy of the plan", Failure.of(text)))));
+                .forEach((host, reason) -> reason.ifPresent(text -> reasons.add(new RunOutcome.UnresolvedAction(
+                        host, "takeover", "use its copy of the plan", Failure.of(text)))));
         return reasons;
     }
 
-    private static RunOutcome.Leftover mayBeCommitted(RunOutcome.Leftover away) {
-        return new RunOutcome.Leftover(
-                away.host(),
+    private static RunOutcome.UnresolvedAction describeUnknownCommit(RunOutcome.UnresolvedAction unreachable) {
+        return new RunOutcome.UnresolvedAction(
+                unreachable.host(),
                 "commit",
                 "learn whether the run is committed",
                 Failure.of("every other host has the commit record, and this one does not answer: "
-                        + away.failure().summary()
+                        + unreachable.failure().summary()
                         + ". Bring it back; only then is it known whether the run continues or is rolled back"));
     }
 
     /**
-     * Releases the locks of a run that has ended: its controller may have been lost before it did so.
+     * Releases the locks of a finished run, whose controller may have died before releasing them.
      *
-     * @return hosts that may still be locked, and why
+     * @return the hosts that may still be locked, with the reason for each
      */
-    public static List<RunOutcome.Leftover> free(NodeSet fleet, Claim ended) {
-        return new Locks(fleet, ended).free();
+    public static List<RunOutcome.UnresolvedAction> releaseLocks(NodeSet fleet, Claim ended) {
+        return new RunLocks(fleet, ended).releaseLeftoverLocks();
     }
 }

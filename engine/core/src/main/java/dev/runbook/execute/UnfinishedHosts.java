@@ -4,7 +4,7 @@ import dev.runbook.journal.RunState;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Hosts on which a rollback has left something to undo. */
+/** Finds the hosts that still have actions to undo. */
 public final class UnfinishedHosts {
     private UnfinishedHosts() {}
 
@@ -13,7 +13,7 @@ public final class UnfinishedHosts {
         state.steps()
                 .values()
                 .forEach(step -> step.actions().keySet().stream()
-                        .filter(host -> Compensations.of(step, host).any())
+                        .filter(host -> Compensations.of(step, host).hasAnythingToUndo())
                         .forEach(hosts::add));
         return hosts;
     }

@@ -1,7 +1,8 @@
 /**
- * Carries out plans: claims the hosts, journals intents, performs steps, commits, and rolls back.
+ * Executes plans by locking the hosts, journaling intents, running the steps, and then committing or rolling back.
  *
- * <p>Knows {@code plan}, {@code journal}, {@code node} and {@code model}; nothing of YAML or of how a node is reached.
+ * <p>May depend on {@code plan}, {@code journal}, {@code node} and {@code model}, but not on YAML parsing or node
+ * transports.
  */
 @NullMarked
 package dev.runbook.execute;

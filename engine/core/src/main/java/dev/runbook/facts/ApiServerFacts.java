@@ -1,6 +1,6 @@
 package dev.runbook.facts;
 
-import dev.runbook.model.Answer;
+import dev.runbook.model.QueryResult;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -9,20 +9,20 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The API server that a host runs.
+ * Facts about the API server that runs on a host.
  *
- * @param starter the unit or static pod that starts it
- * @param flags without dashes, of {@link #FLAGS} those that it has
- * @param hostAddresses the host's own; empty where they are not known, or not needed
+ * @param starter the systemd unit or static pod that starts the API server
+ * @param flags the API server's flags that are listed in {@link #FLAGS}, without leading dashes
+ * @param hostAddresses the host's IP addresses, or an empty list if they are unknown or not needed
  */
 public record ApiServerFacts(String starter, Map<String, String> flags, List<String> hostAddresses) {
-    /** Flags that are kept. */
+    /** The API server flags that are recorded in the facts. */
     public static final Set<String> FLAGS =
             Set.of(("advertise-address bind-address secure-port client-ca-file etcd-compaction-interval etcd-servers"
                             + " etcd-cafile etcd-certfile etcd-keyfile kubelet-client-certificate kubelet-client-key")
                     .split(" "));
 
-    /** Units that run an API server as a part of their own process, or as a pod that they alone know. */
+    /** The systemd units that run an API server either inside their own process or as a pod that only they manage. */
     public static final List<String> OTHER_STARTERS = List.of(
             "k3s.service",
             "rke2-server.service",
@@ -38,25 +38,26 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
         hostAddresses = List.copyOf(hostAddresses);
     }
 
-    /** That of a host, whatever starts it. */
+    /** Returns the facts about a host's API server, regardless of how it is started. */
     public static Optional<ApiServerFacts> of(HostFacts host) {
         return host.apiServer()
-                .or(() -> host.manifest(API_SERVER).map(file -> written(API_SERVER, file.text())))
+                .or(() -> host.manifest(API_SERVER).map(file -> fromCommandText(API_SERVER, file.text())))
                 .or(() -> Optional.ofNullable(host.units().get(API_SERVER + ".service"))
-                        .map(unit -> written(unit.unit(), unit.properties().getOrDefault("ExecStart", ""))))
+                        .map(unit ->
+                                fromCommandText(unit.unit(), unit.properties().getOrDefault("ExecStart", ""))))
                 .or(() -> OTHER_STARTERS.stream()
                         .filter(host.units()::containsKey)
-                        .map(unit -> written(unit, ""))
+                        .map(unit -> fromCommandText(unit, ""))
                         .findFirst())
                 .or(() -> host.containers().stream()
                         .filter(container -> container.name().equals(API_SERVER))
-                        .map(Answer.Container::pod)
-                        .map(pod -> written("pod " + pod, ""))
+                        .map(QueryResult.Container::pod)
+                        .map(pod -> fromCommandText("pod " + pod, ""))
                         .findFirst());
     }
 
-    /** As its manifest or command line has them, where no more is known. */
-    private static ApiServerFacts written(String starter, String text) {
+    /** Parses the flags in a manifest or command line, as a fallback if the effective flags are unknown. */
+    private static ApiServerFacts fromCommandText(String starter, String text) {
         var flags = new java.util.HashMap<String, String>();
         FLAG.matcher(text)
                 .results()
@@ -65,8 +66,10 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
         return new ApiServerFacts(starter, flags, List.of());
     }
 
-    /** Whether stopping the host's API server is a matter of its manifest or its own unit, as a run does it. */
-    public boolean isStoppedByRuns() {
+    /**
+     * Returns whether a run can stop this API server, which requires a static pod manifest or a dedicated systemd unit.
+     */
+    public boolean canBeStoppedByRun() {
         return starter.equals(API_SERVER) || starter.equals(API_SERVER + ".service");
     }
 
@@ -75,31 +78,32 @@ public record ApiServerFacts(String starter, Map<String, String> flags, List<Str
     }
 
     /**
-     * Addresses at which it may keep its lease: the advertised one, else the one that it listens on, else any of the host's own.
-     * Empty where they cannot be told.
+     * Returns the addresses under which the API server may hold its lease. This is the advertise address if set,
+     * otherwise the bind address, and otherwise all host addresses. The list is empty if the addresses are unknown.
      */
     public List<String> addresses() {
         return flag("advertise-address")
-                .filter(ApiServerFacts::isOneAddress)
-                .or(() -> flag("bind-address").filter(ApiServerFacts::isOneAddress))
+                .filter(ApiServerFacts::isSpecificAddress)
+                .or(() -> flag("bind-address").filter(ApiServerFacts::isSpecificAddress))
                 .map(List::of)
                 .orElse(hostAddresses);
     }
 
-    public boolean isAt(String address) {
-        return addresses().stream().anyMatch(own -> own.equals(address) || isSame(own, address));
+    public boolean hasAddress(String address) {
+        return addresses().stream()
+                .anyMatch(candidate -> candidate.equals(address) || isSameAddress(candidate, address));
     }
 
-    private static boolean isOneAddress(String text) {
-        return address(text).filter(found -> !found.isAnyLocalAddress()).isPresent();
+    private static boolean isSpecificAddress(String text) {
+        return parseAddress(text).filter(found -> !found.isAnyLocalAddress()).isPresent();
     }
 
-    private static boolean isSame(String one, String other) {
-        return address(one).isPresent() && address(one).equals(address(other));
+    private static boolean isSameAddress(String one, String other) {
+        return parseAddress(one).isPresent() && parseAddress(one).equals(parseAddress(other));
     }
 
-    /** Never asks for a name. */
-    private static Optional<InetAddress> address(String text) {
+    /** Parses an IP address literal without performing a DNS lookup. */
+    private static Optional<InetAddress> parseAddress(String text) {
         try {
             return Optional.of(InetAddress.ofLiteral(text));
         } catch (IllegalArgumentException noAddress) {

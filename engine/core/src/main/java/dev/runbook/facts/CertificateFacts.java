@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A certificate on a host that the control plane uses.
+ * A certificate that the control plane uses on a host.
  *
- * @param names DNS names and IP addresses that it is for (subject alternative names); empty where they were not read, as in
- *     facts recorded by an earlier version
+ * @param names the DNS names and IP addresses among the subject alternative names, or empty if they were not read, as
+ *     in facts recorded by an earlier version
  */
 public record CertificateFacts(String path, String subject, Instant notAfter, Optional<List<String>> names) {
     public CertificateFacts {
         names = names.map(List::copyOf);
     }
 
-    /** One whose names were not read. */
+    /** Creates facts about a certificate whose subject alternative names were not read. */
     public CertificateFacts(String path, String subject, Instant notAfter) {
         this(path, subject, notAfter, Optional.empty());
     }

@@ -8,11 +8,11 @@ import java.util.Optional;
 /**
  * A certificate in a file on a host. The file may be a kubeconfig, and may also hold a private key.
  *
- * @param path with all symbolic links resolved
- * @param names DNS names and IP addresses among its subject alternative names
- * @param written the text in the file: PEM, or base64 of PEM in a kubeconfig
- * @param mountedBy containers of static pods, other than those of the control plane, that mount the file
- * @param renewal the text that replaces {@code written}; empty if the certificate is not due, or its CA's key is not available
+ * @param path the file path with all symbolic links resolved
+ * @param names the DNS names and IP addresses among the subject alternative names
+ * @param written the certificate as it appears in the file, which is PEM, or base64-encoded PEM in a kubeconfig
+ * @param mountedBy the containers that mount the file, in static pods outside the control plane
+ * @param renewal the text that replaces {@code written}, or empty if renewal is not due or the CA's key is unavailable
  */
 public record CertificateFile(
         String host,
@@ -26,19 +26,28 @@ public record CertificateFile(
         String written,
         List<String> mountedBy,
         Optional<String> renewal) {
-    /** Who reads a certificate, which determines how it is renewed and what has to restart. */
+    /** The purpose of a certificate, which determines how it is renewed and which components must restart. */
     public enum Role {
-        /** Read by etcd, a control plane component or the kubelet of such a host, or part of a kubeconfig that kubeadm issued. */
+        /**
+         * A certificate used by etcd, a control-plane component or the kubelet on their host, or embedded in a
+         * kubeconfig that kubeadm issued.
+         */
         CONTROL_PLANE,
         /** The client certificate of a worker's kubelet. */
         KUBELET_CLIENT,
         /** A serving certificate that the cluster's CA issued to a kubelet. */
         KUBELET_SERVING,
-        /** The serving certificate that a kubelet generated for itself, followed by a CA certificate whose key the kubelet discarded. */
+        /**
+         * The serving certificate that a kubelet generated for itself, followed by a CA certificate whose key the
+         * kubelet discarded.
+         */
         KUBELET_SELF_SIGNED,
         /** A copy of a kubeconfig of the control plane, such as {@code ~/.kube/config}. */
         KUBECONFIG_COPY,
-        /** Any other credential that the cluster's CA signed. It is reported but never renewed, because its owner is unknown. */
+        /**
+         * Any other credential that the cluster's CA signed. It is reported but never renewed, because its owner is
+         * unknown.
+         */
         UNMANAGED
     }
 
@@ -47,7 +56,7 @@ public record CertificateFile(
         mountedBy = List.copyOf(mountedBy);
     }
 
-    public CertificateFile renewedBy(Optional<String> text) {
+    public CertificateFile withRenewal(Optional<String> text) {
         return new CertificateFile(
                 host, path, role, subject, issuer, names, notAfter, authority, written, mountedBy, text);
     }
@@ -64,9 +73,11 @@ public record CertificateFile(
         return renewal.isPresent() && notAfter.isBefore(now);
     }
 
-    /** What the end of an authority means, which no renewal postpones. */
-    public Problem endOfAuthority() {
-        return Problem.ofCall(
+    /**
+     * Returns the problem to report when this CA certificate expires, which renewing its leaf certificates cannot fix.
+     */
+    public Problem caExpiryProblem() {
+        return Problem.onCommandLine(
                 "authority-expires",
                 "the authority " + subject + " expires at " + notAfter + ", and with it all that it has signed",
                 "a new one has to reach every node, kubeconfig and pod first, with two restarts of each: see \"Manual"

@@ -11,23 +11,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Facts of all hosts of a play, in the order of the inventory.
+ * The facts about all hosts in a play, in inventory order.
  *
- * @param groups hosts by group, from the inventory
- * @param unreachable hosts that are declared to be down, and have no facts
+ * @param groups the host names by inventory group
+ * @param unreachable the hosts that are declared to be down and therefore have no facts
  */
 public record ClusterFacts(
         SequencedMap<String, HostFacts> hosts,
         Map<String, List<String>> groups,
         Set<String> unreachable,
         StepFacts forSteps) {
-    /** Facts before steps have asked for more. */
+    /** Creates cluster facts without any step-specific facts. */
     public ClusterFacts(
             SequencedMap<String, HostFacts> hosts, Map<String, List<String>> groups, Set<String> unreachable) {
         this(hosts, groups, unreachable, StepFacts.NONE);
     }
 
-    /** Facts of a play without unreachable hosts. */
+    /** Creates cluster facts without any unreachable hosts. */
     public ClusterFacts(SequencedMap<String, HostFacts> hosts, Map<String, List<String>> groups) {
         this(hosts, groups, Set.of());
     }
@@ -39,21 +39,21 @@ public record ClusterFacts(
         unreachable = java.util.Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
     }
 
-    /** The same without hosts that are down. */
-    public ClusterFacts without(Set<String> down) {
+    /** Returns a copy in which the given hosts are marked as unreachable and have no facts. */
+    public ClusterFacts withUnreachableHosts(Set<String> down) {
         var others = new LinkedHashMap<>(hosts);
         others.keySet().removeAll(down);
         return new ClusterFacts(others, groups, down);
     }
 
-    /** The same with other facts of one host. */
-    public ClusterFacts with(HostFacts host) {
+    /** Returns a copy in which the facts of one host are replaced. */
+    public ClusterFacts withHost(HostFacts host) {
         var all = new LinkedHashMap<>(hosts);
         all.put(host.host(), host);
         return new ClusterFacts(all, groups, unreachable, forSteps);
     }
 
-    /** Unreachable hosts of a group. */
+    /** Returns the unreachable hosts in an inventory group. */
     public List<String> unreachableIn(String group) {
         return groups.getOrDefault(group, List.of()).stream()
                 .filter(unreachable::contains)
@@ -65,62 +65,64 @@ public record ClusterFacts(
                 .orElseThrow(() -> new IllegalArgumentException(host + " is in no step of this play"));
     }
 
-    /** A folder that a step has named, if it exists. */
-    public Optional<FolderFacts> folder(String host, String path) {
+    /** Returns the facts about a directory that a step refers to, if the directory exists. */
+    public Optional<DirectoryFacts> findDirectory(String host, String path) {
         return forSteps.folders().stream()
-                .filter(folder -> folder.asked().equals(host + ":" + path))
+                .filter(directory -> directory.asked().equals(host + ":" + path))
                 .findFirst();
     }
 
-    /** Every configured member, in the order of the inventory. */
+    /** Returns every configured member, in inventory order. */
     public List<MemberFacts> members() {
         return hosts.values().stream().flatMap(facts -> facts.member().stream()).toList();
     }
 
-    /** Bytes of the largest member's database. */
-    public long largestDatabase() {
+    /** Returns the size of the largest member database in bytes. */
+    public long largestDatabaseBytes() {
         return members().stream()
                 .mapToLong(member -> member.data().databaseBytes())
                 .max()
                 .orElse(0);
     }
 
-    /** Members that the answering ones list, and that run on another host than those here. */
-    public List<LiveMember.Peer> membersElsewhere() {
-        return listedElsewhere().filter(peer -> !peer.neverStarted()).toList();
+    /** Returns the started members that appear in a member list but run on none of these hosts. */
+    public List<LiveMember.Peer> membersOnOtherHosts() {
+        return peersWithoutKnownHost().filter(peer -> !peer.isUnstarted()).toList();
     }
 
-    /** Members that were added to a member list and never started, on no host here. */
-    public List<LiveMember.Peer> neverStarted() {
-        return listedElsewhere().filter(LiveMember.Peer::neverStarted).toList();
+    /**
+     * Returns the members that were added to a member list but never started, and that belong to none of these hosts.
+     */
+    public List<LiveMember.Peer> unstartedMembers() {
+        return peersWithoutKnownHost().filter(LiveMember.Peer::isUnstarted).toList();
     }
 
-    private Stream<LiveMember.Peer> listedElsewhere() {
-        return answers()
+    private Stream<LiveMember.Peer> peersWithoutKnownHost() {
+        return memberStatuses()
                 .map(LiveMember.Answers::members)
                 .flatMap(listed -> listed.stream()
                         .filter(peer -> members().stream()
-                                .noneMatch(member -> member.entryIn(listed)
+                                .noneMatch(member -> member.findEntryIn(listed)
                                         .filter(peer::equals)
                                         .isPresent())))
                 .distinct();
     }
 
-    /** What the members that answer serve: nearly always one cluster. */
-    public List<ServedCluster> clusters() {
-        return ServedCluster.of(this);
+    /** Returns the clusters that the reachable members belong to. There is almost always exactly one. */
+    public List<ObservedCluster> clusters() {
+        return ObservedCluster.of(this);
     }
 
-    /** Answers of the members that answer. */
-    public Stream<LiveMember.Answers> answers() {
+    /** Returns the status of each reachable member. */
+    public Stream<LiveMember.Answers> memberStatuses() {
         return members().stream()
                 .map(MemberFacts::live)
                 .filter(LiveMember.Answers.class::isInstance)
                 .map(LiveMember.Answers.class::cast);
     }
 
-    /** The highest revision of any member; empty when none answers. */
+    /** Returns the highest revision of any member, or empty if no member is reachable. */
     public OptionalLong highestRevision() {
-        return answers().mapToLong(LiveMember.Answers::revision).max();
+        return memberStatuses().mapToLong(LiveMember.Answers::revision).max();
     }
 }

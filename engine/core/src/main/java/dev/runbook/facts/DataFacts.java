@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A member's data folder, present or missing.
+ * Facts about a member's data directory, which may not exist.
  *
- * @param path on the host
- * @param present whether the folder is there
- * @param attributes of the folder, or those that etcd would create it with
- * @param mountPoint whether a file system is mounted on it, so that it cannot be renamed
- * @param label SELinux label
- * @param databaseBytes size of member/snap/db; 0 when there is none
- * @param walBytes size of member/wal
- * @param freeBytes free on its file system
- * @param memberPresent whether etcd has written here: the folder contains member/
- * @param temporaryDatabases allocated bytes of the files member/snap/db.tmp.*, by path; empty when there is none
+ * @param path the path on the host
+ * @param present whether the directory exists
+ * @param attributes the directory's attributes, or those that etcd would create it with
+ * @param mountPoint whether the directory is a mount point and therefore cannot be renamed
+ * @param label the SELinux label
+ * @param databaseBytes the size of member/snap/db, or 0 if the file does not exist
+ * @param walBytes the size of member/wal
+ * @param freeBytes the free space on the directory's file system
+ * @param memberPresent whether the directory contains member/, which means that etcd has written to it
+ * @param temporaryDatabases the allocated bytes of each member/snap/db.tmp.* file by path, or empty if there are none
  */
 public record DataFacts(
         String path,
@@ -29,7 +29,7 @@ public record DataFacts(
         long freeBytes,
         boolean memberPresent,
         Optional<Map<String, Long>> temporaryDatabases) {
-    /** A directory without temporary databases. */
+    /** Creates facts about a data directory that has no temporary databases. */
     public DataFacts(
             String path,
             boolean present,

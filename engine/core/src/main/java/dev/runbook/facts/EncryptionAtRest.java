@@ -4,9 +4,9 @@ import dev.runbook.model.Secret;
 import java.util.Optional;
 
 /**
- * With what a host's API server encrypts objects before it stores them.
+ * The encryption-at-rest configuration of a host's API server.
  *
- * @param path of its EncryptionConfiguration
- * @param text of that file; empty where it cannot be read, and in facts that were recorded
+ * @param path the path of the EncryptionConfiguration
+ * @param text the file's content, or empty if the file is unreadable or the facts were loaded from a recording
  */
 public record EncryptionAtRest(String path, Optional<Secret> text) {}

@@ -12,7 +12,7 @@ public record FileFacts(String path, String text, Attributes attributes) {
         return sha256(text);
     }
 
-    /** SHA-256 of a text's UTF-8 bytes, in hex. */
+    /** Returns the hexadecimal SHA-256 of a text's UTF-8 bytes. */
     public static String sha256(String text) {
         try {
             return HexFormat.of()

@@ -1,6 +1,6 @@
 package dev.runbook.facts;
 
-import dev.runbook.model.Need;
+import dev.runbook.model.StartupRequirement;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -12,22 +12,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Hashes of the facts of a host that a plan depends on: when one of them changes before the first action, the plan is stale.
+ * Hashes of the host facts that a plan depends on. The plan is stale if any hash changes before the first action.
  *
- * @param parts hashes by the name of what they are of, for messages
+ * @param parts the hashes, keyed by a description of each fact that is used in messages
  */
 public record Fingerprint(SortedMap<String, String> parts) {
     private static final String MEMBERS = "the member list of this host's member";
 
-    /** Only whether there is one: another leader changes no plan. */
+    /**
+     * The part that records whether a leader exists. The leader's identity is omitted because it does not affect a
+     * plan.
+     */
     private static final String LEADER = "the leader of this host's member";
 
     public Fingerprint {
         parts = Collections.unmodifiableSortedMap(new TreeMap<>(parts));
     }
 
-    /** Fingerprints of every host, in the order of the facts. */
-    public static SequencedMap<String, Fingerprint> ofAll(ClusterFacts facts) {
+    /** Returns the fingerprint of every host, in inventory order. */
+    public static SequencedMap<String, Fingerprint> forAllHosts(ClusterFacts facts) {
         var all = new LinkedHashMap<String, Fingerprint>();
         facts.hosts().forEach((host, found) -> all.put(host, of(found)));
         return all;
@@ -35,25 +38,25 @@ public record Fingerprint(SortedMap<String, String> parts) {
 
     public static Fingerprint of(HostFacts facts) {
         var hashes = new TreeMap<String, String>();
-        texts(facts).forEach((name, text) -> hashes.put(name, FileFacts.sha256(text)));
+        collectParts(facts).forEach((name, text) -> hashes.put(name, FileFacts.sha256(text)));
         return new Fingerprint(hashes);
     }
 
-    /** Descriptions of the changes; empty when a plan made from this fingerprint is still valid. */
+    /** Returns a description of each change, or an empty list if a plan based on this fingerprint is still valid. */
     public List<String> differences(Fingerprint now) {
         var names = new TreeSet<>(parts.keySet());
         names.addAll(now.parts.keySet());
         names.remove(LEADER);
         if (isLeaderless() && now.isLeaderless() && parts.containsKey(MEMBERS) != now.parts.containsKey(MEMBERS)) {
-            // Without quorum a member answers now and then, as its restarts and elections have it.
+            // Without quorum, a member responds only intermittently between restarts and elections.
             names.remove(MEMBERS);
         }
         var differences = new ArrayList<String>();
         for (var name : names) {
-            var was = Optional.ofNullable(parts.get(name));
-            var is = Optional.ofNullable(now.parts.get(name));
-            if (!was.equals(is)) {
-                differences.add(name + (was.isEmpty() ? " appeared" : is.isEmpty() ? " is gone" : " changed"));
+            var before = Optional.ofNullable(parts.get(name));
+            var after = Optional.ofNullable(now.parts.get(name));
+            if (!before.equals(after)) {
+                differences.add(name + (before.isEmpty() ? " appeared" : after.isEmpty() ? " is gone" : " changed"));
             }
         }
         return differences;
@@ -63,24 +66,24 @@ public record Fingerprint(SortedMap<String, String> parts) {
         return !parts.containsKey(LEADER);
     }
 
-    private static String lack(Need need) {
+    private static String describeMissingPrerequisite(StartupRequirement need) {
         return "the lack of " + need.describe() + ", which " + need.component() + " needs to start,";
     }
 
-    private static SortedMap<String, String> texts(HostFacts facts) {
+    private static SortedMap<String, String> collectParts(HostFacts facts) {
         var parts = new TreeMap<String, String>();
-        facts.manifests().ifPresent(folder -> {
-            folder.manifests().forEach(file -> parts.put(file.path(), file.sha256() + file.attributes()));
-            folder.strangers().forEach(name -> parts.put(folder.path() + "/" + name, ""));
+        facts.manifests().ifPresent(directory -> {
+            directory.manifests().forEach(file -> parts.put(file.path(), file.sha256() + file.attributes()));
+            directory.strangers().forEach(name -> parts.put(directory.path() + "/" + name, ""));
         });
         facts.units()
                 .forEach((unit, found) -> parts.put(
                         unit,
                         found.properties().getOrDefault("ExecStart", "").replaceAll("start_time=.*", "")
-                                + found.active()));
+                                + found.isActive()));
         facts.start()
-                .ifPresent(needs ->
-                        needs.forEach(found -> found.lacking().ifPresent(why -> parts.put(lack(found.need()), why))));
+                .ifPresent(needs -> needs.forEach(found -> found.lacking()
+                        .ifPresent(reason -> parts.put(describeMissingPrerequisite(found.need()), reason))));
         facts.member().ifPresent(member -> {
             parts.put(
                     "data folder " + member.data().path(),

@@ -1,50 +1,51 @@
 package dev.runbook.facts;
 
-import dev.runbook.model.Answer;
 import dev.runbook.model.Problem;
+import dev.runbook.model.QueryResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Facts of one host.
+ * The facts about one host.
  *
- * @param clockSkew the host's clock minus this machine's, with an error of one round trip
- * @param tools binaries by name, and by path for a member's binary that is not on the PATH
- * @param manifests the kubelet's folder of static pods, if there is one
- * @param units systemd units that exist, by name with {@code .service}
- * @param containers that run in the kubelet's runtime; empty without one
- * @param member the etcd member configured here, if any
- * @param problems facts that could not be read, with the reason
- * @param start what the components that run here need to start again; empty where it was not looked for, as in facts
+ * @param clockSkew the host's clock minus the controller's clock, accurate to one round trip
+ * @param tools the available binaries by name, or by path for an etcd binary that is not on the PATH
+ * @param manifests the kubelet's static pod directory, if any
+ * @param units the existing systemd units, by name including {@code .service}
+ * @param containers the containers running in the kubelet's runtime, or an empty list if there is no runtime
+ * @param member the etcd member configured on this host, if any
+ * @param problems the facts that could not be read, with the reasons
+ * @param start the prerequisites for restarting the host's components, or empty if they were not checked, as in facts
  *     recorded by an earlier version
- * @param surviving data of members; empty where it was not read, because a member has a leader
- * @param encryption of its API server, if that encrypts objects
- * @param paths that a plan may change and that are symbolic links, or fixed; empty in facts recorded by an earlier version
- * @param apiServer what runs here, with its flags as they are in effect; see {@link ApiServerFacts#of}
+ * @param surviving the member data found on the host, or empty if it was not read because a member has a leader
+ * @param encryption the API server's encryption configuration, if it encrypts objects at rest
+ * @param paths the paths that a plan may change and that are symbolic links or cannot be modified. Empty in facts
+ *     recorded by an earlier version.
+ * @param apiServer the host's API server with its effective flags, see {@link ApiServerFacts#of}
  */
 public record HostFacts(
         String host,
-        Answer.Identity identity,
+        QueryResult.Identity identity,
         Duration clockSkew,
-        Map<String, Answer.Tool> tools,
-        Optional<ManifestFolder> manifests,
+        Map<String, QueryResult.Tool> tools,
+        Optional<ManifestDirectory> manifests,
         Map<String, UnitFacts> units,
-        List<Answer.Container> containers,
+        List<QueryResult.Container> containers,
         Optional<MemberFacts> member,
         List<CertificateFacts> certificates,
         List<Problem> problems,
-        Optional<List<StartNeed>> start,
+        Optional<List<StartupPrerequisite>> start,
         Optional<List<SurvivingData>> surviving,
         Optional<EncryptionAtRest> encryption,
         Optional<List<PathFacts>> paths,
         Optional<ApiServerFacts> apiServer) {
-    /** Code of the problem that a host answers some questions and not others: it is not down. */
-    public static final String HANGS = "host-hangs";
+    /** The problem code for a host that responds to some queries but hangs on others. Such a host is not down. */
+    public static final String HOST_HANGS = "host-hangs";
 
-    /** Code of the problem that a host does not let us in: it is not down either. */
-    public static final String REFUSES = "login-refused";
+    /** The problem code for a host that rejects the login. Such a host is not down. */
+    public static final String LOGIN_REFUSED = "login-refused";
 
     public HostFacts {
         tools = Map.copyOf(tools);
@@ -57,8 +58,8 @@ public record HostFacts(
         paths = paths.map(List::copyOf);
     }
 
-    /** Of a host of which no more was asked. */
-    public static HostFacts ofLogin(String host, Answer.Identity identity, Duration clockSkew) {
+    /** Creates facts for a host on which only the login was checked. */
+    public static HostFacts loginOnly(String host, QueryResult.Identity identity, Duration clockSkew) {
         return new HostFacts(
                 host,
                 identity,
@@ -77,13 +78,13 @@ public record HostFacts(
                 Optional.empty());
     }
 
-    /** Returns whether only the login was queried, as for {@link #ofLogin}. */
+    /** Returns whether only the login was queried, as for {@link #loginOnly}. */
     public boolean isLoginOnly() {
-        return equals(ofLogin(host, identity, clockSkew));
+        return equals(loginOnly(host, identity, clockSkew));
     }
 
-    /** The same host with data that was found on it. */
-    public HostFacts withSurviving(List<SurvivingData> found) {
+    /** Returns a copy with the member data that was found on the host. */
+    public HostFacts withSurvivingData(List<SurvivingData> found) {
         return new HostFacts(
                 host,
                 identity,
@@ -102,8 +103,8 @@ public record HostFacts(
                 apiServer);
     }
 
-    /** The same with other problems. */
-    public HostFacts with(List<Problem> others) {
+    /** Returns a copy with the given problems instead of the current ones. */
+    public HostFacts withProblems(List<Problem> others) {
         return new HostFacts(
                 host,
                 identity,
@@ -122,8 +123,8 @@ public record HostFacts(
                 apiServer);
     }
 
-    /** Where a path leads, when every symbolic link in it is followed. */
-    public String place(String path) {
+    /** Returns the location of a path with all symbolic links resolved. */
+    public String resolvePath(String path) {
         return paths.stream()
                 .flatMap(List::stream)
                 .filter(found -> found.path().equals(path))
@@ -132,8 +133,8 @@ public record HostFacts(
                 .orElse(path);
     }
 
-    /** What its member answers, if there is one that does. */
-    public Optional<LiveMember.Answers> answer() {
+    /** Returns the status of the host's member, if the host has a reachable member. */
+    public Optional<LiveMember.Answers> memberStatus() {
         return member.map(MemberFacts::live)
                 .filter(LiveMember.Answers.class::isInstance)
                 .map(LiveMember.Answers.class::cast);
@@ -141,12 +142,13 @@ public record HostFacts(
 
     /** Returns whether a member is configured on the host and does not respond. */
     public boolean hasUnresponsiveMember() {
-        return member.isPresent() && answer().isEmpty();
+        return member.isPresent() && memberStatus().isEmpty();
     }
 
-    /** Whether its member is the leader. */
-    public boolean leads() {
-        return answer().filter(own -> own.leaderId().equals(Optional.of(own.memberId())))
+    /** Returns whether the host's member is the leader. */
+    public boolean isLeader() {
+        return memberStatus()
+                .filter(status -> status.leaderId().equals(Optional.of(status.memberId())))
                 .isPresent();
     }
 
@@ -154,20 +156,20 @@ public record HostFacts(
         return containers.stream().anyMatch(container -> container.name().equals(name));
     }
 
-    public boolean unitActive(String unit) {
+    public boolean isUnitActive(String unit) {
         var facts = units.get(unit);
-        return facts != null && facts.active();
+        return facts != null && facts.isActive();
     }
 
-    /** Whether the member's container or unit runs, whatever it answers. */
-    public boolean runs(MemberFacts found) {
+    /** Returns whether the member's container or unit is running, regardless of whether the member responds. */
+    public boolean isMemberRunning(MemberFacts found) {
         return switch (found.source()) {
             case MemberSource.StaticPod _ -> runsContainer("etcd");
-            case MemberSource.Unit unit -> unitActive(unit.unit());
+            case MemberSource.Unit unit -> isUnitActive(unit.unit());
         };
     }
 
     public Optional<FileFacts> manifest(String name) {
-        return manifests.flatMap(folder -> folder.manifest(name));
+        return manifests.flatMap(directory -> directory.manifest(name));
     }
 }

@@ -3,15 +3,16 @@ package dev.runbook.facts;
 import java.util.List;
 import java.util.Optional;
 
-/** The answer of a member, or the reason why it does not answer. */
+/** The status that a member reported, or the reason why the member is unreachable. */
 public sealed interface LiveMember {
     /**
-     * The member answers.
+     * The status of a reachable member.
      *
-     * @param memberId hex as etcd prints it
-     * @param leaderId empty when it knows none
-     * @param apiServers addresses under /registry/masterleases/: every API server that wrote here in the last seconds
-     * @param database empty in facts recorded by an earlier version
+     * @param memberId the member ID in hexadecimal, as etcd prints it
+     * @param leaderId the leader's ID, or empty if the member has no leader
+     * @param apiServers the addresses under /registry/masterleases/, which identify every API server that wrote to the
+     *     cluster in the last few seconds
+     * @param database the database size, which is empty in facts recorded by an earlier version
      */
     record Answers(
             String memberId,
@@ -24,7 +25,7 @@ public sealed interface LiveMember {
             List<String> apiServers,
             Optional<Database> database)
             implements LiveMember {
-        /** One whose database is not known. */
+        /** Creates a member status without a database size. */
         public Answers(
                 String memberId,
                 String clusterId,
@@ -44,35 +45,38 @@ public sealed interface LiveMember {
         }
     }
 
-    /** Bytes of a member's database, with its free pages and without them. */
+    /** The size of a member's database in bytes, including and excluding free pages. */
     record Database(long size, long inUse) {}
 
-    /** One row of the member list. */
+    /** An entry in the cluster's member list. */
     record Peer(String id, String name, List<String> peerUrls, boolean learner) {
         public Peer {
             peerUrls = List.copyOf(peerUrls);
         }
 
-        /** Whether it was added and its etcd never started: etcd learns the name then. Not so in lists that are read from a file. */
-        public boolean neverStarted() {
+        /**
+         * Returns whether the member was added but never started. etcd learns a member's name only when the member
+         * starts. This test is not valid for member lists read from a file.
+         */
+        public boolean isUnstarted() {
             return name.isEmpty();
         }
     }
 
     /**
-     * The member does not answer.
+     * The status of an unreachable member.
      *
-     * @param why one line, for the operator
-     * @param cause the kind of reason; empty in facts documents of earlier versions
+     * @param why a one-line explanation for the operator
+     * @param cause the category of the failure, which is empty in facts recorded by an earlier version
      */
-    record Silent(String why, Optional<Silence> cause) implements LiveMember {
-        public static Silent because(String why, Silence cause) {
+    record Silent(String why, Optional<UnreachableReason> cause) implements LiveMember {
+        public static Silent of(String why, UnreachableReason cause) {
             return new Silent(why, Optional.of(cause));
         }
 
-        /** The kind of reason, from the words where the document does not name it. */
-        public Silence kind() {
-            return cause.orElseGet(() -> Silence.told(why));
+        /** Returns the category of the failure, inferring it from the message if it was not recorded. */
+        public UnreachableReason kind() {
+            return cause.orElseGet(() -> UnreachableReason.fromMessage(why));
         }
     }
 }

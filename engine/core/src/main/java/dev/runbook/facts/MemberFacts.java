@@ -6,15 +6,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The etcd member that a host is configured to run, running or not.
+ * Facts about the etcd member that is configured on a host, whether or not it is running.
  *
- * @param name its own {@code --name}
- * @param peerUrls its own {@code --initial-advertise-peer-urls}
- * @param clientUrls its {@code --advertise-client-urls}
- * @param access how its own host queries it
- * @param flags every flag, without dashes, from all sources that etcd reads
- * @param image of a static pod
- * @param walDir the WAL folder, when it is not in the data folder
+ * @param name the value of {@code --name}
+ * @param peerUrls the value of {@code --initial-advertise-peer-urls}
+ * @param clientUrls the value of {@code --advertise-client-urls}
+ * @param access the connection settings for querying the member from its own host
+ * @param flags all flags from every source that etcd reads, without leading dashes
+ * @param image the container image, if the member is a static pod
+ * @param walDir the WAL directory, if it is separate from the data directory
  */
 public record MemberFacts(
         String name,
@@ -33,53 +33,56 @@ public record MemberFacts(
         flags = Map.copyOf(flags);
     }
 
-    /** The same member, once it has been asked. */
-    public MemberFacts answering(EtcdAccess way, LiveMember answer) {
-        return new MemberFacts(name, peerUrls, clientUrls, way, source, flags, image, data, walDir, answer);
+    /** Returns a copy with the result of querying the member and the connection settings that were used. */
+    public MemberFacts withQueryResult(EtcdAccess usedAccess, LiveMember status) {
+        return new MemberFacts(name, peerUrls, clientUrls, usedAccess, source, flags, image, data, walDir, status);
     }
 
-    /** How other hosts ask it: at its first advertised URL, with certificates at the same paths as on its own host. */
-    public EtcdAccess fromOthers() {
+    /**
+     * Returns the connection settings for querying this member from other hosts. They use the first advertised client
+     * URL and the same certificate paths as on the member's own host.
+     */
+    public EtcdAccess remoteAccess() {
         return clientUrls.stream()
                 .findFirst()
-                .flatMap(url -> EtcdAccess.at(url, access.tls()))
+                .flatMap(url -> EtcdAccess.fromUrl(url, access.tls()))
                 .orElse(access);
     }
 
     /**
-     * Its own entry in a member list. The ID that it answers with tells; its peer URL does where it is silent, and in the list of a
-     * cluster that it left.
+     * Finds this member's entry in a member list by the ID that the member reports. Falls back to the peer URL if the
+     * member is unreachable or the list belongs to a cluster that it has left.
      */
-    public Optional<LiveMember.Peer> entryIn(List<LiveMember.Peer> listed) {
-        var own = PeerUrls.normalized(peerUrls);
+    public Optional<LiveMember.Peer> findEntryIn(List<LiveMember.Peer> listed) {
+        var ownPeerUrls = PeerUrls.normalize(peerUrls);
         return listed.stream()
                 .filter(peer -> live instanceof LiveMember.Answers answers
                         && answers.memberId().equals(peer.id()))
                 .findFirst()
                 .or(() -> listed.stream()
                         .filter(peer ->
-                                PeerUrls.normalized(peer.peerUrls()).stream().anyMatch(own::contains))
+                                PeerUrls.normalize(peer.peerUrls()).stream().anyMatch(ownPeerUrls::contains))
                         .findFirst());
     }
 
-    /** The file whose lock a running etcd holds. */
-    public String database() {
+    /** Returns the path of the database file, which a running etcd keeps locked. */
+    public String databasePath() {
         return data.path() + "/member/snap/db";
     }
 
-    /** Version of the running server, when it answers. */
+    /** Returns the version of the running server, or empty if the member is unreachable. */
     public Optional<String> liveVersion() {
         return live instanceof LiveMember.Answers answers ? Optional.of(answers.version()) : Optional.empty();
     }
 
     /**
-     * Every client URL serves the page of metrics, unless the member has URLs for HTTP alone (etcd: server/embed/etcd.go, serveClients).
-     * A certificate that is good for the client URL's host is good for theirs.
+     * Returns the dedicated HTTP endpoint for metrics, or empty if the client URLs serve the metrics (etcd:
+     * server/embed/etcd.go, serveClients). The endpoint uses the client URL's host, so the same certificate is valid.
      */
-    public Optional<EtcdAccess> metricsPage() {
+    public Optional<EtcdAccess> metricsAccess() {
 
         return Optional.ofNullable(flags.get("listen-client-http-urls"))
-                .flatMap(urls -> EtcdAccess.at(urls.split(",", 2)[0].strip(), access.tls()))
+                .flatMap(urls -> EtcdAccess.fromUrl(urls.split(",", 2)[0].strip(), access.tls()))
                 .map(http -> new EtcdAccess(access.host(), http.port(), http.tls()));
     }
 }

@@ -3,16 +3,16 @@ package dev.runbook.facts;
 import java.util.List;
 import java.util.Optional;
 
-/** Where a member's flags are configured. */
+/** The source of a member's configuration. */
 public sealed interface MemberSource {
-    /** A static pod's manifest. */
+    /** A member that is configured by a static pod manifest. */
     record StaticPod(FileFacts manifest) implements MemberSource {}
 
     /**
-     * A systemd unit.
+     * A member that is configured by a systemd unit.
      *
-     * @param environmentFiles as the unit names them
-     * @param configFile of {@code --config-file}
+     * @param environmentFiles the environment files that the unit refers to
+     * @param configFile the file passed to {@code --config-file}
      */
     record Unit(String unit, List<FileFacts> environmentFiles, Optional<FileFacts> configFile) implements MemberSource {
         public Unit {

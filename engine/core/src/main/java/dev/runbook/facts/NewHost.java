@@ -5,17 +5,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A host without a control plane, and what it is to get.
+ * A host that has no control plane yet, and the configuration to install on it.
  *
- * @param predicted its facts once it has all that, with the manifests
- * @param name of its node and its member
- * @param origin whose files it gets, for the plan
- * @param endpoint host and port at which clients reach the API
- * @param folders that it lacks, parents first
- * @param registers whether its kubelet creates a Node object
- * @param tainted whether that keeps other pods away
- * @param rotates whether its kubelet renews its own certificate
- * @param staticPods additional static pods of the template host
+ * @param predicted the host's expected facts after installation, including the manifests
+ * @param name the name of the host's node and member
+ * @param origin the host whose files are copied, for display in the plan
+ * @param endpoint the host and port at which clients reach the API
+ * @param folders the directories to create, parents first
+ * @param registers whether the kubelet registers a Node object
+ * @param tainted whether the Node is tainted to keep other pods away
+ * @param rotates whether the kubelet rotates its own certificate
+ * @param staticPods the additional static pods of the template host
  * @param bindsKubeletClient whether the run creates the ClusterRoleBinding that lets API servers access kubelets
  */
 public record NewHost(
@@ -25,7 +25,7 @@ public record NewHost(
         String origin,
         String endpoint,
         List<String> folders,
-        List<Copied> files,
+        List<FileCopy> files,
         Certificates certificates,
         boolean registers,
         boolean tainted,
@@ -39,27 +39,27 @@ public record NewHost(
     }
 
     /** An additional static pod. Its manifest may hold secrets, so plans show the text only in masked form. */
-    public record StaticPodCopy(Copied manifest, String text) {
-        /** Returns the path at which the manifest waits until the host's API server is ready. */
-        public String stagedIn(String runFolder) {
-            return runFolder + "/static-pods"
+    public record StaticPodCopy(FileCopy manifest, String text) {
+        /** Returns the path at which the manifest is staged until the host's API server is ready. */
+        public String stagingPath(String runDirectory) {
+            return runDirectory + "/static-pods"
                     + manifest.path().substring(manifest.path().lastIndexOf('/'));
         }
     }
 
     /**
-     * A file for the host. Most are secret, so their texts are in no facts and no plan.
+     * A file to copy to the new host. Most of these files are secret, so their contents never appear in facts or plans.
      *
-     * @param source on this machine, while the invocation lasts
+     * @param source the path on the controller, which is valid only during the current command
      */
-    public record Copied(String path, Path source, Attributes attributes) {}
+    public record FileCopy(String path, Path source, Attributes attributes) {}
 
     /**
-     * What kubeadm needs to issue the host's own.
+     * The settings that kubeadm needs to issue the new host's certificates.
      *
-     * @param minor of the host's kubeadm
-     * @param apiNames of the API server, beside the host's own
-     * @param etcdNames of the member, likewise
+     * @param minor the minor version of kubeadm on the host
+     * @param apiNames the API server's subject alternative names, in addition to the host's own
+     * @param etcdNames the member's subject alternative names, in addition to the host's own
      */
     public record Certificates(
             int minor, int port, String serviceSubnet, List<String> apiNames, List<String> etcdNames) {

@@ -9,18 +9,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The hosts of a play that are to get a control plane.
+ * The hosts in a play on which a control plane will be installed.
  *
- * @param hosts without those of which too little is known; the problems say why
- * @param written keys of the backup's snapshot that get another value here
- * @param removed keys of it that stand for its own hosts
+ * @param hosts the new hosts, excluding those with insufficient facts, which the problems explain
+ * @param written the keys in the backup's snapshot that must be rewritten, with their new values
+ * @param removed the keys in the snapshot that refer to the original hosts and must be deleted
  */
 public record NewSite(
         Map<String, NewHost> hosts, List<Problem> problems, SortedMap<String, String> written, List<String> removed) {
-    public static final NewSite NONE = refused(List.of());
+    public static final NewSite NONE = withOnlyProblems(List.of());
 
-    /** Code of the warnings that say what is left to the operator. */
-    public static final String LEFT = "left-to-do";
+    /** The code of the warnings that describe manual follow-up work for the operator. */
+    public static final String FOLLOW_UP_CODE = "left-to-do";
 
     public NewSite {
         hosts = Map.copyOf(hosts);
@@ -29,12 +29,12 @@ public record NewSite(
         removed = List.copyOf(removed);
     }
 
-    public static NewSite refused(List<Problem> problems) {
+    public static NewSite withOnlyProblems(List<Problem> problems) {
         return new NewSite(Map.of(), problems, new TreeMap<>(), List.of());
     }
 
-    public static Problem left(String summary, String next) {
-        return Problem.ofCall(LEFT, summary, next).asWarning();
+    public static Problem followUpWarning(String summary, String advice) {
+        return Problem.onCommandLine(FOLLOW_UP_CODE, summary, advice).asWarning();
     }
 
     public Optional<NewHost> host(String name) {

@@ -1,13 +1,13 @@
 package dev.runbook.facts;
 
-import dev.runbook.model.Answer;
+import dev.runbook.model.QueryResult;
 import java.util.Optional;
 
 /**
- * What a plan must know of a path before it changes what is there. Most paths have no such facts.
+ * Facts that a plan needs before it modifies a path. Most paths have no such facts.
  *
- * @param path as a configuration names it
- * @param place where it leads, when every symbolic link in it is followed
- * @param fixed why nothing can be changed there
+ * @param path the path as it appears in the configuration
+ * @param place the path with all symbolic links resolved
+ * @param fixed the reason why the path cannot be modified, if any
  */
-public record PathFacts(String path, String place, Optional<Answer.Fixed> fixed) {}
+public record PathFacts(String path, String place, Optional<QueryResult.ReadOnlyReason> fixed) {}

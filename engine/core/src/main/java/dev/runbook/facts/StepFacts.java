@@ -4,15 +4,15 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What hosts are asked for only where a step needs it.
+ * Facts that are gathered only if a step needs them.
  *
- * @param folders that steps name, and that exist
- * @param certificates all that control planes use
+ * @param folders the existing directories that steps refer to
+ * @param certificates all certificates that the control planes use
  */
-public record StepFacts(List<FolderFacts> folders, List<CertificateFile> certificates, VersionFacts versions) {
+public record StepFacts(List<DirectoryFacts> folders, List<CertificateFile> certificates, VersionFacts versions) {
     public static final StepFacts NONE = new StepFacts(List.of(), List.of());
 
-    public StepFacts(List<FolderFacts> folders, List<CertificateFile> certificates) {
+    public StepFacts(List<DirectoryFacts> folders, List<CertificateFile> certificates) {
         this(folders, certificates, VersionFacts.NONE);
     }
 
@@ -21,12 +21,15 @@ public record StepFacts(List<FolderFacts> folders, List<CertificateFile> certifi
         certificates = List.copyOf(certificates);
     }
 
-    public StepFacts with(VersionFacts other) {
+    public StepFacts withVersions(VersionFacts other) {
         return new StepFacts(folders, certificates, other);
     }
 
-    /** Returns whether the run renews expired certificates of the control plane. Members that cannot be queried now may respond afterwards. */
-    public boolean renewsExpired(Instant now) {
+    /**
+     * Returns whether the run renews expired certificates of the control plane. Members that cannot be queried now may
+     * respond afterwards.
+     */
+    public boolean renewsExpiredCertificates(Instant now) {
         return certificates.stream()
                 .anyMatch(file -> file.role() == CertificateFile.Role.CONTROL_PLANE && file.isRenewedAfterExpiry(now));
     }

@@ -2,23 +2,23 @@ package dev.runbook.facts;
 
 import dev.runbook.model.MemberFiles;
 
-/** Data that a member left, read from its files while no member has a leader. */
+/** A member's data as read from its files on disk. These files are read only if no member has a leader. */
 public sealed interface SurvivingData {
-    /** The data folder: it contains {@code member/}. */
+    /** Returns the data directory, which contains {@code member/}. */
     String folder();
 
     /**
-     * Data that a member can start on.
+     * Data from which a member can be started.
      *
-     * @param memberId hex as etcd prints it
-     * @param term of the last entry in the log
-     * @param index of the last entry in the log
-     * @param committed index up to which the member knew its entries to be committed
-     * @param applied index up to which the database alone has the entries
-     * @param snapshot index of the newest .snap file; 0 without one
-     * @param databaseBytes size of the database
-     * @param logBytes size of the write-ahead log
-     * @param damaged whether the log does not end where its last whole record does
+     * @param memberId the member ID in hexadecimal, as etcd prints it
+     * @param term the term of the last log entry
+     * @param index the index of the last log entry
+     * @param committed the highest index that the member knew to be committed
+     * @param applied the highest index that has been applied to the database
+     * @param snapshot the index of the newest .snap file, or 0 if there is none
+     * @param databaseBytes the size of the database
+     * @param logBytes the size of the write-ahead log
+     * @param damaged whether the log has invalid data after its last complete record
      */
     record Usable(
             MemberFiles files,
@@ -39,6 +39,6 @@ public sealed interface SurvivingData {
         }
     }
 
-    /** Data that cannot be read, with the reason. */
+    /** Member data that cannot be read, with the reason. */
     record Unusable(String folder, String why) implements SurvivingData {}
 }

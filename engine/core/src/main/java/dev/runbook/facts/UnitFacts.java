@@ -4,10 +4,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A systemd unit that exists.
+ * Facts about an existing systemd unit.
  *
- * @param properties as {@code systemctl show} prints them
- * @param dropInFolderExists whether {@link #dropInFolder} is there
+ * @param properties the properties as printed by {@code systemctl show}
+ * @param dropInFolderExists whether {@link #dropInDirectory} exists
  */
 public record UnitFacts(String unit, Map<String, String> properties, boolean dropInFolderExists) {
     private static final Set<String> RUNNING = Set.of("active", "activating", "deactivating", "reloading");
@@ -16,29 +16,29 @@ public record UnitFacts(String unit, Map<String, String> properties, boolean dro
         properties = Map.copyOf(properties);
     }
 
-    /** The folder of an administrator's drop-ins for the unit. */
-    public String dropInFolder() {
+    /** Returns the directory for the unit's administrator drop-ins. */
+    public String dropInDirectory() {
         return "/etc/systemd/system/" + unit + ".d";
     }
 
-    /** The properties as {@code systemctl show} prints them; one with several values is several lines. */
-    public String shown() {
+    /** Formats the properties as {@code systemctl show} prints them, with one line per value. */
+    public String formatProperties() {
         var text = new StringBuilder();
         properties.forEach((name, value) -> value.lines()
                 .forEach(line -> text.append(name).append('=').append(line).append('\n')));
         return text.toString();
     }
 
-    /** Whether the unit was stopped or never started, and did not fail. */
-    public boolean stopped() {
+    /** Returns whether the unit is inactive without having failed. */
+    public boolean isStopped() {
         return properties.getOrDefault("ActiveState", "").equals("inactive");
     }
 
     /**
-     * Whether the unit runs or starts: a member that waits for its quorum is {@code activating}, and {@code deactivating} each
-     * time that systemd gives up on its start, before it starts it once more.
+     * Returns whether the unit is running or starting. A member that is waiting for quorum is {@code activating}, and
+     * is {@code deactivating} each time systemd times out the start before retrying.
      */
-    public boolean active() {
+    public boolean isActive() {
         return RUNNING.contains(properties.getOrDefault("ActiveState", ""));
     }
 }

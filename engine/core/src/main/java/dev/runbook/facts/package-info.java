@@ -1,7 +1,7 @@
 /**
- * Facts of hosts on which a plan is based: records only, filled by {@code survey}.
+ * The host facts on which a plan is based. This package contains only records, which fact gathering populates.
  *
- * <p>Knows {@code model}.
+ * <p>May depend on {@code model}.
  */
 @NullMarked
 package dev.runbook.facts;

@@ -4,30 +4,30 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A member between two looks.
+ * The health of a member between two samples.
  *
- * @param silence why it did not answer at the second one
- * @param leaderChanges that it saw meanwhile
- * @param freeBytes on the file system of its data
- * @param signs those that were measured: without a write there is no fsync
+ * @param unreachableReason the reason why the member was unreachable at the second sample, if it was
+ * @param leaderChanges the number of leader changes that the member observed in the interval
+ * @param freeBytes the free space on the file system of the data directory
+ * @param indicators the indicators that could be measured. For example, there is no fsync latency without a write.
  */
 public record MemberHealth(
         String host,
-        Optional<String> silence,
-        boolean leads,
+        Optional<String> unreachableReason,
+        boolean isLeader,
         long leaderChanges,
         long databaseBytes,
         long freeBytes,
-        Map<Sign, Double> signs) {
+        Map<HealthIndicator, Double> indicators) {
     public MemberHealth {
-        signs = Map.copyOf(signs);
+        indicators = Map.copyOf(indicators);
     }
 
-    static MemberHealth silent(String host, String why) {
-        return new MemberHealth(host, Optional.of(why), false, 0, 0, 0, Map.of());
+    static MemberHealth unreachable(String host, String reason) {
+        return new MemberHealth(host, Optional.of(reason), false, 0, 0, 0, Map.of());
     }
 
-    public Optional<Double> of(Sign sign) {
-        return Optional.ofNullable(signs.get(sign));
+    public Optional<Double> indicatorValue(HealthIndicator indicator) {
+        return Optional.ofNullable(indicators.get(indicator));
     }
 }

@@ -1,4 +1,7 @@
-/** Which member is slow, and why: members and their hosts are looked at over some seconds, and compared. */
+/**
+ * Finds slow members and the cause by sampling all members and their hosts over a few seconds and comparing the
+ * results.
+ */
 @NullMarked
 package dev.runbook.health;
 

@@ -10,26 +10,26 @@ import net.schmizz.sshj.transport.cipher.BaseCipher;
 import net.schmizz.sshj.transport.cipher.Cipher;
 
 /**
- * AES-GCM for SSH (RFC 5647). sshj's own decrypts in place, for which the JDK does not use the processor's instructions for AES and
- * the checksum together: a file from a node took three times as long.
+ * AES-GCM for SSH (RFC 5647). The sshj implementation decrypts in place, which prevents the JDK from using the combined
+ * CPU instructions for AES and the authentication tag. That made downloads from a node three times slower.
  */
 public final class AesGcm extends BaseCipher {
-    private static final int NONCE = 12;
-    private static final int TAG = 16;
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BYTES = 16;
 
-    /** Behind four bytes that stay the same. */
-    private static final int COUNTER = 4;
+    /** The offset of the counter in the nonce, after a fixed four-byte field. */
+    private static final int COUNTER_OFFSET = 4;
 
     private int direction;
-    private SecretKeySpec secret = new SecretKeySpec(new byte[TAG], "AES");
-    private ByteBuffer nonce = ByteBuffer.allocate(NONCE);
+    private SecretKeySpec secret = new SecretKeySpec(new byte[TAG_BYTES], "AES");
+    private ByteBuffer nonce = ByteBuffer.allocate(NONCE_BYTES);
     private byte[] plain = {};
 
     private AesGcm(int keyBytes) {
-        super(NONCE, keyBytes, "AES", "AES/GCM/NoPadding");
+        super(NONCE_BYTES, keyBytes, "AES", "AES/GCM/NoPadding");
     }
 
-    /** {@code aes128-gcm@openssh.com} and the one with 256 bits. */
+    /** The factory for {@code aes128-gcm@openssh.com} and {@code aes256-gcm@openssh.com}. */
     public record Named(int bits) implements Factory.Named<Cipher> {
         @Override
         public Cipher create() {
@@ -44,23 +44,23 @@ public final class AesGcm extends BaseCipher {
 
     @Override
     public int getAuthenticationTagSize() {
-        return TAG;
+        return TAG_BYTES;
     }
 
     @Override
-    protected void initCipher(javax.crypto.Cipher unused, Mode mode, byte[] key, byte[] first) {
+    protected void initCipher(javax.crypto.Cipher unused, Mode mode, byte[] key, byte[] initialNonce) {
         direction = getMode(mode);
         secret = getKeySpec(key);
-        nonce = ByteBuffer.wrap(first.clone());
+        nonce = ByteBuffer.wrap(initialNonce.clone());
     }
 
-    /** The length of a packet, which comes before the packet itself. */
+    /** Starts a packet and authenticates its length field, which precedes the payload. */
     @Override
     public void updateAAD(byte[] bytes, int from, int length) {
         try {
-            cipher.init(direction, secret, new GCMParameterSpec(TAG * Byte.SIZE, nonce.array()));
+            cipher.init(direction, secret, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce.array()));
             cipher.updateAAD(bytes, from, length);
-            nonce.putLong(COUNTER, nonce.getLong(COUNTER) + 1);
+            nonce.putLong(COUNTER_OFFSET, nonce.getLong(COUNTER_OFFSET) + 1);
         } catch (GeneralSecurityException e) {
             throw new SSHRuntimeException("no cipher for a packet", e);
         }
@@ -76,7 +76,7 @@ public final class AesGcm extends BaseCipher {
             if (plain.length < length) {
                 plain = new byte[length];
             }
-            cipher.doFinal(bytes, from, length + TAG, plain, 0);
+            cipher.doFinal(bytes, from, length + TAG_BYTES, plain, 0);
             System.arraycopy(plain, 0, bytes, from, length);
         } catch (GeneralSecurityException e) {
             throw new SSHRuntimeException("a packet is not as it was sent", e);

@@ -27,20 +27,20 @@ import net.schmizz.sshj.transport.kex.KeyExchangeBase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key exchange that OpenSSH 10 prefers and some servers allow alone: {@code mlkem768x25519-sha256}
- * (draft-ietf-sshm-mlkem-hybrid-kex). What is recorded today stays secret unless both of its halves are broken. sshj has none of
- * its kind; the JDK has both halves.
+ * The {@code mlkem768x25519-sha256} key exchange (draft-ietf-sshm-mlkem-hybrid-kex), which OpenSSH 10 prefers and some
+ * servers require. Recorded traffic stays secret unless both ML-KEM and X25519 are broken. The JDK provides both
+ * algorithms, but sshj has no hybrid key exchange.
  */
 public final class MlKem768X25519 extends KeyExchangeBase {
     public static final String NAME = "mlkem768x25519-sha256";
 
-    private static final int PUBLIC_KEY = 1184;
-    private static final int CIPHERTEXT = 1088;
-    private static final int POINT = 32;
+    private static final int PUBLIC_KEY_BYTES = 1184;
+    private static final int CIPHERTEXT_BYTES = 1088;
+    private static final int POINT_BYTES = 32;
 
-    private @Nullable KeyPair lattice;
-    private @Nullable KeyPair curve;
-    private byte[] sent = {};
+    private @Nullable KeyPair mlKemKeyPair;
+    private @Nullable KeyPair x25519KeyPair;
+    private byte[] clientPublicKeys = {};
     private BigInteger secret = BigInteger.ZERO;
 
     private MlKem768X25519() {
@@ -59,7 +59,10 @@ public final class MlKem768X25519 extends KeyExchangeBase {
         }
     }
 
-    /** sshj writes the secret as a number, without leading zeros; here it is a string of 32 bytes. */
+    /**
+     * A shared secret that is encoded as a fixed 32-byte string. By default, sshj encodes the secret as a number and
+     * drops leading zeros.
+     */
     private static final class Secret extends BigInteger {
         private static final long serialVersionUID = 1L;
 
@@ -86,15 +89,21 @@ public final class MlKem768X25519 extends KeyExchangeBase {
             throws GeneralSecurityException, TransportException {
         super.init(transport, serverId, clientId, serverInit, clientInit);
         digest.init();
-        lattice = KeyPairGenerator.getInstance("ML-KEM-768").generateKeyPair();
-        curve = KeyPairGenerator.getInstance("X25519").generateKeyPair();
-        sent = Arrays.copyOf(raw(lattice.getPublic(), PUBLIC_KEY), PUBLIC_KEY + POINT);
-        System.arraycopy(raw(curve.getPublic(), POINT), 0, sent, PUBLIC_KEY, POINT);
-        transport.write(new SSHPacket(Message.KEXDH_INIT).putBytes(sent));
+        mlKemKeyPair = KeyPairGenerator.getInstance("ML-KEM-768").generateKeyPair();
+        x25519KeyPair = KeyPairGenerator.getInstance("X25519").generateKeyPair();
+        clientPublicKeys =
+                Arrays.copyOf(rawKeyBytes(mlKemKeyPair.getPublic(), PUBLIC_KEY_BYTES), PUBLIC_KEY_BYTES + POINT_BYTES);
+        System.arraycopy(
+                rawKeyBytes(x25519KeyPair.getPublic(), POINT_BYTES),
+                0,
+                clientPublicKeys,
+                PUBLIC_KEY_BYTES,
+                POINT_BYTES);
+        transport.write(new SSHPacket(Message.KEXDH_INIT).putBytes(clientPublicKeys));
     }
 
-    /** The end of a key's encoding is the key itself. */
-    private static byte[] raw(PublicKey key, int length) {
+    /** Returns the raw key bytes, which are at the end of the encoded key. */
+    private static byte[] rawKeyBytes(PublicKey key, int length) {
         var encoded = key.getEncoded();
         return Arrays.copyOfRange(encoded, encoded.length - length, encoded.length);
     }
@@ -102,64 +111,64 @@ public final class MlKem768X25519 extends KeyExchangeBase {
     @Override
     public boolean next(Message message, SSHPacket packet) throws GeneralSecurityException, TransportException {
         if (message != Message.KEXDH_31) {
-            throw failed("unexpected packet " + message);
+            throw keyExchangeFailure("unexpected packet " + message);
         }
         try {
-            var shown = packet.readBytes();
+            var hostKeyBlob = packet.readBytes();
             var reply = packet.readBytes();
             var signature = packet.readBytes();
-            hostKey = new Buffer.PlainBuffer(shown).readPublicKey();
-            secret = new Secret(agree(reply));
+            hostKey = new Buffer.PlainBuffer(hostKeyBlob).readPublicKey();
+            secret = new Secret(deriveSharedSecret(reply));
             var hashed = initializedBuffer()
-                    .putString(shown)
-                    .putString(sent)
+                    .putString(hostKeyBlob)
+                    .putString(clientPublicKeys)
                     .putString(reply)
                     .putMPInt(secret);
             digest.update(hashed.array(), hashed.rpos(), hashed.available());
             H = digest.digest();
-            verify(shown, signature);
+            verify(hostKeyBlob, signature);
             return true;
         } catch (Buffer.BufferException | SSHRuntimeException e) {
             throw new TransportException(DisconnectReason.KEY_EXCHANGE_FAILED, e);
         }
     }
 
-    private byte[] agree(byte[] reply) throws GeneralSecurityException, TransportException {
-        if (reply.length != CIPHERTEXT + POINT || lattice == null || curve == null) {
-            throw failed("a reply of " + reply.length + " bytes");
+    private byte[] deriveSharedSecret(byte[] reply) throws GeneralSecurityException, TransportException {
+        if (reply.length != CIPHERTEXT_BYTES + POINT_BYTES || mlKemKeyPair == null || x25519KeyPair == null) {
+            throw keyExchangeFailure("a reply of " + reply.length + " bytes");
         }
         var first = KEM.getInstance("ML-KEM")
-                .newDecapsulator(lattice.getPrivate())
-                .decapsulate(Arrays.copyOf(reply, CIPHERTEXT))
+                .newDecapsulator(mlKemKeyPair.getPrivate())
+                .decapsulate(Arrays.copyOf(reply, CIPHERTEXT_BYTES))
                 .getEncoded();
-        // Ours has the same header before its point.
-        var encoded = curve.getPublic().getEncoded();
-        System.arraycopy(reply, CIPHERTEXT, encoded, encoded.length - POINT, POINT);
+        // Reuse the encoding of our own public key, which has the same header before the curve point.
+        var encoded = x25519KeyPair.getPublic().getEncoded();
+        System.arraycopy(reply, CIPHERTEXT_BYTES, encoded, encoded.length - POINT_BYTES, POINT_BYTES);
         var agreement = KeyAgreement.getInstance("X25519");
-        agreement.init(curve.getPrivate());
+        agreement.init(x25519KeyPair.getPrivate());
         agreement.doPhase(KeyFactory.getInstance("X25519").generatePublic(new X509EncodedKeySpec(encoded)), true);
         var both = MessageDigest.getInstance("SHA-256");
         both.update(first);
         return both.digest(agreement.generateSecret());
     }
 
-    /** The server has signed the exchange, and a certificate of its key is valid, as in sshj's own exchanges. */
-    private void verify(byte[] shown, byte[] signed) throws TransportException, Buffer.BufferException {
+    /** Verifies the server's signature of the exchange and any host certificate, as sshj's own key exchanges do. */
+    private void verify(byte[] hostKeyBlob, byte[] signed) throws TransportException, Buffer.BufferException {
         var signature = trans.getHostKeyAlgorithm().newSignature();
         signature.initVerify(hostKey instanceof Certificate<?> certificate ? certificate.getKey() : hostKey);
         signature.update(H, 0, H.length);
         if (!signature.verify(signed)) {
-            throw failed("the host has not signed it");
+            throw keyExchangeFailure("the host has not signed it");
         }
         if (hostKey instanceof Certificate<?> certificate) {
-            var error = KeyType.CertUtils.verifyHostCertificate(shown, certificate, trans.getRemoteHost());
+            var error = KeyType.CertUtils.verifyHostCertificate(hostKeyBlob, certificate, trans.getRemoteHost());
             if (error != null) {
-                throw failed("the host's certificate is refused: " + error);
+                throw keyExchangeFailure("the host's certificate is refused: " + error);
             }
         }
     }
 
-    private static TransportException failed(String why) {
-        return new TransportException(DisconnectReason.KEY_EXCHANGE_FAILED, "key exchange " + NAME + ": " + why);
+    private static TransportException keyExchangeFailure(String reason) {
+        return new TransportException(DisconnectReason.KEY_EXCHANGE_FAILED, "key exchange " + NAME + ": " + reason);
     }
 }

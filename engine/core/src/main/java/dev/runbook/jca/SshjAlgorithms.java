@@ -2,11 +2,14 @@ package dev.runbook.jca;
 
 import net.schmizz.sshj.common.SecurityUtils;
 
-/** Where sshj finds its algorithms. */
+/** Selects the cryptography provider that sshj uses. */
 public final class SshjAlgorithms {
     private SshjAlgorithms() {}
 
-    /** For the whole process, before the first use of sshj. Calling it again changes nothing. */
+    /**
+     * Makes sshj use the JDK's algorithms in the whole process. Call this method before the first use of sshj. Further
+     * calls have no effect.
+     */
     public static void useJdk() {
         // The JDK has every algorithm that we allow; registering BouncyCastle takes a quarter of a second.
         SecurityUtils.setRegisterBouncyCastle(false);

@@ -1,7 +1,7 @@
 /**
- * The JDK's cryptography, as sshj asks for it.
+ * Adapts the JDK's cryptography to the interfaces of sshj.
  *
- * <p>Knows the JDK and sshj.
+ * <p>May depend on the JDK and sshj.
  */
 @NullMarked
 package dev.runbook.jca;

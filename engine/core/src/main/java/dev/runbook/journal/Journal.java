@@ -1,12 +1,12 @@
 package dev.runbook.journal;
 
-/** Where events go. When {@link #append} returns, the event survives a crash. */
+/** A durable log of run events. Once {@link #append} returns, the event survives a crash. */
 @FunctionalInterface
 public interface Journal {
     /**
-     * Makes an event durable.
+     * Writes an event durably.
      *
-     * @throws java.io.UncheckedIOException when it could not; nothing may be done then
+     * @throws java.io.UncheckedIOException if the write fails. The caller must not execute any action in that case.
      */
     void append(RunEvent event);
 }

@@ -10,7 +10,10 @@ import java.util.zip.CRC32C;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Events as lines: a checksum, a blank, JSON. A last line whose checksum is wrong was torn by a crash. */
+/**
+ * Encodes each event as one line that consists of a checksum, a space and JSON. A wrong checksum on the last line
+ * indicates a torn write caused by a crash.
+ */
 public final class JournalCodec {
     private static final JsonMapper MAPPER = RecordMapper.of(List.of(RunEvent.class, RunEvent.Cause.class));
 
@@ -34,25 +37,25 @@ public final class JournalCodec {
     }
 
     /**
-     * Reads one line, without its end.
+     * Decodes one line, given without its line terminator.
      *
-     * @throws DamagedLine when the checksum is wrong
-     * @throws OtherFormat when the line is whole, and another version of this program wrote it
+     * @throws CorruptLineException if the checksum is wrong
+     * @throws UnsupportedFormatException if the line is intact but was written in the format of another runbook version
      */
-    static RunEvent decode(String line) throws DamagedLine, OtherFormat {
-        int blank = line.indexOf(' ');
-        if (blank != 8 || !checksum(line.substring(9)).equals(line.substring(0, 8))) {
-            throw new DamagedLine("its checksum does not match");
+    static RunEvent decode(String line) throws CorruptLineException, UnsupportedFormatException {
+        int separator = line.indexOf(' ');
+        if (separator != 8 || !checksum(line.substring(9)).equals(line.substring(0, 8))) {
+            throw new CorruptLineException("its checksum does not match");
         }
         try {
             var event = MAPPER.readValue(line.substring(9), RunEvent.class);
             if (event instanceof RunEvent.RunBegan began && began.format() != RunEvent.FORMAT) {
-                // Format 1 stated none.
-                throw new OtherFormat("has format " + Math.max(1, began.format()));
+                // Journals in format 1 have no format field.
+                throw new UnsupportedFormatException("has format " + Math.max(1, began.format()));
             }
             return event;
         } catch (JacksonException e) {
-            throw new OtherFormat("has a record of another format (" + e.getOriginalMessage() + ")");
+            throw new UnsupportedFormatException("has a record of another format (" + e.getOriginalMessage() + ")");
         }
     }
 
@@ -63,17 +66,17 @@ public final class JournalCodec {
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
-    /** A line that another version of this program wrote. */
-    static final class OtherFormat extends Exception {
-        OtherFormat(String what) {
-            super("the journal " + what + ", and this version of runbook reads format " + RunEvent.FORMAT
+    /** Thrown when a journal line was written in the format of another runbook version. */
+    static final class UnsupportedFormatException extends Exception {
+        UnsupportedFormatException(String detail) {
+            super("the journal " + detail + ", and this version of runbook reads format " + RunEvent.FORMAT
                     + ": end the run, by resume or rollback, with the version of runbook that began it");
         }
     }
 
-    /** A line that is no event. */
-    static final class DamagedLine extends Exception {
-        DamagedLine(String message) {
+    /** Thrown when a journal line fails its checksum. */
+    static final class CorruptLineException extends Exception {
+        CorruptLineException(String message) {
             super(message);
         }
     }

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A journal in a file of JSON Lines, each with a checksum, synced before {@link #append} returns. Written at the end of the
- * file alone, wherever that is: two processes, which the lock of the run's folder forbids, would damage no line.
+ * A journal stored as JSON Lines with a checksum on each line, synced before {@link #append} returns. The file is
+ * opened in append mode, so two processes would not corrupt a line even without the lock on the run directory.
  */
 public final class JournalFile implements Journal, AutoCloseable {
     private final Path path;
@@ -33,51 +33,52 @@ public final class JournalFile implements Journal, AutoCloseable {
     }
 
     /**
-     * Opens for appending; a new file is made 0600 and its folder is synced. A torn last line is cut off.
+     * Opens the journal for appending and truncates a torn last line. A new file is created with mode 0600, and its
+     * directory is synced.
      *
-     * @throws IOException when the file cannot be opened, is damaged before its last line, or has another format
+     * @throws IOException if the file cannot be opened, is corrupt before its last line, or has an unsupported format
      */
     public static JournalFile open(Path path) throws IOException {
         if (!Files.exists(path)) {
             Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            try (var folder = FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-                folder.force(true);
+            try (var directory = FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
+                directory.force(true);
             }
         }
-        var lines = JournalLines.of(Files.readAllBytes(path));
+        var lines = JournalLines.parse(Files.readAllBytes(path));
         if (lines.damaged().isPresent()) {
-            // Appending would cut off all that comes after the damaged line.
+            // Appending would truncate everything after the corrupt line.
             throw new IOException(path + ":" + lines.damaged().get());
         }
-        var whole = lines.wholeBytes();
-        // What is appended must not end in the same line as what a crash tore.
-        if (whole < Files.size(path)) {
+        var intactBytes = lines.wholeBytes();
+        // Remove the torn line so that the next event starts on a new line.
+        if (intactBytes < Files.size(path)) {
             try (var torn = FileChannel.open(path, StandardOpenOption.WRITE)) {
-                torn.truncate(whole);
+                torn.truncate(intactBytes);
             }
         }
         return new JournalFile(path, new FileOutputStream(path.toFile(), true));
     }
 
     /**
-     * Makes on a thread of its own what the first records need, while a run waits for its hosts: later the hosts would wait
-     * for it.
+     * Warms up the JSON serializers on a background thread while the run waits for its hosts, so that the first journal
+     * records do not delay the hosts later.
      */
-    public static void prepare() {
+    public static void warmUp() {
         Thread.ofPlatform().daemon().name("journal-start").start(() -> {
             var at = Instant.EPOCH;
             var program = new RunProgram(
                     List.of("true"), Optional.empty(), Duration.ZERO, new RunProgram.ProgramEffect.Undone(List.of()));
             var actions = Map.of("", List.<Action>of(program));
             var step = new RunPlan.Step(0, "", "", actions, false, true, Optional.empty());
-            var call = new RunEvent.Call("", List.of(), Map.of(), "");
+            var call = new RunEvent.Invocation("", List.of(), Map.of(), "");
             var review = new RunEvent.Review(List.of(new RunEvent.FileEdit(0, "", "", List.of())), List.of());
-            text(List.of(
+            serialize(List.of(
                     new RunEvent.RunBegan(at, "", "", List.of(""), 1, call, Optional.of("")),
                     new RunEvent.RunPlanned(at, new RunPlan(List.of(step)), Optional.of(review)),
                     new RunEvent.StepsReleased(at, 0, 0),
-                    step.intended(at),
-                    new RunEvent.RunEnded(at, RunEvent.Ending.SUCCEEDED)));
+                    step.toIntent(at),
+                    new RunEvent.RunEnded(at, RunEvent.ExitState.SUCCEEDED)));
         });
     }
 
@@ -89,7 +90,7 @@ public final class JournalFile implements Journal, AutoCloseable {
             try {
                 write(event, bytes);
             } catch (IOException e) {
-                // A part of a line would make all that follows it unreadable.
+                // A partial line would make the rest of the journal unreadable.
                 file.getChannel().truncate(before);
                 throw e;
             }
@@ -103,12 +104,15 @@ public final class JournalFile implements Journal, AutoCloseable {
         if (event instanceof RunEvent.StepsReleased released) {
             lastReleased = released.last();
         }
-        if (mustSurvive(event) && !isReleased(event)) {
+        if (requiresSync(event) && !isReleased(event)) {
             file.getChannel().force(false);
         }
     }
 
-    /** Whether the beginning or end of the step follows from a record that is on disk: that hosts may do it. */
+    /**
+     * Returns whether the start or end of a step is already implied by a synced record that released the step to the
+     * hosts.
+     */
     private boolean isReleased(RunEvent event) {
         return switch (event) {
             case RunEvent.StepIntended intended -> intended.step() <= lastReleased;
@@ -118,10 +122,11 @@ public final class JournalFile implements Journal, AutoCloseable {
     }
 
     /**
-     * A result that is lost is only an action in doubt, which is undone or found undone; an intent that is lost would be
-     * an unknown action. What was done before this run must not become in doubt: it would be undone.
+     * Returns whether the event must be synced to disk. A lost intent would leave an unknown action. A lost result only
+     * leaves an action in doubt, which a rollback can undo. However, an effect that existed before this run must never
+     * be in doubt, because a rollback would undo it.
      */
-    private static boolean mustSurvive(RunEvent event) {
+    private static boolean requiresSync(RunEvent event) {
         return switch (event) {
             case RunEvent.ActionEnded ended ->
                 switch (ended.result()) {
@@ -150,12 +155,13 @@ public final class JournalFile implements Journal, AutoCloseable {
     }
 
     /**
-     * All events. A torn last line, as a crash leaves it, is skipped; damage before it is an error.
+     * Reads all events, skipping a last line that was torn by a crash.
      *
-     * @throws IOException when the file cannot be read, a line before the last is damaged, or the journal has another format
+     * @throws IOException if the file cannot be read, a line before the last is corrupt, or the journal has an
+     *     unsupported format
      */
     public static List<RunEvent> read(Path path) throws IOException {
-        var lines = JournalLines.of(Files.readAllBytes(path));
+        var lines = JournalLines.parse(Files.readAllBytes(path));
         if (lines.damaged().isPresent()) {
             throw new IOException(path + ":" + lines.damaged().get());
         }
@@ -163,14 +169,14 @@ public final class JournalFile implements Journal, AutoCloseable {
     }
 
     /**
-     * The events of one run, which fit together.
+     * Reads all events and checks that they describe one consistent run.
      *
-     * @throws IOException as {@link #read}, and when the records are not those of one run in their order
+     * @throws IOException if {@link #read} fails, or if the records do not belong to one run or are out of order
      */
     public static List<RunEvent> readRun(Path path) throws IOException {
         var events = read(path);
         try {
-            fold(events);
+            replay(events);
             return events;
         } catch (RuntimeException e) {
             throw new IOException(path + ": its records do not fit together (" + e.getMessage() + ")", e);
@@ -178,27 +184,27 @@ public final class JournalFile implements Journal, AutoCloseable {
     }
 
     /**
-     * The events before the damage; all of them when none is.
+     * Reads the events before the first corrupt line, or all events if the journal is intact.
      *
-     * @throws IOException when the file cannot be read
+     * @throws IOException if the file cannot be read
      */
-    public static List<RunEvent> readable(Path path) throws IOException {
-        return JournalLines.of(Files.readAllBytes(path)).events();
+    public static List<RunEvent> readIntactEvents(Path path) throws IOException {
+        return JournalLines.parse(Files.readAllBytes(path)).events();
     }
 
-    /** Events in the form of the file, to be kept elsewhere. */
-    public static String text(List<RunEvent> events) {
+    /** Serializes events in the journal file format, for storage elsewhere. */
+    public static String serialize(List<RunEvent> events) {
         return String.join("", events.stream().map(JournalCodec::encode).toList());
     }
 
     /**
-     * Events from {@link #text}.
+     * Parses events that were serialized by {@link #serialize}.
      *
-     * @throws IOException when a line is damaged, or the journal has another format
+     * @throws IOException if a line is corrupt or the journal has an unsupported format
      */
     public static List<RunEvent> parse(String text) throws IOException {
         var bytes = text.getBytes(StandardCharsets.UTF_8);
-        var lines = JournalLines.of(bytes);
+        var lines = JournalLines.parse(bytes);
         if (lines.damaged().isPresent()) {
             throw new IOException("line " + lines.damaged().get());
         }
@@ -208,11 +214,11 @@ public final class JournalFile implements Journal, AutoCloseable {
         return lines.events();
     }
 
-    /** The state after all of them. */
-    public static RunState fold(List<RunEvent> events) {
+    /** Returns the run state that results from applying all events in order. */
+    public static RunState replay(List<RunEvent> events) {
         var state = RunState.initial();
         for (var event : events) {
-            state = state.after(event);
+            state = state.apply(event);
         }
         return state;
     }

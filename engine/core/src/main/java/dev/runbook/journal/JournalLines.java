@@ -6,27 +6,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The bytes of a journal, line by line.
+ * The result of parsing a journal line by line.
  *
- * @param events of the lines that are whole
- * @param wholeBytes how many bytes they are: all, but for a last line that a crash tore
- * @param damaged what is wrong with a line, after its number; a last line that a crash tore is not wrong
+ * @param events the events on the intact lines
+ * @param wholeBytes the total length of the intact lines, which excludes a last line torn by a crash
+ * @param damaged the number of the first invalid line and a description of the problem. A torn last line does not count
+ *     as invalid.
  */
 record JournalLines(List<RunEvent> events, long wholeBytes, Optional<String> damaged) {
     JournalLines {
         events = List.copyOf(events);
     }
 
-    static JournalLines of(byte[] bytes) {
+    static JournalLines parse(byte[] bytes) {
         var events = new ArrayList<RunEvent>();
         int begin = 0;
-        for (int end = lineEnd(bytes, begin); end >= 0; end = lineEnd(bytes, begin)) {
+        for (int end = findLineEnd(bytes, begin); end >= 0; end = findLineEnd(bytes, begin)) {
             try {
                 events.add(JournalCodec.decode(new String(bytes, begin, end - begin, StandardCharsets.UTF_8)));
-            } catch (JournalCodec.OtherFormat e) {
-                // Its checksum is right, so no crash tore it: also as the last line it counts.
+            } catch (JournalCodec.UnsupportedFormatException e) {
+                // The checksum is correct, so this is not a torn write. Report the error even if this is the last line.
                 return new JournalLines(events, begin, Optional.of((events.size() + 1) + ": " + e.getMessage()));
-            } catch (JournalCodec.DamagedLine e) {
+            } catch (JournalCodec.CorruptLineException e) {
                 boolean last = end + 1 == bytes.length;
                 return new JournalLines(
                         events,
@@ -38,11 +39,11 @@ record JournalLines(List<RunEvent> events, long wholeBytes, Optional<String> dam
             }
             begin = end + 1;
         }
-        // An event counts only with its line end, which is written last.
+        // An event is complete only with its line terminator, which is written last.
         return new JournalLines(events, begin, Optional.empty());
     }
 
-    private static int lineEnd(byte[] bytes, int from) {
+    private static int findLineEnd(byte[] bytes, int from) {
         for (int index = from; index < bytes.length; index++) {
             if (bytes[index] == '\n') {
                 return index;

@@ -10,23 +10,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One record of a run's journal. An intent is written before the action is performed. */
+/** A record in a run's journal. The intent to execute an action is always written before the action is executed. */
 public sealed interface RunEvent {
     /**
-     * The format of journals that this version writes and reads. It rises when a kind or a field gets another name or
-     * meaning; a journal of format 1 states none.
+     * The journal format that this version reads and writes. Increment it when an event type or field changes its name
+     * or meaning. Journals in format 1 have no format field.
      */
     int FORMAT = 2;
 
     Instant at();
 
     /**
-     * A run begins.
+     * Records the start of a run.
      *
-     * @param format of the journal, {@link #FORMAT}
-     * @param call what a later command needs to reach the same hosts; holds no secret
-     * @param epoch of the controller: 1, and one more for each that takes the run over
-     * @param controller the user and machine that carry it out; empty in journals of earlier versions
+     * @param format the journal format, see {@link #FORMAT}
+     * @param call the arguments that a later command needs to reach the same hosts, without secrets
+     * @param epoch the controller's epoch, which starts at 1 and increases with each takeover
+     * @param controller the user and machine that execute the run, or empty in journals from earlier versions
      */
     record RunBegan(
             Instant at,
@@ -35,7 +35,7 @@ public sealed interface RunEvent {
             String runbook,
             List<String> hosts,
             long epoch,
-            Call call,
+            Invocation call,
             Optional<String> controller)
             implements RunEvent {
         public RunBegan(
@@ -44,12 +44,12 @@ public sealed interface RunEvent {
                 String runbook,
                 List<String> hosts,
                 long epoch,
-                Call call,
+                Invocation call,
                 Optional<String> controller) {
             this(at, FORMAT, run, runbook, hosts, epoch, call, controller);
         }
 
-        public RunBegan(Instant at, String run, String runbook, List<String> hosts, long epoch, Call call) {
+        public RunBegan(Instant at, String run, String runbook, List<String> hosts, long epoch, Invocation call) {
             this(at, run, runbook, hosts, epoch, call, Optional.empty());
         }
 
@@ -59,30 +59,31 @@ public sealed interface RunEvent {
     }
 
     /**
-     * How the run was called.
+     * The arguments with which the run was invoked.
      *
-     * @param inputs by name, without those of type secret
-     * @param runbookSha256 of the runbook's file, in hex; empty where it was not measured
-     * @param inventorySha256 of the inventory files, one after the other; empty where it was not measured, as for a folder
+     * @param inputs the inputs by name, excluding secret inputs
+     * @param runbookSha256 the hex SHA-256 of the runbook file, or empty if it was not computed
+     * @param inventorySha256 the SHA-256 of the concatenated inventory files, or empty if it was not computed, as for a
+     *     directory
      */
-    record Call(
+    record Invocation(
             String runbookFile,
             List<String> inventories,
             Map<String, String> inputs,
             String artifacts,
             Optional<String> runbookSha256,
             Optional<String> inventorySha256) {
-        public Call(String runbookFile, List<String> inventories, Map<String, String> inputs, String artifacts) {
+        public Invocation(String runbookFile, List<String> inventories, Map<String, String> inputs, String artifacts) {
             this(runbookFile, inventories, inputs, artifacts, Optional.empty(), Optional.empty());
         }
 
-        public Call {
+        public Invocation {
             inventories = List.copyOf(inventories);
             inputs = Map.copyOf(inputs);
         }
     }
 
-    /** Everything that the run is going to do, in full, so that another controller can resume it. */
+    /** Records the complete plan, so that another controller can resume the run. */
     record RunPlanned(Instant at, RunPlan plan, Optional<Review> review) implements RunEvent {
         public RunPlanned(Instant at, RunPlan plan) {
             this(at, plan, Optional.empty());
@@ -90,9 +91,9 @@ public sealed interface RunEvent {
     }
 
     /**
-     * What the operator saw beside the actions of a plan. Reports alone use it.
+     * The file diffs and warnings that were shown to the operator with the plan. Used only for reports.
      *
-     * @param warnings in one line each
+     * @param warnings the warnings, one line each
      */
     record Review(List<FileEdit> edits, List<String> warnings) {
         public Review {
@@ -102,9 +103,9 @@ public sealed interface RunEvent {
     }
 
     /**
-     * How a step changes a file.
+     * A change that a step makes to a file.
      *
-     * @param diff in the form of diff -u, with secrets masked
+     * @param diff the change in unified diff format, with secrets masked
      */
     record FileEdit(int step, String host, String path, List<String> diff) {
         public FileEdit {
@@ -112,7 +113,10 @@ public sealed interface RunEvent {
         }
     }
 
-    /** What a step is about to do, on every host; on disk before the first byte goes to a node. */
+    /**
+     * Records the actions that a step is about to execute on each host. Synced to disk before anything is sent to a
+     * node.
+     */
     record StepIntended(Instant at, int step, String name, String type, Map<String, List<Action>> actions)
             implements RunEvent {
         public StepIntended {
@@ -121,18 +125,26 @@ public sealed interface RunEvent {
     }
 
     /**
-     * Hosts may begin these steps of the plan without waiting for each other; on disk before the first byte goes to a node.
-     * Each step is still recorded by itself, in order.
+     * Records that hosts may start a range of steps without waiting for each other. Synced to disk before anything is
+     * sent to a node. Each step is still recorded individually and in order.
      */
     record StepsReleased(Instant at, int first, int last) implements RunEvent {}
 
-    /** This step and the later ones of those that were released were begun on no host, and will not be. */
+    /**
+     * Records that the released steps from the given index onward were not started on any host and will not be started.
+     */
     record StepsWithdrawn(Instant at, int first) implements RunEvent {}
 
-    /** One action of the step ended; {@code index} counts in the step's actions of that host. */
+    /**
+     * Records the result of an action. {@code index} is the position of the action among the step's actions on that
+     * host.
+     */
     record ActionEnded(Instant at, int step, String host, int index, ActionResult result) implements RunEvent {}
 
-    /** By host, actions of a step that are begun once more, or after all; on disk before the first byte goes to a node. */
+    /**
+     * Records, by host, the actions that a resumed step is about to retry or start. Synced to disk before anything is
+     * sent to a node.
+     */
     record StepResumed(Instant at, int step, Map<String, List<Integer>> actions) implements RunEvent {
         public StepResumed {
             actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
@@ -140,52 +152,54 @@ public sealed interface RunEvent {
     }
 
     /**
-     * An action in doubt is resolved by another source than its own result.
+     * Records that an action in doubt was resolved by a source other than its own result.
      *
-     * @param status the status that counts from now on
-     * @param by the source, such as a node's journal or the operator
+     * @param status the new status of the action
+     * @param by the source, such as a node journal or the operator
      */
     record InDoubtResolved(Instant at, int step, String host, int index, RunState.ActionStatus status, String by)
             implements RunEvent {}
 
-    /** Every host has finished the step. */
+    /** Records that every host has finished the step. */
     record StepEnded(Instant at, int step) implements RunEvent {}
 
-    /** Written before the first node gets the commit record: from here on the run may be committed. */
+    /**
+     * Written before the commit record is sent to the first node. From this point on, the run may already be committed.
+     */
     record CommitBegan(Instant at, int step) implements RunEvent {}
 
-    /** The commit record is on every host. */
+    /** Records that every host has stored the commit record. */
     record Committed(Instant at, int step) implements RunEvent {}
 
-    /** An action failed, or the operator asked: the run is rolled back. */
+    /** Records the start of a rollback after an action failed or the operator requested it. */
     record RollbackBegan(Instant at, Cause cause) implements RunEvent {}
 
-    /** One undo ended; {@code index} is that of the action which it undoes. */
+    /** Records the result of undoing an action. {@code index} identifies the original action. */
     record UndoEnded(Instant at, int step, String host, int index, ActionResult result) implements RunEvent {}
 
-    /** These hosts are about to undo a step; on disk before the first undo is sent. */
+    /** Records that the given hosts are about to undo a step. Synced to disk before the first compensation is sent. */
     record StepUndoBegan(Instant at, int step, List<String> hosts) implements RunEvent {
         public StepUndoBegan {
             hosts = List.copyOf(hosts);
         }
     }
 
-    record RunEnded(Instant at, Ending ending) implements RunEvent {}
+    record RunEnded(Instant at, ExitState ending) implements RunEvent {}
 
-    /** Why a run is rolled back or stopped. */
+    /** The reason why a run is rolled back or stopped. */
     sealed interface Cause {
-        /** An action failed. */
+        /** Indicates that the run stopped because an action failed. */
         record ActionFailed(int step, String stepName, String host, String action, Failure failure) implements Cause {}
 
-        /** A host could not be reached for a step. */
+        /** Indicates that a host was unreachable during a step. */
         record HostLost(int step, String stepName, String host, String why) implements Cause {}
 
-        /** The operator pressed Ctrl-C or asked for the rollback. */
+        /** Indicates that the operator pressed Ctrl-C or requested the rollback. */
         record Requested(String by) implements Cause {}
     }
 
-    /** How a run ended. */
-    enum Ending {
+    /** The exit state of a run. */
+    enum ExitState {
         SUCCEEDED,
         ROLLED_BACK,
         STUCK,

@@ -1,6 +1,6 @@
 package dev.runbook.journal;
 
-import dev.runbook.model.Question;
+import dev.runbook.model.OperatorPrompt;
 import dev.runbook.model.action.Action;
 import java.time.Instant;
 import java.util.Collections;
@@ -9,21 +9,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Everything that a run is going to do: all that another controller needs to resume it. */
+/** The complete plan of a run. It contains everything that another controller needs to resume the run. */
 public record RunPlan(List<Step> steps) {
     public RunPlan {
         steps = List.copyOf(steps);
     }
 
     /**
-     * One step on its hosts.
+     * A step and its actions on each host.
      *
-     * @param index from 0
-     * @param actions by host, in the order in which they are done; sorted, so that one plan has one form
-     * @param commits after this step the run only continues forward
-     * @param rollsBack whether a failure rolls the run back, or stops it where it is
-     * @param question that the operator confirms before it begins
-     * @param barrier the earlier step at which hosts last wait for each other; empty where they wait before this one
+     * @param index the zero-based position in the plan
+     * @param actions the actions of each host in execution order, sorted by host so that a plan has a canonical form
+     * @param commits whether the run can no longer be rolled back after this step
+     * @param rollsBack whether a failure rolls the run back instead of just stopping it
+     * @param question the prompt that the operator must confirm before the step starts
+     * @param barrier the most recent earlier step at which the hosts wait for each other, or empty if they wait before
+     *     this step
      */
     public record Step(
             int index,
@@ -32,9 +33,9 @@ public record RunPlan(List<Step> steps) {
             Map<String, List<Action>> actions,
             boolean commits,
             boolean rollsBack,
-            Optional<Question> question,
+            Optional<OperatorPrompt> question,
             Optional<Integer> barrier) {
-        /** A step that all hosts begin together. */
+        /** Creates a step that all hosts start together. */
         public Step(
                 int index,
                 String name,
@@ -42,7 +43,7 @@ public record RunPlan(List<Step> steps) {
                 Map<String, List<Action>> actions,
                 boolean commits,
                 boolean rollsBack,
-                Optional<Question> question) {
+                Optional<OperatorPrompt> question) {
             this(index, name, type, actions, commits, rollsBack, question, Optional.empty());
         }
 
@@ -54,12 +55,15 @@ public record RunPlan(List<Step> steps) {
             return actions.getOrDefault(host, List.of());
         }
 
-        public RunEvent.StepIntended intended(Instant at) {
+        public RunEvent.StepIntended toIntent(Instant at) {
             return new RunEvent.StepIntended(at, index, name, type, actions);
         }
     }
 
-    /** SHA-256 of its one form, in hex: two controllers that have the same one mean the same. */
+    /**
+     * Returns the hex SHA-256 of the plan's canonical form. Two controllers with the same fingerprint have the same
+     * plan.
+     */
     public String fingerprint() {
         return JournalCodec.fingerprint(this);
     }

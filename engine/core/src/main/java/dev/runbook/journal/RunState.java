@@ -11,12 +11,13 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
- * The state of a run, folded from its events; the same fold drives a live run and reads a journal after a crash.
+ * The state of a run, computed by replaying its events. The same logic drives a live run and recovers from a journal
+ * after a crash.
  *
- * @param steps begun so far, by index
- * @param finished indexes of the steps that every host has finished
- * @param plan what is to be done; empty where the run was left before it was written, or by an earlier version
- * @param cause why it is rolled back
+ * @param steps the steps started so far, by index
+ * @param finished the indexes of the steps that every host has finished
+ * @param plan the plan, or empty if the run stopped before the plan was written or an earlier version wrote the journal
+ * @param cause the reason for the rollback
  */
 public record RunState(
         Phase phase,
@@ -24,7 +25,7 @@ public record RunState(
         Set<Integer> finished,
         Optional<RunPlan> plan,
         Optional<Cause> cause) {
-    /** The commit is presumed absent until it is on every host. */
+    /** The phase of a run. A run is not considered committed until every host has the commit record. */
     public enum Phase {
         NEW,
         FORWARD,
@@ -36,14 +37,14 @@ public record RunState(
 
     /** The status of an action. */
     public enum ActionStatus {
-        /** Intended, without a result: it may have happened. */
+        /** The action has an intent but no result, so it may or may not have been executed. */
         IN_DOUBT,
         DONE,
-        /** Its effect was there before this run, which does not undo it. */
+        /** The effect of the action existed before this run, so a rollback does not undo it. */
         ALREADY_DONE,
-        /** Failed; part of it may have happened. */
+        /** The action failed and may have had a partial effect. */
         FAILED,
-        /** Refused by the node before anything was touched, or never begun. */
+        /** The action was never started, or the node rejected it before changing anything. */
         NOT_STARTED,
         UNDONE
     }
@@ -57,49 +58,51 @@ public record RunState(
         return new RunState(Phase.NEW, Map.of(), Set.of(), Optional.empty(), Optional.empty());
     }
 
-    /** The state after one more event. */
-    public RunState after(RunEvent event) {
+    /** Returns the state that results from applying the event. */
+    public RunState apply(RunEvent event) {
         return switch (event) {
-            case RunEvent.RunBegan _ -> phase == Phase.NEW ? in(Phase.FORWARD) : this;
+            case RunEvent.RunBegan _ -> phase == Phase.NEW ? withPhase(Phase.FORWARD) : this;
             case RunEvent.RunPlanned planned ->
                 new RunState(phase, steps, finished, Optional.of(planned.plan()), cause);
-            case RunEvent.StepIntended intended -> begun(intended);
-            case RunEvent.StepsReleased released -> released(released);
+            case RunEvent.StepIntended intended -> withStepStarted(intended);
+            case RunEvent.StepsReleased released -> withStepsReleased(released);
             case RunEvent.StepsWithdrawn withdrawn -> {
-                var left = new TreeMap<>(steps).headMap(withdrawn.first());
-                yield new RunState(phase, left, finished, plan, cause);
+                var remaining = new TreeMap<>(steps).headMap(withdrawn.first());
+                yield new RunState(phase, remaining, finished, plan, cause);
             }
             case RunEvent.StepResumed resumed ->
-                with(resumed.step(), step -> step.resumed(resumed.actions())).finished(resumed.step(), false);
+                withStep(resumed.step(), step -> step.withActionsResumed(resumed.actions()))
+                        .finished(resumed.step(), false);
             case RunEvent.ActionEnded ended ->
-                with(ended.step(), step -> step.with(ended.host(), ended.index(), status(ended.result())));
-            case RunEvent.InDoubtResolved learned ->
-                with(learned.step(), step -> step.with(learned.host(), learned.index(), learned.status()));
+                withStep(ended.step(), step -> step.withStatus(ended.host(), ended.index(), toStatus(ended.result())));
+            case RunEvent.InDoubtResolved resolved ->
+                withStep(
+                        resolved.step(), step -> step.withStatus(resolved.host(), resolved.index(), resolved.status()));
             case RunEvent.StepEnded ended -> finished(ended.step(), true);
-            // A second commit step does not make the first one undone.
-            case RunEvent.CommitBegan _ -> phase == Phase.COMMITTED ? this : in(Phase.COMMITTING);
-            case RunEvent.Committed committed -> in(Phase.COMMITTED).finished(committed.step(), true);
-            case RunEvent.RollbackBegan back ->
-                new RunState(Phase.BACKWARD, steps, finished, plan, Optional.of(back.cause()));
-            case RunEvent.StepUndoBegan began -> with(began.step(), step -> step.undoBegan(began.hosts()));
+            // A second commit step does not revoke the first commit.
+            case RunEvent.CommitBegan _ -> phase == Phase.COMMITTED ? this : withPhase(Phase.COMMITTING);
+            case RunEvent.Committed committed -> withPhase(Phase.COMMITTED).finished(committed.step(), true);
+            case RunEvent.RollbackBegan rollback ->
+                new RunState(Phase.BACKWARD, steps, finished, plan, Optional.of(rollback.cause()));
+            case RunEvent.StepUndoBegan began -> withStep(began.step(), step -> step.withUndoStarted(began.hosts()));
             case RunEvent.UndoEnded ended ->
-                with(ended.step(), step -> step.undoEnded(ended.host(), ended.index(), ended.result()));
+                withStep(ended.step(), step -> step.withUndoResult(ended.host(), ended.index(), ended.result()));
             case RunEvent.RunEnded ended ->
-                // A run that ended stuck or interrupted can still be resumed or rolled back, so its phase stays.
+                // A stuck or interrupted run can still be resumed or rolled back, so its phase does not change.
                 switch (ended.ending()) {
-                    case SUCCEEDED, ROLLED_BACK -> in(Phase.ENDED);
+                    case SUCCEEDED, ROLLED_BACK -> withPhase(Phase.ENDED);
                     case STUCK, INTERRUPTED -> this;
                 };
         };
     }
 
-    private RunState in(Phase next) {
+    private RunState withPhase(Phase next) {
         return new RunState(next, steps, finished, plan, cause);
     }
 
-    private RunState finished(int step, boolean now) {
+    private RunState finished(int step, boolean isFinished) {
         var next = new HashSet<>(finished);
-        if (now) {
+        if (isFinished) {
             next.add(step);
         } else {
             next.remove(step);
@@ -107,33 +110,33 @@ public record RunState(
         return new RunState(phase, steps, next, plan, cause);
     }
 
-    private RunState begun(RunEvent.StepIntended intended) {
-        return with(intended.step(), StepState.intended(intended));
+    private RunState withStepStarted(RunEvent.StepIntended intended) {
+        return withStep(intended.step(), StepState.fromIntent(intended));
     }
 
-    private RunState with(int step, StepState state) {
+    private RunState withStep(int step, StepState state) {
         var next = new TreeMap<>(steps);
         next.put(step, state);
         return new RunState(phase, next, finished, plan, cause);
     }
 
-    /** Any of them may have begun on any host. */
-    private RunState released(RunEvent.StepsReleased released) {
+    /** Marks all released steps as started, because any of them may have started on any host. */
+    private RunState withStepsReleased(RunEvent.StepsReleased released) {
         var next = this;
         for (var step : plan.orElseThrow().steps()) {
             if (released.first() <= step.index() && step.index() <= released.last()) {
-                next = next.begun(step.intended(released.at()));
+                next = next.withStepStarted(step.toIntent(released.at()));
             }
         }
         return next;
     }
 
-    private RunState with(int step, UnaryOperator<StepState> change) {
+    private RunState withStep(int step, UnaryOperator<StepState> change) {
         var before = steps.get(step);
-        return before == null ? this : with(step, change.apply(before));
+        return before == null ? this : withStep(step, change.apply(before));
     }
 
-    private static ActionStatus status(ActionResult result) {
+    private static ActionStatus toStatus(ActionResult result) {
         return switch (result) {
             case ActionResult.Done _ -> ActionStatus.DONE;
             case ActionResult.AlreadyDone _ -> ActionStatus.ALREADY_DONE;

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One step on its hosts, according to the journal.
+ * The state of one step on its hosts, according to the journal.
  *
- * @param statuses by host, one for each of its actions
- * @param undoing by host, the actions whose undo was begun and has no result
+ * @param statuses the status of each action, by host
+ * @param undoing the indexes of the actions whose undo has started but has no result, by host
  */
 public record StepState(
         String name,
@@ -30,7 +30,7 @@ public record StepState(
         undoing = Map.copyOf(undoing);
     }
 
-    static StepState intended(RunEvent.StepIntended intended) {
+    static StepState fromIntent(RunEvent.StepIntended intended) {
         var statuses = new TreeMap<String, List<ActionStatus>>();
         intended.actions()
                 .forEach((host, actions) ->
@@ -42,56 +42,57 @@ public record StepState(
         return Optional.ofNullable(statuses.get(host)).orElseThrow().get(index);
     }
 
-    public List<Action> of(String host) {
+    public List<Action> actionsOn(String host) {
         return Optional.ofNullable(actions.get(host)).orElse(List.of());
     }
 
-    /** An earlier controller may have undone the action, and was lost before it had the result. */
-    public boolean undoInDoubt(String host, int index) {
+    /** Returns whether an earlier controller may have undone the action but stopped before recording the result. */
+    public boolean isUndoInDoubt(String host, int index) {
         return Optional.ofNullable(undoing.get(host)).orElse(Set.of()).contains(index);
     }
 
-    StepState with(String host, int index, ActionStatus status) {
-        var ofHost = new ArrayList<>(Optional.ofNullable(statuses.get(host)).orElseThrow());
-        ofHost.set(index, status);
+    StepState withStatus(String host, int index, ActionStatus status) {
+        var hostStatuses =
+                new ArrayList<>(Optional.ofNullable(statuses.get(host)).orElseThrow());
+        hostStatuses.set(index, status);
         var next = new TreeMap<>(statuses);
-        next.put(host, List.copyOf(ofHost));
+        next.put(host, List.copyOf(hostStatuses));
         return new StepState(name, type, actions, next, undoing);
     }
 
-    StepState resumed(Map<String, List<Integer>> indexes) {
+    StepState withActionsResumed(Map<String, List<Integer>> indexes) {
         var next = this;
         for (var entry : indexes.entrySet()) {
             for (int index : entry.getValue()) {
-                next = next.with(entry.getKey(), index, ActionStatus.IN_DOUBT);
+                next = next.withStatus(entry.getKey(), index, ActionStatus.IN_DOUBT);
             }
         }
         return next;
     }
 
-    StepState undoBegan(List<String> hosts) {
+    StepState withUndoStarted(List<String> hosts) {
         var next = new TreeMap<>(undoing);
         for (var host : hosts) {
-            var open = new TreeSet<Integer>();
-            for (int index = 0; index < of(host).size(); index++) {
+            var pending = new TreeSet<Integer>();
+            for (int index = 0; index < actionsOn(host).size(); index++) {
                 if (status(host, index) != ActionStatus.UNDONE) {
-                    open.add(index);
+                    pending.add(index);
                 }
             }
-            next.put(host, open);
+            next.put(host, pending);
         }
         return new StepState(name, type, actions, statuses, next);
     }
 
-    StepState undoEnded(String host, int index, ActionResult result) {
+    StepState withUndoResult(String host, int index, ActionResult result) {
         if (result instanceof ActionResult.InDoubt) {
             return this;
         }
-        var open = new TreeSet<>(Optional.ofNullable(undoing.get(host)).orElse(Set.of()));
-        open.remove(index);
+        var pending = new TreeSet<>(Optional.ofNullable(undoing.get(host)).orElse(Set.of()));
+        pending.remove(index);
         var next = new TreeMap<>(undoing);
-        next.put(host, open);
-        var told = new StepState(name, type, actions, statuses, next);
-        return result.succeeded() ? told.with(host, index, ActionStatus.UNDONE) : told;
+        next.put(host, pending);
+        var updated = new StepState(name, type, actions, statuses, next);
+        return result.succeeded() ? updated.withStatus(host, index, ActionStatus.UNDONE) : updated;
     }
 }

@@ -1,7 +1,7 @@
 /**
- * The intent log of runs, and the pure function that folds it into the state of a run.
+ * The write-ahead journal of a run, and the pure function that computes the run's state from the journal.
  *
- * <p>Knows {@code model}; the file journal is the only thing here that touches a disk.
+ * <p>May depend on {@code model}. Only the file-based journal accesses the disk.
  */
 @NullMarked
 package dev.runbook.journal;

@@ -3,21 +3,24 @@ package dev.runbook.json;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DatabindException;
 
-/** Describes an error in a JSON text in one line. */
+/** Formats JSON parse errors as single-line messages. */
 public final class JsonErrors {
     private JsonErrors() {}
 
-    /** The error and its place: the line and column in the text, or else the path in the document. */
+    /**
+     * Returns the error message and its location, given as line and column or, if those are unknown, as a path in the
+     * document.
+     */
     public static String describe(JacksonException exception) {
-        // The rest of the message names settings and classes of Jackson.
-        var what = String.valueOf(exception.getOriginalMessage()).split(" \\((?:index|class|for|start) |; `", 2)[0];
-        var place = exception.getLocation();
-        if (place != null && place.getLineNr() > 0) {
-            return what + " (line " + place.getLineNr() + ", column " + place.getColumnNr() + ")";
+        // Drop the rest of the message, which mentions Jackson settings and classes.
+        var message = String.valueOf(exception.getOriginalMessage()).split(" \\((?:index|class|for|start) |; `", 2)[0];
+        var location = exception.getLocation();
+        if (location != null && location.getLineNr() > 0) {
+            return message + " (line " + location.getLineNr() + ", column " + location.getColumnNr() + ")";
         }
         var path = exception instanceof DatabindException databind ? databind.getPathReference() : "";
-        // dev.runbook.Document["hosts"]->java.util.ArrayList[0]->...
+        // Remove the class names from a path such as dev.runbook.Document["hosts"]->java.util.ArrayList[0].
         var inDocument = path.replaceAll("(?:^|->)[\\w.$]+(?=\\[)", "");
-        return inDocument.isEmpty() ? what : what + " (at " + inDocument + ")";
+        return inDocument.isEmpty() ? message : message + " (at " + inDocument + ")";
     }
 }

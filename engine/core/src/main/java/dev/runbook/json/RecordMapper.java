@@ -5,9 +5,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.EtcdTool;
-import dev.runbook.model.Need;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
+import dev.runbook.model.StartupRequirement;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.RunProgram.ProgramEffect;
 import java.util.ArrayList;
@@ -20,50 +20,54 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.NamedType;
 
 /**
- * Records as JSON objects: components by their names, absent ones left out, times in ISO 8601. A member of a sealed family
- * has its simple name in {@code kind}.
+ * Maps records to JSON objects. Absent components are omitted and times use ISO 8601. A subtype of a sealed interface
+ * stores its simple name in {@code kind}.
  */
 public final class RecordMapper {
     private RecordMapper() {}
 
-    /** Mix-in for families of other packages, because this package alone defines their form in JSON. */
+    /**
+     * A mix-in that adds the type property to sealed interfaces from other packages, so that only this package defines
+     * the JSON format.
+     */
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
-    private interface ByKind {}
+    private interface KindPropertyMixIn {}
 
-    /** Families of the model, which every file holds. */
-    private static final List<Class<?>> MODEL = List.of(
+    /** The sealed interfaces of the model, which every file format uses. */
+    private static final List<Class<?>> MODEL_TYPES = List.of(
             Action.class,
             ProgramEffect.class,
             ActionResult.class,
             EtcdTool.class,
-            Need.class,
-            Problem.Where.class,
+            StartupRequirement.class,
+            Problem.Location.class,
             Probe.class);
 
     /**
-     * A mapper for records of the model, and for records that may hold members of more families.
+     * Returns a mapper for the model's records and for additional sealed hierarchies.
      *
-     * @param more sealed interfaces of other packages
+     * @param additionalTypes the sealed interfaces from other packages
      */
-    public static JsonMapper of(List<Class<?>> more) {
-        var families = new ArrayList<>(MODEL);
-        families.addAll(more);
+    public static JsonMapper of(List<Class<?>> additionalTypes) {
+        var sealedTypes = new ArrayList<>(MODEL_TYPES);
+        sealedTypes.addAll(additionalTypes);
         var builder = JsonMapper.builder()
                 .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-                // isError() and similar methods repeat what the components hold.
+                // Methods such as isError() only repeat information from the record components.
                 .changeDefaultVisibility(visible -> visible.withIsGetterVisibility(JsonAutoDetect.Visibility.NONE))
                 .changeDefaultPropertyInclusion(value -> value.withValueInclusion(JsonInclude.Include.NON_ABSENT));
-        for (var family : families) {
-            builder.addMixIn(family, ByKind.class);
-            leaves(family).forEach(leaf -> builder.registerSubtypes(new NamedType(leaf, leaf.getSimpleName())));
+        for (var sealedType : sealedTypes) {
+            builder.addMixIn(sealedType, KindPropertyMixIn.class);
+            leafTypes(sealedType).forEach(leaf -> builder.registerSubtypes(new NamedType(leaf, leaf.getSimpleName())));
         }
         return builder.build();
     }
 
-    /** The same for files that the operator may have edited: unknown and missing fields are errors. */
-    public static JsonMapper strict(List<Class<?>> more) {
-        return of(more).rebuild()
+    /** Returns a strict mapper for files that the operator may have edited. Unknown and missing fields are errors. */
+    public static JsonMapper strict(List<Class<?>> additionalTypes) {
+        return of(additionalTypes)
+                .rebuild()
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                 .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, SerializationFeature.INDENT_OUTPUT)
                 .enable(
@@ -74,11 +78,11 @@ public final class RecordMapper {
                 .build();
     }
 
-    private static List<Class<?>> leaves(Class<?> family) {
+    private static List<Class<?>> leafTypes(Class<?> sealedType) {
         var leaves = new ArrayList<Class<?>>();
-        for (var permitted : family.getPermittedSubclasses()) {
+        for (var permitted : sealedType.getPermittedSubclasses()) {
             if (permitted.isSealed()) {
-                leaves.addAll(leaves(permitted));
+                leaves.addAll(leafTypes(permitted));
             } else {
                 leaves.add(permitted);
             }

@@ -1,7 +1,7 @@
 /**
- * Form of records in JSON, the same in every file and on every line that the engine writes.
+ * Defines the JSON format of records, which is the same in all files and output that the engine writes.
  *
- * <p>Depends on Jackson and {@code model}; callers pass the families of other packages.
+ * <p>May depend on Jackson and {@code model}. Callers supply the sealed interfaces of other packages.
  */
 @NullMarked
 package dev.runbook.json;

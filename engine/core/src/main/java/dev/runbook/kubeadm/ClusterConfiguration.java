@@ -1,7 +1,7 @@
 package dev.runbook.kubeadm;
 
-import dev.runbook.etcd.config.ConfigProblem;
-import dev.runbook.etcd.config.start.EtcdRelease;
+import dev.runbook.etcd.config.MemberConfigException;
+import dev.runbook.etcd.config.start.EtcdServerVersion;
 import dev.runbook.etcd.config.start.FlagChanges;
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -27,7 +27,8 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /**
- * Edits kubeadm's ClusterConfiguration, versions v1beta2 to v1beta4. Other fields keep their order, quoting and comments.
+ * Edits kubeadm's ClusterConfiguration, versions v1beta2 to v1beta4. Other fields keep their order, quoting and
+ * comments.
  *
  * @see <a href="https://kubernetes.io/docs/reference/config-api/kubeadm-config.v1beta4/">kubeadm configuration</a>
  */
@@ -41,7 +42,7 @@ final class ClusterConfiguration {
             Map.entry("kube-controller-manager", List.of("controllerManager")),
             Map.entry("kube-scheduler", List.of("scheduler")));
 
-    /** In these versions extraArgs is a map. From v1beta4 on it is a list of names and values. */
+    /** The API versions in which extraArgs is a map. Since v1beta4, extraArgs is a list of name and value pairs. */
     private static final Set<String> MAP_VERSIONS = Set.of("kubeadm.k8s.io/v1beta2", "kubeadm.k8s.io/v1beta3");
 
     private static final String LIST_VERSION = "kubeadm.k8s.io/v1beta4";
@@ -58,8 +59,12 @@ final class ClusterConfiguration {
         this.hasArgumentMaps = hasArgumentMaps;
     }
 
-    /** @throws ConfigProblem if the text is not a ClusterConfiguration of a supported version */
-    static ClusterConfiguration parse(String text) throws ConfigProblem {
+    /**
+     * Parses a kubeadm ClusterConfiguration.
+     *
+     * @throws MemberConfigException if the text is not a ClusterConfiguration of a supported version
+     */
+    static ClusterConfiguration parse(String text) throws MemberConfigException {
         Optional<Node> document;
         try {
             // snakeyaml-engine 3.0.1 fails if its buffer ends inside a surrogate pair.
@@ -67,14 +72,14 @@ final class ClusterConfiguration {
             document = new Compose(settings.build()).composeString(text);
         } catch (YamlEngineException e) {
             // The parser's message quotes the text, which may hold secrets.
-            throw new ConfigProblem("the ClusterConfiguration is not valid YAML");
+            throw new MemberConfigException("the ClusterConfiguration is not valid YAML");
         }
         var version = document.flatMap(node -> text(node, "apiVersion")).orElse("");
         if (document.orElse(null) instanceof MappingNode root
                 && (MAP_VERSIONS.contains(version) || version.equals(LIST_VERSION))) {
             return new ClusterConfiguration(root, MAP_VERSIONS.contains(version));
         }
-        throw new ConfigProblem("the ClusterConfiguration has the unsupported apiVersion \"" + version + "\"");
+        throw new MemberConfigException("the ClusterConfiguration has the unsupported apiVersion \"" + version + "\"");
     }
 
     boolean isChanged() {
@@ -82,7 +87,7 @@ final class ClusterConfiguration {
     }
 
     boolean pinsEtcdImage() {
-        return findIn(ETCD, "imageTag").isPresent();
+        return findInSection(ETCD, "imageTag").isPresent();
     }
 
     String text() {
@@ -97,7 +102,7 @@ final class ClusterConfiguration {
     }
 
     /** Records a setting, and returns false if a ClusterConfiguration cannot express it. */
-    boolean record(Setting setting) {
+    boolean recordSetting(Setting setting) {
         // kubeadm does not manage the manifests of an external etcd.
         boolean external = find(root, ETCD, "external").isPresent();
         return switch (setting) {
@@ -112,31 +117,32 @@ final class ClusterConfiguration {
             case Setting.EtcdImage(var image) -> external || setEtcdImage(image);
             case Setting.EtcdDataDirectory(var path) -> {
                 if (!external) {
-                    setText(section(ETCD), "dataDir", path);
+                    setText(getOrCreateSection(ETCD), "dataDir", path);
                 }
                 yield true;
             }
             case Setting.HostPath(var component, var volume, var path) -> {
-                var entry = named(findIn(component, "extraVolumes"), volume).stream()
+                var entry = findEntriesByName(findInSection(component, "extraVolumes"), volume).stream()
                         .findFirst();
                 entry.ifPresent(found -> setText(found, "hostPath", path));
                 yield entry.isPresent() || (external && component.equals(ETCD));
             }
             case Setting.ApiServerSans(var names) -> {
-                var sans = sequence(section(API_SERVER), "certSANs");
-                var present = texts(sans);
-                names.stream().filter(name -> !present.contains(name)).forEach(name -> add(sans, quoted(name)));
+                var sans = getOrCreateSequence(getOrCreateSection(API_SERVER), "certSANs");
+                var present = scalarValues(sans);
+                names.stream().filter(name -> !present.contains(name)).forEach(name -> add(sans, quotedScalar(name)));
                 yield true;
             }
         };
     }
 
     private void setEndpoints(String servers) {
-        var wanted = List.of(servers.split(",", -1));
-        var endpoints = sequence(mapping(mapping(root, ETCD), "external"), "endpoints");
-        if (!texts(endpoints).equals(wanted)) {
+        var urls = List.of(servers.split(",", -1));
+        var endpoints =
+                getOrCreateSequence(getOrCreateMapping(getOrCreateMapping(root, ETCD), "external"), "endpoints");
+        if (!scalarValues(endpoints).equals(urls)) {
             endpoints.getValue().clear();
-            wanted.forEach(url -> add(endpoints, quoted(url)));
+            urls.forEach(url -> add(endpoints, quotedScalar(url)));
         }
         // An entry in extraArgs takes precedence over the endpoints.
         if (arguments(API_SERVER).containsKey("etcd-servers")) {
@@ -149,14 +155,14 @@ final class ClusterConfiguration {
         if (!parts.matches()) {
             return false;
         }
-        var local = section(ETCD);
+        var local = getOrCreateSection(ETCD);
         var repository = text(local, "imageRepository").or(() -> text(root, "imageRepository"));
         if (!repository.equals(Optional.of(parts.group(1)))) {
             setText(local, "imageRepository", parts.group(1));
         }
         setText(local, "imageTag", parts.group(2));
-        EtcdRelease.ofImage(image).ifPresent(release -> {
-            var renamed = FlagChanges.translating(arguments(ETCD), release);
+        EtcdServerVersion.fromImage(image).ifPresent(release -> {
+            var renamed = FlagChanges.forVersion(arguments(ETCD), release);
             renamed.removed().forEach(name -> setArgument(ETCD, name, Optional.empty()));
             renamed.set().forEach((name, value) -> setArgument(ETCD, name, Optional.of(value)));
         });
@@ -165,7 +171,7 @@ final class ClusterConfiguration {
 
     private Map<String, String> arguments(String component) {
         var arguments = new LinkedHashMap<String, String>();
-        var node = findIn(component, EXTRA_ARGS).orElse(null);
+        var node = findInSection(component, EXTRA_ARGS).orElse(null);
         if (node instanceof MappingNode map) {
             map.getValue().forEach(entry -> arguments.put(text(entry.getKeyNode()), text(entry.getValueNode())));
         } else if (node instanceof SequenceNode list) {
@@ -182,36 +188,36 @@ final class ClusterConfiguration {
         }
         changed = true;
         if (hasArgumentMaps) {
-            var map = mapping(section(component), EXTRA_ARGS);
+            var map = getOrCreateMapping(getOrCreateSection(component), EXTRA_ARGS);
             value.ifPresentOrElse(
                     text -> setText(map, name, text),
                     () -> map.getValue()
                             .removeIf(entry -> text(entry.getKeyNode()).equals(name)));
             return;
         }
-        var list = sequence(section(component), EXTRA_ARGS);
-        var entries = named(Optional.of(list), name);
+        var list = getOrCreateSequence(getOrCreateSection(component), EXTRA_ARGS);
+        var entries = findEntriesByName(Optional.of(list), name);
         if (value.isEmpty()) {
             list.getValue().removeAll(entries);
         } else if (entries.isEmpty()) {
             var entry = emptyMapping();
-            put(entry, "name", quoted(name));
-            put(entry, "value", quoted(value.get()));
+            put(entry, "name", quotedScalar(name));
+            put(entry, "value", quotedScalar(value.get()));
             add(list, entry);
         } else {
-            // A name may be repeated. As on a command line, the last value counts.
+            // An argument name may be repeated. As on a command line, the last value wins.
             setText(entries.getLast(), "value", value.get());
         }
     }
 
-    private Optional<Node> findIn(String component, String key) {
+    private Optional<Node> findInSection(String component, String key) {
         return find(root, path(component).toArray(String[]::new)).flatMap(section -> find(section, key));
     }
 
-    private MappingNode section(String component) {
+    private MappingNode getOrCreateSection(String component) {
         var section = root;
         for (var key : path(component)) {
-            section = mapping(section, key);
+            section = getOrCreateMapping(section, key);
         }
         return section;
     }
@@ -222,7 +228,7 @@ final class ClusterConfiguration {
 
     private void setText(MappingNode map, String key, String value) {
         if (!text(map, key).equals(Optional.of(value))) {
-            put(map, key, quoted(value));
+            put(map, key, quotedScalar(value));
             changed = true;
         }
     }
@@ -234,7 +240,7 @@ final class ClusterConfiguration {
     }
 
     /** Returns the mapping under a key, and creates it if it is missing or null. */
-    private static MappingNode mapping(MappingNode parent, String key) {
+    private static MappingNode getOrCreateMapping(MappingNode parent, String key) {
         if (find(parent, key).orElse(null) instanceof MappingNode found) {
             return found;
         }
@@ -244,7 +250,7 @@ final class ClusterConfiguration {
     }
 
     /** Returns the sequence under a key, and creates it if it is missing or null. */
-    private static SequenceNode sequence(MappingNode parent, String key) {
+    private static SequenceNode getOrCreateSequence(MappingNode parent, String key) {
         if (find(parent, key).orElse(null) instanceof SequenceNode found) {
             return found;
         }
@@ -269,8 +275,11 @@ final class ClusterConfiguration {
         entries.add(new NodeTuple(new ScalarNode(Tag.STR, key, ScalarStyle.PLAIN), value));
     }
 
-    /** New values are always quoted, because kubeadm reads YAML 1.1, where an unquoted {@code on} or {@code 0755} is not a string. */
-    private static ScalarNode quoted(String value) {
+    /**
+     * New values are always quoted, because kubeadm reads YAML 1.1, where an unquoted {@code on} or {@code 0755} is not
+     * a string.
+     */
+    private static ScalarNode quotedScalar(String value) {
         return new ScalarNode(Tag.STR, value, ScalarStyle.DOUBLE_QUOTED);
     }
 
@@ -287,7 +296,7 @@ final class ClusterConfiguration {
         return node;
     }
 
-    private static List<MappingNode> named(Optional<Node> list, String name) {
+    private static List<MappingNode> findEntriesByName(Optional<Node> list, String name) {
         return list.filter(SequenceNode.class::isInstance).stream()
                 .flatMap(found -> ((SequenceNode) found).getValue().stream())
                 .filter(entry -> text(entry, "name").equals(Optional.of(name)))
@@ -295,7 +304,7 @@ final class ClusterConfiguration {
                 .toList();
     }
 
-    private static List<String> texts(SequenceNode list) {
+    private static List<String> scalarValues(SequenceNode list) {
         return list.getValue().stream().map(ClusterConfiguration::text).toList();
     }
 

@@ -1,17 +1,17 @@
 package dev.runbook.kubeadm;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.NewSite;
-import dev.runbook.model.Answer;
 import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.EtcdDataAction;
 import dev.runbook.model.action.ReplaceKubeadmConfig;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.plan.HostPlan;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.PlannedStep;
@@ -27,12 +27,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Adds a last step to a plan that records the run's changes in kubeadm's ClusterConfiguration. kubeadm generates manifests and certificates
- * from that configuration, so its next upgrade or join would otherwise undo the changes.
+ * Adds a last step to a plan that records the run's changes in kubeadm's ClusterConfiguration. kubeadm generates
+ * manifests and certificates from that configuration, so its next upgrade or join would otherwise undo the changes.
  *
- * <p>The step is derived from the plan, so custom runbooks get it too. It comes last because only then are the changes verified and the
- * cluster writable. The ConfigMap is read only if the plan changes a setting. A change that cannot be recorded becomes a warning, which is
- * repeated at the end of the run.
+ * <p>The step is derived from the plan, so custom runbooks get it too. It comes last because only then are the changes
+ * verified and the cluster writable. The ConfigMap is read only if the plan changes a setting. A change that cannot be
+ * recorded becomes a warning, which is repeated at the end of the run.
  */
 public final class KubeadmConfigUpdate {
     private static final String STEP_TYPE = "update-kubeadm-config";
@@ -63,14 +63,14 @@ public final class KubeadmConfigUpdate {
         return new Plan(plan.run(), plan.runbook(), update.steps, plan.facts(), update.warnings);
     }
 
-    /** Returns the host on which the ConfigMap now differs from the text that the plan replaces, if any. */
+    /** Returns a host on which the ConfigMap has changed since the plan was computed, if there is one. */
     public static Optional<String> findStaleHost(Plan plan, NodeSet nodes) {
         for (var step : plan.steps()) {
             for (var host : step.hosts().keySet()) {
                 for (var action : step.actionsOn(host)) {
                     if (action instanceof ReplaceKubeadmConfig replace
-                            && ask(nodes, host, new Query.KubeadmConfig(replace.server()))
-                                    instanceof Answer.Text(var text)
+                            && runQuery(nodes, host, new Query.KubeadmConfig(replace.server()))
+                                    instanceof QueryResult.Text(var text)
                             && !text.equals(replace.before())) {
                         return Optional.of(host);
                     }
@@ -84,43 +84,46 @@ public final class KubeadmConfigUpdate {
         ManifestChanges changes;
         try {
             changes = new ManifestChanges(plan);
-        } catch (ConfigProblem e) {
-            if (!kubeadmHosts().isEmpty()) {
+        } catch (MemberConfigException e) {
+            if (!findKubeadmHosts().isEmpty()) {
                 warnNotRecorded(List.of("changes to the manifests"), "a manifest cannot be parsed: " + e.getMessage());
             }
             return;
         }
-        var settings = new ArrayList<>(changes.shared());
+        var settings = new ArrayList<>(changes.sharedSettings());
         if (!sans.isEmpty()) {
             settings.add(new Setting.ApiServerSans(sans));
         }
         boolean restores = actions().anyMatch(EtcdDataAction.RestoreData.class::isInstance);
-        // A restore that also goes back to earlier images brings back the ConfigMap that belongs to them.
-        if ((settings.isEmpty() && changes.hostSpecific().isEmpty()) || (restores && changes.changesImage())) {
+        // A restore that also reverts to earlier images restores the ConfigMap that matches those images.
+        if ((settings.isEmpty() && changes.hostSpecificSettings().isEmpty()) || (restores && changes.changesImage())) {
             return;
         }
-        var hosts = kubeadmHosts();
+        var hosts = findKubeadmHosts();
         if (hosts.isEmpty()) {
             return;
         }
-        warnNeedsPatch(changes.hostSpecific());
+        warnNeedsPatch(changes.hostSpecificSettings());
         if (restores) {
             warnNotRecorded(describe(settings), "the restore replaces the ConfigMap");
         } else if (!settings.isEmpty()) {
-            record(settings, hosts);
+            recordSettings(settings, hosts);
         }
     }
 
-    private List<HostFacts> kubeadmHosts() {
+    private List<HostFacts> findKubeadmHosts() {
         return plan.facts().hosts().values().stream()
                 .filter(host -> host.manifest(ControlPlaneComponent.API_SERVER).isPresent())
-                .filter(host ->
-                        !(ask(nodes, host.host(), new Query.Stat(KubeadmFiles.ADMIN)) instanceof Answer.Missing))
+                .filter(host -> !(runQuery(nodes, host.host(), new Query.Stat(KubeadmFiles.ADMIN))
+                        instanceof QueryResult.Missing))
                 .toList();
     }
 
-    /** Uses the first host that can read the ConfigMap now and still has an API server after the run. */
-    private void record(List<Setting> settings, List<HostFacts> hosts) {
+    /**
+     * Records the settings through the first host that can read the ConfigMap now and still has an API server after the
+     * run.
+     */
+    private void recordSettings(List<Setting> settings, List<HostFacts> hosts) {
         var reason = "no API server runs at the end of the run";
         for (var host : hosts) {
             var address = ApiServerAddress.of(host);
@@ -130,12 +133,12 @@ public final class KubeadmConfigUpdate {
                 continue;
             }
             var server = address.get().url();
-            var answer = ask(nodes, host.host(), new Query.KubeadmConfig(server));
-            if (answer instanceof Answer.Refused(var why)) {
-                reason = "the ConfigMap cannot be read on " + host.host() + ": " + why;
+            var response = runQuery(nodes, host.host(), new Query.KubeadmConfig(server));
+            if (response instanceof QueryResult.Refused(var detail)) {
+                reason = "the ConfigMap cannot be read on " + host.host() + ": " + detail;
                 continue;
             }
-            if (answer instanceof Answer.Text(var text)) {
+            if (response instanceof QueryResult.Text(var text)) {
                 addStep(host.host(), server, text, settings);
             }
             return;
@@ -147,16 +150,16 @@ public final class KubeadmConfigUpdate {
         ClusterConfiguration configuration;
         try {
             configuration = ClusterConfiguration.parse(before);
-        } catch (ConfigProblem e) {
+        } catch (MemberConfigException e) {
             warnNotRecorded(describe(settings), String.valueOf(e.getMessage()));
             return;
         }
         var unsupported = new ArrayList<String>();
         for (var setting : settings) {
-            if (!configuration.record(setting)) {
+            if (!configuration.recordSetting(setting)) {
                 unsupported.add(setting.describe());
             } else if (setting instanceof Setting.EtcdImage(var image) && configuration.pinsEtcdImage()) {
-                warnings.add(NewSite.left(
+                warnings.add(NewSite.followUpWarning(
                         CONFIG_MAP + " pins etcd to " + image + ", and `kubeadm upgrade` will keep this image",
                         "to let kubeadm choose the etcd version again, remove etcd.local.imageTag with " + EDIT));
             }
@@ -166,25 +169,25 @@ public final class KubeadmConfigUpdate {
             return;
         }
         var after = configuration.text();
-        var onHost = new HostPlan(
+        var hostPlan = new HostPlan(
                 List.of(new ReplaceKubeadmConfig(server, before, after)),
                 List.of(),
                 List.of(new StepPlan.FileDiff(CONFIG_MAP + "/ClusterConfiguration.yaml", before, after)));
         // An automatic rollback would return a cluster that had an alarm to the state that raised the alarm.
         boolean rollsBack =
-                plan.facts().answers().allMatch(member -> member.alarms().isEmpty());
+                plan.facts().memberStatuses().allMatch(member -> member.alarms().isEmpty());
         steps.add(new PlannedStep(
                 steps.size(),
                 "Record the changes in kubeadm-config",
                 STEP_TYPE,
-                new LinkedHashMap<>(Map.of(host, onHost)),
+                new LinkedHashMap<>(Map.of(host, hostPlan)),
                 false,
                 rollsBack));
     }
 
     private void warnNotRecorded(List<String> settings, String reason) {
         if (!settings.isEmpty()) {
-            warnings.add(NewSite.left(
+            warnings.add(NewSite.followUpWarning(
                     "not recorded in " + CONFIG_MAP + ": " + String.join(", ", settings) + " (" + reason + ")",
                     "after the run, add the changes with " + EDIT + ", or `kubeadm upgrade` will undo them"));
         }
@@ -192,7 +195,7 @@ public final class KubeadmConfigUpdate {
 
     private void warnNeedsPatch(List<String> settings) {
         if (!settings.isEmpty()) {
-            warnings.add(NewSite.left(
+            warnings.add(NewSite.followUpWarning(
                     CONFIG_MAP + " has no field for a change that is specific to a host or image: "
                             + String.join(", ", settings),
                     "`kubeadm upgrade` will undo the change unless you pass it with --patches"));
@@ -209,11 +212,11 @@ public final class KubeadmConfigUpdate {
         return settings.stream().map(Setting::describe).toList();
     }
 
-    private static Answer ask(NodeSet nodes, String host, Query query) {
+    private static QueryResult runQuery(NodeSet nodes, String host, Query query) {
         try {
             return nodes.node(host).ask(List.of(query), READ_DEADLINE).getFirst();
-        } catch (NodeUnreachable e) {
-            return new Answer.Refused(e.without(host));
+        } catch (NodeUnreachableException e) {
+            return new QueryResult.Refused(e.messageWithoutHost(host));
         }
     }
 }

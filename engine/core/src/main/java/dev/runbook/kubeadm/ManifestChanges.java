@@ -1,9 +1,9 @@
 package dev.runbook.kubeadm;
 
 import dev.runbook.etcd.aftercare.SiteObjects;
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
-import dev.runbook.etcd.config.start.EtcdRelease;
+import dev.runbook.etcd.config.start.EtcdServerVersion;
 import dev.runbook.etcd.config.start.FlagChanges;
 import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.HostFacts;
@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Compares the static pod manifests before a plan with those that the plan predicts, whichever steps edit them. */
+/**
+ * Compares the current static pod manifests with the manifests that a plan will produce, regardless of which steps edit
+ * them.
+ */
 final class ManifestChanges {
     private static final String ETCD = ControlPlaneComponent.ETCD;
     private static final String DATA_DIR = "data-dir";
@@ -33,31 +36,35 @@ final class ManifestChanges {
             Set.of("initial-cluster", "initial-cluster-state", "initial-cluster-token");
 
     private final Plan plan;
-    private final List<Setting> shared = new ArrayList<>();
-    private final List<String> hostSpecific = new ArrayList<>();
+    private final List<Setting> sharedSettings = new ArrayList<>();
+    private final List<String> hostSpecificSettings = new ArrayList<>();
     private boolean changesImage;
 
     private record Edit(HostFacts host, StaticPodManifest before, StaticPodManifest after) {}
 
-    /** @throws ConfigProblem if a manifest of a changed component cannot be parsed */
-    ManifestChanges(Plan plan) throws ConfigProblem {
+    /**
+     * Computes the manifest changes of a plan.
+     *
+     * @throws MemberConfigException if a manifest of a changed component cannot be parsed
+     */
+    ManifestChanges(Plan plan) throws MemberConfigException {
         this.plan = plan;
         var states = new LinkedHashMap<HostFacts, NodeState>();
         plan.facts().hosts().forEach((name, host) -> states.put(host, plan.finalState(name)));
         compare(ETCD, states);
-        for (var component : ControlPlaneComponent.API_PARTS) {
+        for (var component : ControlPlaneComponent.KUBERNETES_COMPONENTS) {
             compare(component, states);
         }
     }
 
     /** Returns the changed settings that have the same value on all hosts after the run. */
-    List<Setting> shared() {
-        return List.copyOf(shared);
+    List<Setting> sharedSettings() {
+        return List.copyOf(sharedSettings);
     }
 
-    /** Returns the names of the changed settings that differ between hosts, or that name the host itself. */
-    List<String> hostSpecific() {
-        return List.copyOf(hostSpecific);
+    /** Returns the names of the changed settings that differ between hosts or that refer to the host itself. */
+    List<String> hostSpecificSettings() {
+        return List.copyOf(hostSpecificSettings);
     }
 
     boolean changesImage() {
@@ -67,12 +74,12 @@ final class ManifestChanges {
     /** Returns a component's manifest after the run, or empty if the host has none or the run stops the pod. */
     static Optional<String> finalText(HostFacts host, NodeState state, String component) {
         return host.manifest(component)
-                .filter(file -> state.present(file.path()))
-                .flatMap(file -> state.text(host.place(file.path())))
+                .filter(file -> state.exists(file.path()))
+                .flatMap(file -> state.textFileAt(host.resolvePath(file.path())))
                 .map(PathState.TextFile::text);
     }
 
-    private void compare(String component, Map<HostFacts, NodeState> states) throws ConfigProblem {
+    private void compare(String component, Map<HostFacts, NodeState> states) throws MemberConfigException {
         var texts = new LinkedHashMap<HostFacts, String>();
         states.forEach((host, state) -> finalText(host, state, component).ifPresent(text -> texts.put(host, text)));
         if (texts.entrySet().stream()
@@ -91,8 +98,8 @@ final class ManifestChanges {
         var before = new ArrayList<Map<String, Setting>>();
         var after = new ArrayList<Map<String, Setting>>();
         for (var edit : edits) {
-            before.add(settings(component, edit.before(), translatedFlags(component, edit)));
-            after.add(settings(component, edit.after(), edit.after().flags()));
+            before.add(extractSettings(component, edit.before(), translateFlags(component, edit)));
+            after.add(extractSettings(component, edit.after(), edit.after().flags()));
         }
         var changed = new TreeSet<String>();
         for (int index = 0; index < edits.size(); index++) {
@@ -109,12 +116,12 @@ final class ManifestChanges {
                     .flatMap(all -> value.apply(all).stream())
                     .findFirst()
                     .orElseThrow();
-            if (values.size() > 1 || !coversAllHosts(component) || namesOnlyHost(example, edits)) {
-                hostSpecific.add(example.describe());
+            if (values.size() > 1 || !coversAllHosts(component) || refersToOnlyHost(example, edits)) {
+                hostSpecificSettings.add(example.describe());
             } else if (values.getFirst().isPresent()) {
-                shared.add(example);
+                sharedSettings.add(example);
             } else if (example instanceof Setting.Flag flag) {
-                shared.add(new Setting.Flag(component, flag.name(), Optional.empty()));
+                sharedSettings.add(new Setting.Flag(component, flag.name(), Optional.empty()));
             }
         }
     }
@@ -123,12 +130,12 @@ final class ManifestChanges {
         return host.manifest(component).orElseThrow().text();
     }
 
-    /** Returns the settings of a manifest, by a key that is the same for all values of a setting. */
-    private static Map<String, Setting> settings(
-            String component, StaticPodManifest manifest, Map<String, String> flags) throws ConfigProblem {
+    /** Returns the settings of a manifest, keyed by an identifier that does not depend on the setting's value. */
+    private static Map<String, Setting> extractSettings(
+            String component, StaticPodManifest manifest, Map<String, String> flags) throws MemberConfigException {
         var settings = new HashMap<String, Setting>();
-        flags.forEach((name, value) ->
-                settings.put("flag " + name, new Setting.Flag(component, name, Optional.of(normalized(name, value)))));
+        flags.forEach((name, value) -> settings.put(
+                "flag " + name, new Setting.Flag(component, name, Optional.of(normalizeFlagValue(name, value)))));
         var volumes = new HashMap<>(manifest.hostPaths());
         if (component.equals(ETCD)) {
             BOOTSTRAP_FLAGS.forEach(name -> settings.remove("flag " + name));
@@ -144,22 +151,22 @@ final class ManifestChanges {
         return settings;
     }
 
-    /** API servers may list the same members in different orders. */
-    private static String normalized(String flag, String value) {
+    /** Sorts the etcd-servers list, because API servers may list the same members in different orders. */
+    private static String normalizeFlagValue(String flag, String value) {
         return flag.equals("etcd-servers")
                 ? Stream.of(value.split(",", -1)).sorted().collect(Collectors.joining(","))
                 : value;
     }
 
     /**
-     * Returns the old flags under the names that the new etcd version uses. A renamed flag is not a change: kubeadm writes its own flags
-     * under the names that it knows, and etcd does not start with both names of a flag.
+     * Returns the old flags under the names that the new etcd version uses. A renamed flag is not a change: kubeadm
+     * writes its own flags under the names that it knows, and etcd does not start with both names of a flag.
      */
-    private static Map<String, String> translatedFlags(String component, Edit edit) throws ConfigProblem {
+    private static Map<String, String> translateFlags(String component, Edit edit) throws MemberConfigException {
         var flags = new HashMap<>(edit.before().flags());
         if (component.equals(ETCD)) {
-            EtcdRelease.ofImage(edit.after().image()).ifPresent(release -> {
-                var renamed = FlagChanges.translating(edit.before().flags(), release);
+            EtcdServerVersion.fromImage(edit.after().image()).ifPresent(release -> {
+                var renamed = FlagChanges.forVersion(edit.before().flags(), release);
                 renamed.removed().forEach(flags::remove);
                 flags.putAll(renamed.set());
             });
@@ -174,17 +181,20 @@ final class ManifestChanges {
                         facts.hosts().containsKey(host) || facts.unreachable().contains(host));
     }
 
-    /** With one host there is nothing to compare. A value that names this host would be wrong on a host that joins later. */
-    private static boolean namesOnlyHost(Setting setting, List<Edit> edits) {
+    /**
+     * Returns whether a flag refers to the only host of the cluster. Such a value would be wrong on a host that joins
+     * later, and a single host leaves nothing to compare with.
+     */
+    private static boolean refersToOnlyHost(Setting setting, List<Edit> edits) {
         if (edits.size() > 1 || !(setting instanceof Setting.Flag(var _, var name, var value)) || value.isEmpty()) {
             return false;
         }
         var host = edits.getFirst().host();
-        var own = Stream.concat(
+        var hostNames = Stream.concat(
                         Stream.of(host.identity().hostname()),
                         ApiServerFacts.of(host).stream().flatMap(api -> api.addresses().stream()))
                 .toList();
         return name.equals("advertise-address")
-                || SiteObjects.anyOf(own).matcher(value.get()).find();
+                || SiteObjects.hostPattern(hostNames).matcher(value.get()).find();
     }
 }

@@ -3,7 +3,10 @@ package dev.runbook.kubeadm;
 import java.util.List;
 import java.util.Optional;
 
-/** A change on the hosts that kubeadm undoes at its next upgrade or join, unless its ClusterConfiguration has the change too. */
+/**
+ * A change on the hosts that the next kubeadm upgrade or join will undo unless it is also recorded in the
+ * ClusterConfiguration.
+ */
 sealed interface Setting {
     /** Returns the name of the setting for messages. Flag values are omitted, because they may be secret. */
     String describe();
@@ -11,7 +14,7 @@ sealed interface Setting {
     /**
      * A flag of a control plane component.
      *
-     * @param value empty if the flag was removed
+     * @param value the new value, or empty if the flag was removed
      */
     record Flag(String component, String name, Optional<String> value) implements Setting {
         @Override

@@ -4,13 +4,13 @@ import dev.runbook.step.Effect;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Finds undeclared outages that the runbook and the inventory show without any facts. */
+/** Finds undeclared outages that can be detected from the runbook and the inventory alone, without gathering facts. */
 final class AvailabilityRules {
     private final LintScope scope;
-    private final Consumer<Finding> findings;
+    private final Consumer<LintFinding> findings;
     private final EffectState state = new EffectState();
 
-    AvailabilityRules(LintScope scope, Consumer<Finding> findings) {
+    AvailabilityRules(LintScope scope, Consumer<LintFinding> findings) {
         this.scope = scope;
         this.findings = findings;
     }
@@ -19,7 +19,7 @@ final class AvailabilityRules {
         for (var step : scope.steps()) {
             boolean hadApi = hasApi();
             boolean hadQuorum = hasQuorum();
-            boolean declaresOutage = step.written().call().type().declaresOutage();
+            boolean declaresOutage = step.definition().call().type().declaresOutage();
             if (!declaresOutage && !hasKnownHosts(step)) {
                 continue;
             }
@@ -35,36 +35,40 @@ final class AvailabilityRules {
         }
     }
 
-    /** Steps that only start services always count. Where the hosts of a stop are uncertain, the plan decides. */
+    /**
+     * Returns whether the step's hosts are known statically. Steps that stop no service always qualify. If the hosts of
+     * a stop are uncertain, the check is left to the planner.
+     */
     private boolean hasKnownHosts(StepEffect step) {
         var sets = step.effects().sets();
         if (!sets.contains(Effect.MEMBER_STOPPED) && !sets.contains(Effect.API_STOPPED)) {
             return true;
         }
-        var written = step.written();
+        var definition = step.definition();
         if (scope.knowsHosts()) {
-            return written.when().stream()
+            return definition.when().stream()
                     .flatMap(condition -> condition.references().stream())
                     .noneMatch(name -> name.startsWith("steps.") || name.startsWith("run."));
         }
-        return written.when().isEmpty()
-                && !written.runOnce()
-                && Set.of("all", LintScope.ETCD, LintScope.CONTROL_PLANE).containsAll(HostRules.parts(step));
+        return definition.when().isEmpty()
+                && !definition.runOnce()
+                && Set.of("all", LintScope.ETCD, LintScope.CONTROL_PLANE).containsAll(HostRules.splitHostPattern(step));
     }
 
     private boolean hasQuorum() {
-        var members = scope.expected(Effect.MEMBER_STOPPED);
-        return 2 * state.without(Effect.MEMBER_STOPPED, members).size() > members.size();
+        var members = scope.expectedHosts(Effect.MEMBER_STOPPED);
+        return 2 * state.hostsWithout(Effect.MEMBER_STOPPED, members).size() > members.size();
     }
 
-    /** An inventory without API servers has no API outage. */
+    /** Returns whether an API server is still running. An inventory without API servers cannot have an API outage. */
     private boolean hasApi() {
-        var servers = scope.expected(Effect.API_STOPPED);
-        return servers.isEmpty() || !state.without(Effect.API_STOPPED, servers).isEmpty();
+        var servers = scope.expectedHosts(Effect.API_STOPPED);
+        return servers.isEmpty()
+                || !state.hostsWithout(Effect.API_STOPPED, servers).isEmpty();
     }
 
     private void report(StepEffect step, String effect, String stopStep) {
-        findings.accept(Finding.of(
+        findings.accept(LintFinding.of(
                 Rule.UNDECLARED_OUTAGE,
                 step,
                 step.position(),

@@ -11,92 +11,92 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which effects are set on which hosts at one point of a runbook, and by which steps. */
+/** Tracks which effects are set on which hosts at a point in a runbook, and which steps set them. */
 final class EffectState {
     private final Map<Effect, Map<String, StepEffect>> set = new EnumMap<>(Effect.class);
     private final Map<Effect, Map<String, StepEffect>> cleared = new EnumMap<>(Effect.class);
-    /** Effects that were missing, and whose finding was reported. */
+    /** Effects that are assumed to be set because their absence has already been reported. */
     private final Map<Effect, Set<String>> assumed = new EnumMap<>(Effect.class);
 
     boolean isSetAnywhere(Effect effect) {
-        return !hosts(set, effect).isEmpty() || !assumed(effect).isEmpty();
+        return !stepsByHost(set, effect).isEmpty() || !assumedHosts(effect).isEmpty();
     }
 
-    /** The hosts among these on which the effect is not set. */
-    Set<String> without(Effect effect, Collection<String> hosts) {
+    /** Returns the given hosts on which the effect is not set. */
+    Set<String> hostsWithout(Effect effect, Collection<String> hosts) {
         Set<String> without = new LinkedHashSet<>(hosts);
-        without.removeAll(hosts(set, effect).keySet());
-        without.removeAll(assumed(effect));
+        without.removeAll(stepsByHost(set, effect).keySet());
+        without.removeAll(assumedHosts(effect));
         return without;
     }
 
-    /** The hosts among these on which a step set the effect. */
-    Set<String> with(Effect effect, Collection<String> hosts) {
+    /** Returns the given hosts on which a step has set the effect. */
+    Set<String> hostsWith(Effect effect, Collection<String> hosts) {
         Set<String> with = new LinkedHashSet<>(hosts);
-        with.retainAll(hosts(set, effect).keySet());
+        with.retainAll(stepsByHost(set, effect).keySet());
         return with;
     }
 
-    /** The last step that set the effect on any of these hosts. */
-    Optional<StepEffect> setter(Effect effect, Collection<String> hosts) {
-        return last(set, effect, hosts);
+    /** Returns the last step that set the effect on any of the given hosts. */
+    Optional<StepEffect> findLastStepSetting(Effect effect, Collection<String> hosts) {
+        return findLastStep(set, effect, hosts);
     }
 
-    /** The last step that set the effect on any host, also on one that the effect does not concern. */
-    Optional<StepEffect> setter(Effect effect) {
-        return last(set, effect, hosts(set, effect).keySet());
+    /** Returns the last step that set the effect on any host, including hosts to which the effect does not apply. */
+    Optional<StepEffect> findLastStepSetting(Effect effect) {
+        return findLastStep(set, effect, stepsByHost(set, effect).keySet());
     }
 
-    /** The last step that cleared the effect on any of these hosts. */
-    Optional<StepEffect> clearer(Effect effect, Collection<String> hosts) {
-        return last(cleared, effect, hosts);
+    /** Returns the last step that cleared the effect on any of the given hosts. */
+    Optional<StepEffect> findLastStepClearing(Effect effect, Collection<String> hosts) {
+        return findLastStep(cleared, effect, hosts);
     }
 
     /** Clears and sets the step's effects on its hosts. */
     void apply(StepEffect step) {
-        step.effects().clears().forEach(effect -> clear(effect, LintScope.covered(step, effect), step));
-        step.effects().sets().forEach(effect -> set(effect, LintScope.covered(step, effect), step));
+        step.effects().clears().forEach(effect -> clear(effect, LintScope.coveredHosts(step, effect), step));
+        step.effects().sets().forEach(effect -> set(effect, LintScope.coveredHosts(step, effect), step));
     }
 
-    private void set(Effect effect, Collection<String> hosts, StepEffect by) {
+    private void set(Effect effect, Collection<String> hosts, StepEffect step) {
         hosts.forEach(host -> {
-            hosts(set, effect).put(host, by);
-            hosts(cleared, effect).remove(host);
+            stepsByHost(set, effect).put(host, step);
+            stepsByHost(cleared, effect).remove(host);
         });
     }
 
-    private void clear(Effect effect, Collection<String> hosts, StepEffect by) {
+    private void clear(Effect effect, Collection<String> hosts, StepEffect step) {
         hosts.forEach(host -> {
-            assumed(effect).remove(host);
-            if (hosts(set, effect).remove(host) != null) {
-                hosts(cleared, effect).put(host, by);
+            assumedHosts(effect).remove(host);
+            if (stepsByHost(set, effect).remove(host) != null) {
+                stepsByHost(cleared, effect).put(host, step);
             }
         });
     }
 
-    /** Counts the effect as set from here on, so that one fault is reported once. */
-    void assume(Effect effect, Collection<String> hosts) {
-        assumed(effect).addAll(hosts);
+    /** Treats the effect as set from now on, so that each mistake is reported only once. */
+    void assumeSet(Effect effect, Collection<String> hosts) {
+        assumedHosts(effect).addAll(hosts);
     }
 
-    private Set<String> assumed(Effect effect) {
+    private Set<String> assumedHosts(Effect effect) {
         return assumed.computeIfAbsent(effect, ignored -> new LinkedHashSet<>());
     }
 
-    private static Map<String, StepEffect> hosts(Map<Effect, Map<String, StepEffect>> byHost, Effect effect) {
+    private static Map<String, StepEffect> stepsByHost(Map<Effect, Map<String, StepEffect>> byHost, Effect effect) {
         return byHost.computeIfAbsent(effect, ignored -> new LinkedHashMap<>());
     }
 
-    private static Optional<StepEffect> last(
+    private static Optional<StepEffect> findLastStep(
             Map<Effect, Map<String, StepEffect>> byHost, Effect effect, Collection<String> hosts) {
         List<StepEffect> steps = new ArrayList<>();
-        hosts(byHost, effect).forEach((host, step) -> {
+        stepsByHost(byHost, effect).forEach((host, step) -> {
             if (hosts.contains(host)) {
                 steps.add(step);
             }
         });
         return steps.stream()
-                .max((one, other) ->
-                        Integer.compare(one.written().index(), other.written().index()));
+                .max((one, other) -> Integer.compare(
+                        one.definition().index(), other.definition().index()));
     }
 }

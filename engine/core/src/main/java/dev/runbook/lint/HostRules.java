@@ -2,39 +2,39 @@ package dev.runbook.lint;
 
 import dev.runbook.model.Severity;
 import dev.runbook.step.Effect;
-import dev.runbook.step.Effect.Whose;
+import dev.runbook.step.Effect.HostScope;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Rules on the hosts of all steps together; {@link OrderRules} checks the hosts of each step. */
+/** Lint rules that compare the hosts of all steps. {@link OrderRules} checks the hosts of individual steps. */
 final class HostRules {
     private final LintScope scope;
-    private final Consumer<Finding> findings;
+    private final Consumer<LintFinding> findings;
 
-    HostRules(LintScope scope, Consumer<Finding> findings) {
+    HostRules(LintScope scope, Consumer<LintFinding> findings) {
         this.scope = scope;
         this.findings = findings;
     }
 
     void check() {
         if (scope.knowsHosts()) {
-            evenMembers();
+            checkEvenMemberCount();
         } else {
-            differing(Whose.MEMBERS);
-            differing(Whose.API_SERVERS);
+            checkHostPatternsMatch(HostScope.MEMBERS);
+            checkHostPatternsMatch(HostScope.API_SERVERS);
         }
     }
 
-    private void evenMembers() {
-        var members = scope.expected(Effect.NEW_DATA);
+    private void checkEvenMemberCount() {
+        var members = scope.expectedHosts(Effect.NEW_DATA);
         if (members.size() % 2 == 0) {
             scope.steps().stream()
                     .filter(step -> step.effects().sets().contains(Effect.NEW_DATA))
                     .findFirst()
-                    .ifPresent(step -> findings.accept(Finding.of(
+                    .ifPresent(step -> findings.accept(LintFinding.of(
                             Rule.EVEN_MEMBERS,
                             step,
                             step.hostsPosition(),
@@ -43,24 +43,29 @@ final class HostRules {
         }
     }
 
-    /** Two patterns may select the same hosts, which only an inventory shows: without one this is a warning. */
-    private void differing(Whose whose) {
-        var steps = scope.steps().stream().filter(step -> step.changes(whose)).toList();
+    /**
+     * Warns about steps that use different host patterns. This is only a warning, because without an inventory it is
+     * unknown whether two patterns select the same hosts.
+     */
+    private void checkHostPatternsMatch(HostScope scopeOfEffect) {
+        var steps = scope.steps().stream()
+                .filter(step -> step.changes(scopeOfEffect))
+                .toList();
         steps.stream()
-                .filter(step -> !parts(step).equals(parts(steps.getFirst())))
-                .forEach(step -> findings.accept(new Finding(
+                .filter(step -> !splitHostPattern(step).equals(splitHostPattern(steps.getFirst())))
+                .forEach(step -> findings.accept(new LintFinding(
                         Rule.HOSTS_DIFFER,
                         Severity.WARNING,
                         Optional.of(step),
                         step.hostsPosition(),
-                        step.type() + " runs on \"" + step.written().hosts() + "\", and "
+                        step.type() + " runs on \"" + step.definition().hosts() + "\", and "
                                 + steps.getFirst().reference() + " on \""
-                                + steps.getFirst().written().hosts() + "\"",
+                                + steps.getFirst().definition().hosts() + "\"",
                         "give an inventory with -i, which shows whether these are the same hosts")));
     }
 
-    static List<String> parts(StepEffect step) {
-        return Stream.of(step.written().hosts().text().split("[,:\\s]+"))
+    static List<String> splitHostPattern(StepEffect step) {
+        return Stream.of(step.definition().hosts().text().split("[,:\\s]+"))
                 .filter(part -> !part.isEmpty())
                 .sorted()
                 .collect(Collectors.toList());

@@ -1,7 +1,7 @@
 package dev.runbook.lint;
 
-import dev.runbook.load.Allowance;
-import dev.runbook.load.Loaded;
+import dev.runbook.load.LoadResult;
+import dev.runbook.load.RuleSuppression;
 import dev.runbook.model.Problem;
 import dev.runbook.step.StepCatalog;
 import java.util.ArrayList;
@@ -18,10 +18,10 @@ public final class Linter {
     }
 
     /**
-     * Findings and suppressed findings.
+     * The result of linting a runbook.
      *
-     * @param problems in the order of the text; the code of each is its rule's
-     * @param suppressed findings that authors allow
+     * @param problems the findings in source order, each with the code of its rule
+     * @param suppressed the findings that the runbook allows
      */
     public record Result(List<Problem> problems, List<Suppressed> suppressed) {
         public Result {
@@ -34,38 +34,38 @@ public final class Linter {
         }
     }
 
-    /** A finding that an author allows, with the reason. */
-    public record Suppressed(Problem problem, Allowance allowance) {}
+    /** A finding that the runbook allows, with the stated reason. */
+    public record Suppressed(Problem problem, RuleSuppression allowance) {}
 
-    public Result lint(Loaded.Ok loaded) {
+    public Result lint(LoadResult.Ok loaded) {
         var scope = LintScope.of(loaded);
-        List<Finding> found = new ArrayList<>();
-        new OrderRules(scope, new Remedies(catalog), found::add).check();
-        new CheckRules(scope, found::add).check();
+        List<LintFinding> found = new ArrayList<>();
+        new OrderRules(scope, new LintHints(catalog), found::add).check();
+        new VerificationRules(scope, found::add).check();
         new AvailabilityRules(scope, found::add).check();
         new HostRules(scope, found::add).check();
-        new IdleRules(scope, loaded, found::add).check();
+        new NoHostsRule(scope, loaded, found::add).check();
         new ClaimRules(scope, loaded.inventory(), found::add).check();
-        var allowances = new Allowances(loaded, scope);
-        List<Finding> left = new ArrayList<>();
+        var allowances = new FindingSuppressor(loaded, scope);
+        List<LintFinding> remaining = new ArrayList<>();
         List<Suppressed> suppressed = new ArrayList<>();
-        // Steps without hosts of their own share the runbook's line, where one finding is enough.
+        // Steps that inherit the runbook's hosts share one source position, so report each rule only once per position.
         Set<List<Object>> reported = new HashSet<>();
         for (var finding : found) {
             if (reported.add(List.of(finding.rule(), finding.position()))) {
                 allowances
                         .find(finding)
                         .ifPresentOrElse(
-                                allowance -> suppressed.add(new Suppressed(finding.problem(), allowance)),
-                                () -> left.add(finding));
+                                allowance -> suppressed.add(new Suppressed(finding.toProblem(), allowance)),
+                                () -> remaining.add(finding));
             }
         }
-        allowances.check(left::add);
-        left.sort(Linter::comparePlaces);
-        return new Result(left.stream().map(Finding::problem).toList(), suppressed);
+        allowances.check(remaining::add);
+        remaining.sort(Linter::compareByPosition);
+        return new Result(remaining.stream().map(LintFinding::toProblem).toList(), suppressed);
     }
 
-    private static int comparePlaces(Finding finding, Finding other) {
+    private static int compareByPosition(LintFinding finding, LintFinding other) {
         int byPosition = finding.position().compareTo(other.position());
         return byPosition != 0 ? byPosition : finding.rule().compareTo(other.rule());
     }

@@ -9,44 +9,44 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * A step that may run, with its effects.
+ * A step that may run, together with its effects.
  *
- * @param written the step as the runbook has it
- * @param hosts on which it may run; placeholders where no inventory names any
+ * @param definition the step as defined in the runbook
+ * @param hosts the hosts on which the step may run, or placeholders if there is no inventory
  */
-record StepEffect(Step written, Effects effects, Set<String> hosts) {
+record StepEffect(Step definition, Effects effects, Set<String> hosts) {
     StepEffect {
         hosts = Collections.unmodifiableSet(new LinkedHashSet<>(hosts));
     }
 
-    /** The name of its type, for messages. */
+    /** Returns the name of the step type, for use in messages. */
     String type() {
-        return written.call().type().name();
+        return definition.call().type().name();
     }
 
-    /** Of the step type's key. */
+    /** Returns the source position of the step type's key. */
     Position position() {
-        return written.call().position();
+        return definition.call().position();
     }
 
-    /** Position of its {@code hosts}: at the step, or at the runbook. */
+    /** Returns the source position of the {@code hosts} key, in either the step or the runbook. */
     Position hostsPosition() {
-        return written.hosts().position().orElse(position());
+        return definition.hosts().position().orElse(position());
     }
 
     int line() {
         return position().line();
     }
 
-    /** A reference to the step for a message on another line. */
+    /** Returns the step's name and line number, for use in a message about another line. */
     String reference() {
-        return "the step \"" + written.name() + "\" in line " + line();
+        return "the step \"" + definition.name() + "\" in line " + line();
     }
 
-    /** Whether it changes hosts of this kind. */
-    boolean changes(Effect.Whose whose) {
+    /** Returns whether the step changes hosts of the given kind. */
+    boolean changes(Effect.HostScope whose) {
         return effects.nature() != Effects.Nature.OBSERVES
                 && effects.nature() != Effects.Nature.CHECKS
-                && effects.touched().stream().anyMatch(effect -> effect.whose() == whose);
+                && effects.changedEffects().stream().anyMatch(effect -> effect.scope() == whose);
     }
 }

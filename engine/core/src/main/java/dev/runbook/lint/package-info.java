@@ -1,8 +1,9 @@
 /**
- * Checks the meaning of a loaded runbook: whether its steps are in an order that can work, on the hosts that they must
- * cover. Step types declare what they need, set and clear ({@code step.Effects}); no rule knows a step type by name.
+ * Checks the semantics of a loaded runbook, such as whether the steps are in a valid order and cover the required
+ * hosts. Step types declare their preconditions and effects in {@code step.Effects}, so no rule refers to a step type
+ * by name.
  *
- * <p>Knows {@code load}, {@code step} and {@code model}; touches nothing.
+ * <p>May depend on {@code load}, {@code step} and {@code model}. Has no side effects.
  */
 @NullMarked
 package dev.runbook.lint;

@@ -1,28 +1,28 @@
 package dev.runbook.load;
 
-import dev.runbook.load.expression.Bound;
-import dev.runbook.load.expression.Evaluated;
+import dev.runbook.load.expression.BindResult;
+import dev.runbook.load.expression.EvaluationResult;
 import dev.runbook.load.expression.Expression;
-import dev.runbook.load.expression.Scope;
+import dev.runbook.load.expression.ExpressionScope;
 import dev.runbook.model.Problem;
 import java.util.List;
 import java.util.Set;
 
-/** Condition under which a step runs on a host. */
+/** The condition under which a step runs on a host. */
 public sealed interface Condition {
-    Bound<Boolean> holds(Scope scope);
+    BindResult<Boolean> evaluate(ExpressionScope scope);
 
-    /** The qualified names that it uses. */
+    /** Returns the qualified names that the condition refers to. */
     Set<String> references();
 
-    /** The text as written, for the plan. */
+    /** Returns the source text of the condition, for display in the plan. */
     String text();
 
-    /** Written as {@code true} or {@code false}. */
+    /** A condition that is the literal {@code true} or {@code false}. */
     record Fixed(boolean value) implements Condition {
         @Override
-        public Bound<Boolean> holds(Scope scope) {
-            return new Bound.Ok<>(value);
+        public BindResult<Boolean> evaluate(ExpressionScope scope) {
+            return new BindResult.Ok<>(value);
         }
 
         @Override
@@ -36,15 +36,16 @@ public sealed interface Condition {
         }
     }
 
-    /** An expression that gives a boolean. */
+    /** A condition that is computed by a boolean expression. */
     record Computed(Expression expression, String text) implements Condition {
         @Override
-        public Bound<Boolean> holds(Scope scope) {
+        public BindResult<Boolean> evaluate(ExpressionScope scope) {
             return switch (expression.evaluate(scope)) {
-                case Evaluated.Value(Boolean value) -> new Bound.Ok<>(value);
-                case Evaluated.Value(var value) -> notBoolean(scope, "a value that is neither true nor false");
-                case Evaluated.Missing() -> notBoolean(scope, "nothing");
-                case Evaluated.Failed(var problem) -> new Bound.Failed<>(List.of(problem));
+                case EvaluationResult.Value(Boolean value) -> new BindResult.Ok<>(value);
+                case EvaluationResult.Value(var value) ->
+                    notBooleanError(scope, "a value that is neither true nor false");
+                case EvaluationResult.Missing() -> notBooleanError(scope, "nothing");
+                case EvaluationResult.Failed(var problem) -> new BindResult.Failed<>(List.of(problem));
             };
         }
 
@@ -53,11 +54,11 @@ public sealed interface Condition {
             return expression.references();
         }
 
-        private Bound<Boolean> notBoolean(Scope scope, String what) {
-            return new Bound.Failed<>(List.of(Problem.at(
+        private BindResult<Boolean> notBooleanError(ExpressionScope scope, String actual) {
+            return new BindResult.Failed<>(List.of(Problem.at(
                     expression.position(),
                     "wrong-type",
-                    "on host " + scope.host().name() + " the condition gives " + what,
+                    "on host " + scope.host().name() + " the condition gives " + actual,
                     "compare it, as in x == \"yes\"")));
         }
     }

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** Names that expressions may use: identifiers of CEL. */
+/** Validates names that are used in expressions, which must be CEL identifiers. */
 final class ExpressionNames {
     static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     static final Set<String> RESERVED = Set.of(

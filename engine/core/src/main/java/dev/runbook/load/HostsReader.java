@@ -14,21 +14,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads {@code hosts}: a pattern, or a list of patterns, as in Ansible, in which inputs may be used. */
+/** Parses the {@code hosts} key, which holds an Ansible-style pattern or a list of patterns and may refer to inputs. */
 final class HostsReader {
-    private final InputTexts texts;
+    private final InputExpressionResolver texts;
     private final HostPatternParser parser;
     private final Consumer<Problem> problems;
 
-    HostsReader(InputTexts texts, Consumer<Problem> problems) {
+    HostsReader(InputExpressionResolver texts, Consumer<Problem> problems) {
         this.texts = texts;
         this.parser = new HostPatternParser(problems);
         this.problems = problems;
     }
 
-    /** Empty when the key is missing, or when a problem was reported. */
+    /** Returns the host pattern, or empty if the key is missing or a problem was reported. */
     Optional<HostPattern> read(MappingReader keys) {
-        if (keys.isUnknown("hosts")) {
+        if (keys.dependsOnMissingInput("hosts")) {
             return Optional.of(HostPattern.all());
         }
         return keys.find("hosts").flatMap(this::read);
@@ -36,7 +36,7 @@ final class HostsReader {
 
     private Optional<HostPattern> read(YamlValue value) {
         return switch (value) {
-            case Scalar scalar -> isPattern(scalar) ? parser.parse(scalar) : refused(scalar);
+            case Scalar scalar -> isPattern(scalar) ? parser.parse(scalar) : reject(scalar);
             case Sequence sequence
             when sequence.items().isEmpty() -> {
                 problems.accept(Problem.at(
@@ -48,37 +48,37 @@ final class HostsReader {
             }
             case Sequence sequence -> {
                 List<HostPattern> patterns = new ArrayList<>();
-                sequence.items().forEach(item -> item(item).ifPresent(patterns::add));
+                sequence.items().forEach(item -> readItem(item).ifPresent(patterns::add));
                 yield patterns.size() < sequence.items().size()
                         ? Optional.empty()
                         : Optional.of(HostPattern.anyOf(patterns));
             }
-            case Mapping mapping -> refused(mapping);
+            case Mapping mapping -> reject(mapping);
         };
     }
 
-    private Optional<HostPattern> item(YamlValue item) {
+    private Optional<HostPattern> readItem(YamlValue item) {
         if (!(item instanceof Scalar scalar) || !isPattern(scalar)) {
-            return refused(item);
+            return reject(item);
         }
         if (!TemplateReader.hasExpression(scalar)) {
             return parser.parse(scalar);
         }
         return switch (texts.resolve("hosts", scalar)) {
-            case InputTexts.Resolved.Value(var text) -> parser.parse(text);
-            case InputTexts.Resolved.Unknown() -> Optional.of(HostPattern.all());
-            case InputTexts.Resolved.Wrong() -> Optional.empty();
+            case InputExpressionResolver.Resolved.Value(var text) -> parser.parse(text);
+            case InputExpressionResolver.Resolved.Unknown() -> Optional.of(HostPattern.all());
+            case InputExpressionResolver.Resolved.Invalid() -> Optional.empty();
         };
     }
 
-    /** A number may be a host's name; a boolean or null is a mistake. */
+    /** Returns whether the scalar can be a pattern. A number may be a host name, but a boolean or null is a mistake. */
     private static boolean isPattern(Scalar scalar) {
         return !scalar.isNull() && scalar.kind() != Kind.BOOL;
     }
 
-    private Optional<HostPattern> refused(YamlValue value) {
+    private Optional<HostPattern> reject(YamlValue value) {
         problems.accept(Problem.at(
-                value.position(), "wrong-type", "hosts: expected a host pattern, not " + value.described(), ""));
+                value.position(), "wrong-type", "hosts: expected a host pattern, not " + value.describe(), ""));
         return Optional.empty();
     }
 }

@@ -9,32 +9,32 @@ import java.util.Optional;
 /**
  * An input that a runbook declares.
  *
- * @param fallback its value when none is given
- * @param from another runbook, which writes the file that this input names, when none is given; beside this one
- * @param choices the only values it may have, as text; empty means any
+ * @param defaultValue the default value
+ * @param from the name of another runbook in the same directory that produces the input's file if no value is provided
+ * @param choices the permitted values as text, or an empty list to permit any value
  */
 public record InputDeclaration(
         String name,
         ValueType type,
         boolean required,
-        Optional<Object> fallback,
+        Optional<Object> defaultValue,
         Optional<String> from,
         String description,
         List<String> choices,
         Position position) {
     public InputDeclaration {
         choices = List.copyOf(choices);
-        if (required && fallback.isPresent()) {
+        if (required && defaultValue.isPresent()) {
             throw new IllegalArgumentException("an input with a default is not required");
         }
     }
 
-    /** Example of the option that gives it. */
+    /** Returns an example of the command-line option that sets this input. */
     public String example() {
         return "-e " + name + "=" + type.name().replace("STRING_LIST", "A,B");
     }
 
     ExpressionType expressionType() {
-        return new ExpressionType.Known(type, !required && fallback.isEmpty());
+        return new ExpressionType.Known(type, !required && defaultValue.isEmpty());
     }
 }

@@ -1,9 +1,9 @@
 package dev.runbook.load;
 
-import dev.runbook.load.GivenValues.Given;
+import dev.runbook.load.CommandLineValues.ProvidedValue;
 import dev.runbook.load.bind.Binder;
 import dev.runbook.load.expression.PlainText;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.DidYouMean;
 import dev.runbook.model.Problem;
 import dev.runbook.step.ValueType;
@@ -17,36 +17,43 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Assigns the given values to the declared inputs. */
+/** Assigns the provided values to the declared inputs. */
 final class InputValues {
-    /** The code of the one problem that the runbook's text does not cause: a value that the command line must give. */
-    static final String MISSING = "missing-input";
+    /**
+     * The problem code for a required input that the command line does not provide. This is the only problem not caused
+     * by the runbook's text.
+     */
+    static final String MISSING_INPUT_CODE = "missing-input";
 
-    private final Surroundings surroundings;
+    private final InvocationEnvironment surroundings;
     private final Consumer<Problem> problems;
 
-    InputValues(Surroundings surroundings, Consumer<Problem> problems) {
+    InputValues(InvocationEnvironment surroundings, Consumer<Problem> problems) {
         this.surroundings = surroundings;
         this.problems = problems;
     }
 
-    /** @param declaredNames also those whose declaration is itself a problem */
+    /**
+     * Returns the value of each input, applying defaults and reporting problems.
+     *
+     * @param declaredNames the names of all declared inputs, including those with an invalid declaration
+     */
     Map<String, Object> resolve(
-            List<InputDeclaration> declarations, List<String> declaredNames, Map<String, Given> given) {
-        for (var entry : given.entrySet()) {
+            List<InputDeclaration> declarations, List<String> declaredNames, Map<String, ProvidedValue> provided) {
+        for (var entry : provided.entrySet()) {
             if (!declaredNames.contains(entry.getKey())) {
-                unknown(entry.getKey(), entry.getValue(), declaredNames);
+                reportUnknownInput(entry.getKey(), entry.getValue(), declaredNames);
             }
         }
         Map<String, Object> values = new LinkedHashMap<>();
         for (var declaration : declarations) {
-            var text = given.get(declaration.name());
-            var value = text == null ? declaration.fallback() : value(declaration, text);
+            var text = provided.get(declaration.name());
+            var value = text == null ? declaration.defaultValue() : bindValue(declaration, text);
             value.ifPresent(found -> values.put(declaration.name(), found));
             if (text == null && declaration.required()) {
                 problems.accept(Problem.at(
                         declaration.position(),
-                        MISSING,
+                        MISSING_INPUT_CODE,
                         "the input " + declaration.name() + " has no value",
                         "give it with " + declaration.example()));
             }
@@ -54,63 +61,67 @@ final class InputValues {
         return values;
     }
 
-    private void unknown(String name, Given given, List<String> declared) {
+    private void reportUnknownInput(String name, ProvidedValue provided, List<String> declared) {
         var summary = "the runbook has no input \"" + name + "\"";
         var hint = declared.isEmpty() ? "it takes no inputs" : DidYouMean.hint(name, declared);
         problems.accept(
-                switch (given) {
-                    case Given.Raw raw -> Problem.ofCall("unknown-input", summary, hint);
-                    case Given.Typed(var key, var value) -> Problem.at(key.position(), "unknown-input", summary, hint);
+                switch (provided) {
+                    case ProvidedValue.Raw raw -> Problem.onCommandLine("unknown-input", summary, hint);
+                    case ProvidedValue.Typed(var key, var value) ->
+                        Problem.at(key.position(), "unknown-input", summary, hint);
                 });
     }
 
-    private Optional<Object> value(InputDeclaration declaration, Given given) {
-        var value = switch (given) {
-            case Given.Raw(var text, var origin) ->
-                new Binder(surroundings, problem -> problems.accept(inCall(problem, declaration, origin)))
-                        .value(typed(text, origin, declaration.type()), declaration.type());
-            case Given.Typed(var key, var typed) -> new Binder(surroundings, problems).value(typed, declaration.type());
+    private Optional<Object> bindValue(InputDeclaration declaration, ProvidedValue provided) {
+        var value = switch (provided) {
+            case ProvidedValue.Raw(var text, var origin) ->
+                new Binder(surroundings, problem -> problems.accept(toCommandLineProblem(problem, declaration, origin)))
+                        .bindValue(toYamlValue(text, origin, declaration.type()), declaration.type());
+            case ProvidedValue.Typed(var key, var typed) ->
+                new Binder(surroundings, problems).bindValue(typed, declaration.type());
         };
         value.flatMap(PlainText::of)
                 .filter(text -> !declaration.choices().isEmpty()
                         && !declaration.choices().contains(text))
-                .ifPresent(text -> problems.accept(Problem.ofCall(
+                .ifPresent(text -> problems.accept(Problem.onCommandLine(
                         "wrong-value",
                         "the input " + declaration.name() + " is one of " + String.join(", ", declaration.choices())
                                 + ", not \"" + text + "\"",
-                        DidYouMean.nearest(text, declaration.choices())
+                        DidYouMean.findNearest(text, declaration.choices())
                                 .map(choice -> "did you mean " + choice + "?")
                                 .orElse(""))));
         return value;
     }
 
-    /** Values on a command line are text, to be read as the input's type. */
-    private static YamlValue typed(String text, String origin, ValueType type) {
+    /** Converts a command-line string to a YAML value of the input's type. */
+    private static YamlValue toYamlValue(String text, String origin, ValueType type) {
         return switch (type) {
-            case STRING, PATH, DURATION, SECRET -> YamlDocument.text(origin, text);
-            case INT, BOOL -> YamlDocument.plain(origin, text, Dialect.INVENTORY);
-            case STRING_LIST -> list(text, origin);
+            case STRING, PATH, DURATION, SECRET -> YamlDocument.stringScalar(origin, text);
+            case INT, BOOL -> YamlDocument.plainScalar(origin, text, Dialect.INVENTORY);
+            case STRING_LIST -> parseList(text, origin);
         };
     }
 
-    /** {@code A,B}, or as a runbook has it: {@code ["A", "B"]}. */
-    private static YamlValue list(String text, String origin) {
+    /** Parses a list written as {@code A,B} or in the runbook syntax {@code ["A", "B"]}. */
+    private static YamlValue parseList(String text, String origin) {
         if (text.strip().startsWith("[")) {
             var document = YamlDocument.parse(origin, text, Dialect.RUNBOOK);
-            // A text that is no list stays one text, and is refused as such.
-            return document.root().filter(_ -> document.problems().isEmpty()).orElse(YamlDocument.text(origin, text));
+            // Text that is not a valid list remains a string and is rejected later.
+            return document.root()
+                    .filter(_ -> document.problems().isEmpty())
+                    .orElse(YamlDocument.stringScalar(origin, text));
         }
         return new YamlValue.Sequence(
-                YamlDocument.text(origin, text).position(),
+                YamlDocument.stringScalar(origin, text).position(),
                 Stream.of(text.split(","))
                         .map(String::strip)
                         .filter(item -> !item.isEmpty())
-                        .map(item -> (YamlValue) YamlDocument.text(origin, item))
+                        .map(item -> (YamlValue) YamlDocument.stringScalar(origin, item))
                         .toList());
     }
 
-    private static Problem inCall(Problem problem, InputDeclaration declaration, String origin) {
-        return Problem.ofCall(
+    private static Problem toCommandLineProblem(Problem problem, InputDeclaration declaration, String origin) {
+        return Problem.onCommandLine(
                 problem.code(), origin + " " + declaration.name() + ": " + problem.summary(), problem.next());
     }
 }

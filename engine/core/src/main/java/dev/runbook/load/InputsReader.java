@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Reads the declarations below {@code inputs}. */
+/** Parses the declarations under {@code inputs}. */
 final class InputsReader {
     static final Map<String, ValueType> TYPES = Map.of(
             "string", ValueType.STRING,
@@ -42,17 +42,17 @@ final class InputsReader {
             case Mapping mapping ->
                 mapping.entries().forEach(entry -> read(entry).ifPresent(declarations::add));
             case Scalar scalar when scalar.isNull() -> {}
-            case Scalar scalar -> refuse(scalar);
-            case Sequence sequence -> refuse(sequence);
+            case Scalar scalar -> rejectNonMapping(scalar);
+            case Sequence sequence -> rejectNonMapping(sequence);
         }
         return declarations;
     }
 
-    private void refuse(YamlValue inputs) {
+    private void rejectNonMapping(YamlValue inputs) {
         problems.accept(Problem.at(
                 inputs.position(),
                 "wrong-type",
-                "inputs: expected a mapping of names, not " + inputs.described(),
+                "inputs: expected a mapping of names, not " + inputs.describe(),
                 "write snapshot: {type: path}"));
     }
 
@@ -61,9 +61,9 @@ final class InputsReader {
             return Optional.empty();
         }
         return switch (entry.value()) {
-            case Mapping mapping -> full(entry, mapping);
+            case Mapping mapping -> readFullDeclaration(entry, mapping);
             case Scalar scalar ->
-                type(scalar)
+                parseType(scalar)
                         .map(type -> new InputDeclaration(
                                 entry.name(),
                                 type,
@@ -84,23 +84,24 @@ final class InputsReader {
         };
     }
 
-    private Optional<InputDeclaration> full(Entry entry, Mapping mapping) {
-        var keys = MappingReader.plain(mapping, "an input", problems);
-        keys.refuseUnknown(KEYS);
-        var type = keys.text("type").map(this::type).orElse(Optional.of(ValueType.STRING));
-        var isRequired = keys.flag("required");
-        var given = keys.find("default");
-        // An empty path stands for no file, and an optional parameter takes it for that.
+    private Optional<InputDeclaration> readFullDeclaration(Entry entry, Mapping mapping) {
+        var keys = MappingReader.withoutExpressions(mapping, "an input", problems);
+        keys.rejectUnknownKeys(KEYS);
+        var type = keys.readString("type").map(this::parseType).orElse(Optional.of(ValueType.STRING));
+        var isRequired = keys.readBoolean("required");
+        var declaredDefault = keys.find("default");
+        // An empty path means no file, and an optional parameter treats it as absent.
         boolean noFile = type.equals(Optional.of(ValueType.PATH))
-                && given.filter(value ->
+                && declaredDefault
+                        .filter(value ->
                                 value instanceof Scalar scalar && scalar.text().isEmpty() && !scalar.isNull())
                         .isPresent();
-        Optional<Object> fallback = type.isEmpty()
+        Optional<Object> defaultValue = type.isEmpty()
                 ? Optional.empty()
-                : noFile ? Optional.of("") : given.flatMap(value -> binder.value(value, type.get()));
-        var description = keys.text("description").map(Scalar::text).orElse("");
-        var choices = choices(keys);
-        if (isRequired.orElse(false) && given.isPresent()) {
+                : noFile ? Optional.of("") : declaredDefault.flatMap(value -> binder.bindValue(value, type.get()));
+        var description = keys.readString("description").map(Scalar::text).orElse("");
+        var choices = readChoices(keys);
+        if (isRequired.orElse(false) && declaredDefault.isPresent()) {
             problems.accept(Problem.at(
                     entry.key().position(),
                     "input-declaration",
@@ -108,18 +109,19 @@ final class InputsReader {
                     "remove one of the two"));
             return Optional.empty();
         }
-        if (type.isEmpty() || (given.isPresent() && fallback.isEmpty())) {
+        if (type.isEmpty() || (declaredDefault.isPresent() && defaultValue.isEmpty())) {
             return Optional.empty();
         }
-        fallback.flatMap(PlainText::of)
+        defaultValue
+                .flatMap(PlainText::of)
                 .filter(text -> !choices.isEmpty() && !choices.contains(text))
                 .ifPresent(text -> problems.accept(Problem.at(
-                        given.orElseThrow().position(),
+                        declaredDefault.orElseThrow().position(),
                         "wrong-value",
                         "the default \"" + text + "\" is not among the choices",
                         "")));
-        var from = keys.text("from").map(Scalar::text);
-        if (from.isPresent() && (type.get() != ValueType.PATH || given.isPresent())) {
+        var from = keys.readString("from").map(Scalar::text);
+        if (from.isPresent() && (type.get() != ValueType.PATH || declaredDefault.isPresent())) {
             problems.accept(Problem.at(
                     entry.key().position(),
                     "input-declaration",
@@ -128,19 +130,19 @@ final class InputsReader {
                     "write type: path, and remove default"));
             return Optional.empty();
         }
-        var required = isRequired.orElse(given.isEmpty());
+        var required = isRequired.orElse(declaredDefault.isEmpty());
         return Optional.of(new InputDeclaration(
                 entry.name(),
                 type.get(),
                 required,
-                fallback,
+                defaultValue,
                 from,
                 description,
                 choices,
                 entry.key().position()));
     }
 
-    private Optional<ValueType> type(Scalar scalar) {
+    private Optional<ValueType> parseType(Scalar scalar) {
         var type = TYPES.get(scalar.text());
         if (type == null) {
             problems.accept(Problem.at(
@@ -152,9 +154,9 @@ final class InputsReader {
         return Optional.ofNullable(type);
     }
 
-    private List<String> choices(MappingReader keys) {
+    private List<String> readChoices(MappingReader keys) {
         return keys.find("choices")
-                .flatMap(value -> binder.value(value, ValueType.STRING_LIST))
+                .flatMap(value -> binder.bindValue(value, ValueType.STRING_LIST))
                 .map(values -> ((List<?>) values).stream().map(String::valueOf).toList())
                 .orElse(List.of());
     }

@@ -18,12 +18,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Loads a runbook with its inventories and values. A problem in one file hides none in another. */
+/**
+ * Loads a runbook with its inventories and input values. A problem in one file does not hide problems in other files.
+ */
 public final class Loader {
-    private static final List<String> PLAY_GROUPS = List.of("etcd", "kube_control_plane");
+    private static final List<String> DEFAULT_GROUPS = List.of("etcd", "kube_control_plane");
 
-    /** An inventory with one of these may have any host. */
-    private static final Set<String> UNREAD =
+    /** The problem codes for inventories that could not be read and may therefore contain any host. */
+    private static final Set<String> UNREADABLE_INVENTORY_CODES =
             Set.of("inventory-plugin", "inventory-script", "inventory-toml", "inventory-encrypted");
 
     private final StepCatalog catalog;
@@ -32,139 +34,149 @@ public final class Loader {
         this.catalog = catalog;
     }
 
-    public Loaded load(Request request) {
-        var attempt = attempt(request);
+    public LoadResult load(LoadRequest request) {
+        var attempt = tryLoad(request);
         return attempt.ok()
                 .filter(ok -> attempt.problems().stream().noneMatch(Problem::isError))
-                .<Loaded>map(ok -> ok)
-                .orElseGet(() -> new Loaded.Failed(attempt.problems(), attempt.ok()));
+                .<LoadResult>map(ok -> ok)
+                .orElseGet(() -> new LoadResult.Failed(attempt.problems(), attempt.ok()));
     }
 
-    /** As {@link #load}, but without a value for every input, to check a runbook before it is used. */
-    public Checked check(Request request) {
-        return checked(attempt(request));
+    /** Validates a runbook like {@link #load}, but does not require a value for every input. */
+    public ValidationResult check(LoadRequest request) {
+        return toValidationResult(tryLoad(request));
     }
 
-    private static Checked checked(Attempt attempt) {
+    private static ValidationResult toValidationResult(Attempt attempt) {
         var problems = attempt.problems().stream()
-                .filter(problem -> !problem.code().equals(InputValues.MISSING))
+                .filter(problem -> !problem.code().equals(InputValues.MISSING_INPUT_CODE))
                 .toList();
-        return new Checked(
+        return new ValidationResult(
                 attempt.ok().filter(ok -> problems.stream().noneMatch(Problem::isError)),
-                attempt.ok().map(Loader::awaited).orElse(List.of()),
+                attempt.ok().map(Loader::findMissingInputs).orElse(List.of()),
                 problems);
     }
 
-    /** Inputs that need a value and have none. */
-    static List<InputDeclaration> awaited(Loaded.Ok readable) {
+    /** Returns the required inputs that have no value. */
+    static List<InputDeclaration> findMissingInputs(LoadResult.Ok readable) {
         return readable.runbook().inputs().stream()
                 .filter(input -> input.required() && !readable.inputs().containsKey(input.name()))
                 .toList();
     }
 
     /**
-     * Result of checking a runbook.
+     * The result of validating a runbook.
      *
-     * @param loaded empty when there are errors; its inputs are those that have values
-     * @param awaited inputs that need a value when it is used
-     * @param problems warnings included
+     * @param loaded the runbook with the inputs that have values, or empty if there are errors
+     * @param missingInputs the inputs that still need a value before the runbook can run
+     * @param problems the errors and warnings
      */
-    public record Checked(Optional<Loaded.Ok> loaded, List<InputDeclaration> awaited, List<Problem> problems) {
-        public Checked {
-            awaited = List.copyOf(awaited);
+    public record ValidationResult(
+            Optional<LoadResult.Ok> loaded, List<InputDeclaration> missingInputs, List<Problem> problems) {
+        public ValidationResult {
+            missingInputs = List.copyOf(missingInputs);
             problems = List.copyOf(problems);
         }
     }
 
-    private record Attempt(Optional<Loaded.Ok> ok, List<Problem> problems) {}
+    private record Attempt(Optional<LoadResult.Ok> ok, List<Problem> problems) {}
 
-    private Attempt attempt(Request request) {
-        var attempt = alone(request);
+    private Attempt tryLoad(LoadRequest request) {
+        var attempt = tryLoadWithoutSourceRunbooks(request);
         var problems = new ArrayList<>(attempt.problems());
         attempt.ok()
-                .map(Loaded.Ok::runbook)
+                .map(LoadResult.Ok::runbook)
                 .ifPresent(runbook -> runbook.inputs().stream()
                         .flatMap(input -> SourceRunbook.of(request, input).stream())
-                        .flatMap(source -> source.problem(runbook, checked(alone(source.request()))).stream())
+                        .flatMap(source -> source
+                                .findProblem(
+                                        runbook, toValidationResult(tryLoadWithoutSourceRunbooks(source.request())))
+                                .stream())
                         .forEach(problems::add));
         return new Attempt(attempt.ok(), problems);
     }
 
-    private Attempt alone(Request request) {
+    private Attempt tryLoadWithoutSourceRunbooks(LoadRequest request) {
         Set<Problem> found = new LinkedHashSet<>();
-        var given = new GivenValues(request.values(), request.surroundings(), found::add);
-        var read = runbook(request, given, found);
-        Set<Problem> ofInventory = new LinkedHashSet<>();
-        var inventory = inventory(request, given, ofInventory);
-        found.addAll(ofInventory);
-        var limit = request.limit().flatMap(text -> new HostPatternParser(found::add).parseCall(text));
-        var known = !request.inventories().isEmpty() && isComplete(inventory, ofInventory);
-        read.ifPresent(it -> cross(it, inventory, known, limit, request, found));
-        var unreachable = UnreachableHosts.of(inventory, request.unreachable(), found::add);
-        var problems = sorted(found);
+        var provided = new CommandLineValues(request.values(), request.environment(), found::add);
+        var read = readRunbook(request, provided, found);
+        Set<Problem> inventoryProblems = new LinkedHashSet<>();
+        var inventory = loadInventory(request, provided, inventoryProblems);
+        found.addAll(inventoryProblems);
+        var limit = request.limit().flatMap(text -> new HostPatternParser(found::add).parseArgument(text));
+        var known = !request.inventories().isEmpty() && isComplete(inventory, inventoryProblems);
+        read.ifPresent(it -> checkConsistency(it, inventory, known, limit, request, found));
+        var unreachable = UnreachableHosts.find(inventory, request.unreachable(), found::add);
+        var problems = sortProblems(found);
         return new Attempt(
-                read.map(it -> new Loaded.Ok(
+                read.map(it -> new LoadResult.Ok(
                         it.runbook(), inventory, it.inputs(), limit, request.tags(), unreachable, problems)),
                 problems);
     }
 
-    /** An inventory alone, for commands that need no runbook. */
-    public static InventoryOnly inventory(Request request) {
+    /** Loads only the inventories, for commands that need no runbook. */
+    public static InventoryResult loadInventory(LoadRequest request) {
         Set<Problem> found = new LinkedHashSet<>();
-        var given = new GivenValues(request.values(), request.surroundings(), found::add);
-        var inventory = inventory(request, given, found);
-        var problems = sorted(found);
-        return new InventoryOnly(inventory, problems);
+        var provided = new CommandLineValues(request.values(), request.environment(), found::add);
+        var inventory = loadInventory(request, provided, found);
+        var problems = sortProblems(found);
+        return new InventoryResult(inventory, problems);
     }
 
     /**
-     * An inventory and the hosts that a pattern on the command line selects, for commands that need no runbook.
+     * Loads the inventories and selects hosts by a command-line pattern, for commands that need no runbook.
      *
-     * @param pattern by default the groups {@code etcd} and {@code kube_control_plane}, and every host where neither exists
+     * @param pattern the host pattern. The default is the groups {@code etcd} and {@code kube_control_plane}, or all
+     *     hosts if neither group exists.
      */
-    public static HostsOnly hosts(Request request, Optional<String> pattern) {
-        var only = inventory(request);
-        Set<Problem> found = new LinkedHashSet<>(only.problems());
-        var groups = PLAY_GROUPS.stream()
-                .filter(only.inventory().groups()::containsKey)
+    public static HostsResult loadHosts(LoadRequest request, Optional<String> pattern) {
+        var inventoryResult = loadInventory(request);
+        Set<Problem> found = new LinkedHashSet<>(inventoryResult.problems());
+        var groups = DEFAULT_GROUPS.stream()
+                .filter(inventoryResult.inventory().groups()::containsKey)
                 .toList();
         var text = pattern.orElse(groups.isEmpty() ? "all" : String.join(":", groups));
-        var wanted = new HostPatternParser(found::add).parseCall(text);
-        if (wanted.isPresent() && isComplete(only.inventory(), found)) {
-            new CrossChecks(found::add).hosts(wanted.get(), only.inventory());
+        var hostPattern = new HostPatternParser(found::add).parseArgument(text);
+        if (hostPattern.isPresent() && isComplete(inventoryResult.inventory(), found)) {
+            new ConsistencyChecker(found::add).checkHosts(hostPattern.get(), inventoryResult.inventory());
         }
-        var hosts = wanted.map(it -> it.select(only.inventory()).hosts()).orElse(List.of());
-        return new HostsOnly(only.inventory(), hosts, List.copyOf(found));
+        var hosts = hostPattern
+                .map(it -> it.select(inventoryResult.inventory()).hosts())
+                .orElse(List.of());
+        return new HostsResult(inventoryResult.inventory(), hosts, List.copyOf(found));
     }
 
-    /** The problems of the connections of hosts: warnings, and errors of those that cannot be reached as they are given. */
+    /**
+     * Returns the warnings about the hosts' connection settings, and the errors for hosts whose settings are unusable.
+     */
     public static List<Problem> connectionProblems(List<Host> hosts) {
         Set<Problem> found = new LinkedHashSet<>();
         hosts.forEach(host -> found.addAll(
-                switch (host.reach()) {
+                switch (host.connectionSettings()) {
                     case HostConnection.Usable(var connection, var warnings) -> warnings;
                     case HostConnection.Unusable(var reasons) -> reasons;
                 }));
         return List.copyOf(found);
     }
 
-    /** Hosts of an inventory, with the problems of the inventory and of the hosts' connections. */
-    public record HostsOnly(Inventory inventory, List<Host> hosts, List<Problem> problems) {
-        public HostsOnly {
+    /** The selected hosts of an inventory, with any problems in the inventory or in the hosts' connection settings. */
+    public record HostsResult(Inventory inventory, List<Host> hosts, List<Problem> problems) {
+        public HostsResult {
             hosts = List.copyOf(hosts);
             problems = List.copyOf(problems);
         }
     }
 
-    /** Inventories as far as they could be read, with their problems. */
-    public record InventoryOnly(Inventory inventory, List<Problem> problems) {
-        public InventoryOnly {
+    /** The readable part of the inventories, with any problems found. */
+    public record InventoryResult(Inventory inventory, List<Problem> problems) {
+        public InventoryResult {
             problems = List.copyOf(problems);
         }
     }
 
-    private Optional<RunbookReader.Read> runbook(Request request, GivenValues given, Set<Problem> found) {
-        var path = request.surroundings().currentFolder().resolve(request.runbook());
+    private Optional<RunbookReader.ParsedRunbook> readRunbook(
+            LoadRequest request, CommandLineValues provided, Set<Problem> found) {
+        var path = request.environment().workingDirectory().resolve(request.runbook());
         return switch (TextFile.read(path, request.runbook().toString())) {
             case TextFile.Unreadable(var problem) -> {
                 found.add(problem);
@@ -173,59 +185,62 @@ public final class Loader {
             case TextFile.Text(var name, var content) -> {
                 var document = YamlDocument.parse(name, content, Dialect.RUNBOOK);
                 found.addAll(document.problems());
-                var values = new InputValues(request.surroundings(), found::add);
+                var values = new InputValues(request.environment(), found::add);
                 var reader = new RunbookReader(
                         catalog,
-                        request.surroundings(),
-                        (inputs, names) -> values.resolve(inputs, names, given.forInputs(names)),
+                        request.environment(),
+                        (inputs, names) -> values.resolve(inputs, names, provided.inputValues(names)),
                         found::add);
                 yield document.root().flatMap(root -> reader.read(name, root));
             }
         };
     }
 
-    private static Inventory inventory(Request request, GivenValues given, Set<Problem> found) {
-        return new InventoryLoader(request.surroundings(), request.sudoPassword(), given.forHosts(), found::add)
+    private static Inventory loadInventory(LoadRequest request, CommandLineValues provided, Set<Problem> found) {
+        return new InventoryLoader(request.environment(), request.sudoPassword(), provided.hostVariables(), found::add)
                 .load(request.inventories());
     }
 
-    /** Where hosts are lost to another problem, every pattern would be one, and their cause is reported already. */
+    /**
+     * Returns whether all hosts were loaded. If an earlier problem caused hosts to be dropped, checking patterns would
+     * only produce follow-on errors.
+     */
     private static boolean isComplete(Inventory inventory, Set<Problem> found) {
-        return found.stream().noneMatch(problem -> UNREAD.contains(problem.code()))
+        return found.stream().noneMatch(problem -> UNREADABLE_INVENTORY_CODES.contains(problem.code()))
                 && (!inventory.hosts().isEmpty() || found.stream().noneMatch(Problem::isError));
     }
 
-    private static void cross(
-            RunbookReader.Read read,
+    private static void checkConsistency(
+            RunbookReader.ParsedRunbook read,
             Inventory inventory,
             boolean knowsHosts,
             Optional<HostPattern> limit,
-            Request request,
+            LoadRequest request,
             Set<Problem> found) {
-        var checks = new CrossChecks(found::add);
+        var checks = new ConsistencyChecker(found::add);
         if (knowsHosts) {
-            checks.hosts(read, inventory, limit, request.tags());
+            checks.checkHosts(read, inventory, limit, request.tags());
         }
         if (found.stream().noneMatch(Problem::isError)) {
-            checks.tags(read.runbook(), request.tags());
+            checks.checkTags(read.runbook(), request.tags());
         }
     }
 
-    private static List<Problem> sorted(Set<Problem> found) {
-        return found.stream().sorted(Loader::comparePlaces).toList();
+    private static List<Problem> sortProblems(Set<Problem> found) {
+        return found.stream().sorted(Loader::compareByPosition).toList();
     }
 
-    private static int comparePlaces(Problem problem, Problem other) {
-        int byPosition = position(problem).compareTo(position(other));
+    private static int compareByPosition(Problem problem, Problem other) {
+        int byPosition = sortPosition(problem).compareTo(sortPosition(other));
         return byPosition != 0 ? byPosition : problem.severity().compareTo(other.severity());
     }
 
-    /** Problems of the command line come first. */
-    private static Position position(Problem problem) {
+    /** Returns the position by which a problem is sorted. Command-line problems come first. */
+    private static Position sortPosition(Problem problem) {
         return switch (problem.where()) {
-            case Problem.Where.InText(var position) -> position;
-            case Problem.Where.OnHost(var host, var step) -> new Position("", 1, 2, 1, "");
-            case Problem.Where.InCall() -> new Position("", 1, 1, 1, "");
+            case Problem.Location.InText(var position) -> position;
+            case Problem.Location.OnHost(var host, var step) -> new Position("", 1, 2, 1, "");
+            case Problem.Location.InCall() -> new Position("", 1, 1, 1, "");
         };
     }
 }

@@ -13,17 +13,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads the keys of a mapping that is no step type's parameters.
+ * Reads the keys of a YAML mapping other than the parameters of a step type.
  *
- * @param texts for the keys that take expressions, where there are any
+ * @param resolver the resolver for keys that accept expressions, or empty if there are no such keys
  */
-record MappingReader(Mapping mapping, String noun, Optional<InputTexts> texts, Consumer<Problem> problems) {
-    /** A mapping whose keys take no expressions. */
-    static MappingReader plain(Mapping mapping, String noun, Consumer<Problem> problems) {
+record MappingReader(
+        Mapping mapping, String noun, Optional<InputExpressionResolver> resolver, Consumer<Problem> problems) {
+    /** Creates a reader for a mapping whose keys do not accept expressions. */
+    static MappingReader withoutExpressions(Mapping mapping, String noun, Consumer<Problem> problems) {
         return new MappingReader(mapping, noun, Optional.empty(), problems);
     }
 
-    void refuseUnknown(Collection<String> known) {
+    void rejectUnknownKeys(Collection<String> known) {
         for (var entry : mapping.entries()) {
             if (!known.contains(entry.name())) {
                 problems.accept(Problem.at(
@@ -35,20 +36,20 @@ record MappingReader(Mapping mapping, String noun, Optional<InputTexts> texts, C
         }
     }
 
-    /** The value of a key, if it is given, not empty, and known. */
+    /** Returns the value of a key, or empty if the key is absent, is null or cannot be resolved. */
     Optional<YamlValue> find(String key) {
-        return mapping.find(key).map(Entry::value).flatMap(value -> usable(key, value));
+        return mapping.find(key).map(Entry::value).flatMap(value -> resolveValue(key, value));
     }
 
-    /** Whether a key's value needs an input that has no value yet. */
-    boolean isUnknown(String key) {
-        return takesInputs(key)
+    /** Returns whether the key's value depends on an input that has no value yet. */
+    boolean dependsOnMissingInput(String key) {
+        return acceptsExpressions(key)
                 && mapping.find(key).map(Entry::value).orElse(mapping) instanceof Scalar scalar
                 && TemplateReader.hasExpression(scalar)
-                && texts.orElseThrow().resolve(key, scalar) instanceof InputTexts.Resolved.Unknown;
+                && resolver.orElseThrow().resolve(key, scalar) instanceof InputExpressionResolver.Resolved.Unknown;
     }
 
-    private Optional<YamlValue> usable(String key, YamlValue value) {
+    private Optional<YamlValue> resolveValue(String key, YamlValue value) {
         if (!(value instanceof Scalar scalar)) {
             return Optional.of(value);
         }
@@ -58,14 +59,14 @@ record MappingReader(Mapping mapping, String noun, Optional<InputTexts> texts, C
         if (key.equals("when") || !TemplateReader.hasExpression(scalar)) {
             return Optional.of(scalar);
         }
-        if (takesInputs(key)) {
-            return switch (texts.orElseThrow().resolve(key, scalar)) {
-                case InputTexts.Resolved.Value(var text) -> Optional.of(text);
-                case InputTexts.Resolved.Unknown() -> Optional.empty();
-                case InputTexts.Resolved.Wrong() -> Optional.empty();
+        if (acceptsExpressions(key)) {
+            return switch (resolver.orElseThrow().resolve(key, scalar)) {
+                case InputExpressionResolver.Resolved.Value(var text) -> Optional.of(text);
+                case InputExpressionResolver.Resolved.Unknown() -> Optional.empty();
+                case InputExpressionResolver.Resolved.Invalid() -> Optional.empty();
             };
         }
-        // Without this, the expression would be shown as text.
+        // Report an error, because the expression would otherwise be treated as literal text.
         problems.accept(Problem.at(
                 scalar.position(),
                 "expression-not-allowed",
@@ -74,19 +75,19 @@ record MappingReader(Mapping mapping, String noun, Optional<InputTexts> texts, C
         return Optional.empty();
     }
 
-    private boolean takesInputs(String key) {
-        return texts.isPresent() && InputTexts.KEYS.contains(key);
+    private boolean acceptsExpressions(String key) {
+        return resolver.isPresent() && InputExpressionResolver.KEYS.contains(key);
     }
 
-    Optional<Scalar> text(String key) {
-        return scalar(key, Kind.STRING, "a text");
+    Optional<Scalar> readString(String key) {
+        return readScalar(key, Kind.STRING, "a text");
     }
 
-    Optional<Boolean> flag(String key) {
-        return scalar(key, Kind.BOOL, "true or false").map(scalar -> Boolean.TRUE.equals(scalar.plain()));
+    Optional<Boolean> readBoolean(String key) {
+        return readScalar(key, Kind.BOOL, "true or false").map(scalar -> Boolean.TRUE.equals(scalar.toJavaValue()));
     }
 
-    private Optional<Scalar> scalar(String key, Kind kind, String expected) {
+    private Optional<Scalar> readScalar(String key, Kind kind, String expected) {
         var value = find(key);
         if (value.isEmpty()) {
             return Optional.empty();
@@ -96,13 +97,13 @@ record MappingReader(Mapping mapping, String noun, Optional<InputTexts> texts, C
                 && (scalar.kind() == kind || (kind == Kind.STRING && scalar.kind() != Kind.BOOL))) {
             return Optional.of(scalar);
         }
-        refuse(
+        reportWrongType(
                 value.get(),
-                key + ": expected " + expected + ", not " + value.get().described());
+                key + ": expected " + expected + ", not " + value.get().describe());
         return Optional.empty();
     }
 
-    void refuse(YamlValue value, String summary) {
+    void reportWrongType(YamlValue value, String summary) {
         problems.accept(Problem.at(value.position(), "wrong-type", summary, ""));
     }
 }

@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * A valid runbook.
  *
- * @param file as given on the command line
+ * @param file the path as provided on the command line
  * @param strategy whether hosts wait for each other between steps
- * @param allowances rules whose findings are allowed in all of it
+ * @param suppressions the lint rules that are suppressed for the whole runbook
  */
 public record Runbook(
         String file,
@@ -15,19 +15,21 @@ public record Runbook(
         String description,
         Strategy strategy,
         List<InputDeclaration> inputs,
-        List<Allowance> allowances,
+        List<RuleSuppression> suppressions,
         List<Step> steps) {
-    /** As in Ansible. */
+    /** The execution strategy, with the same meaning as in Ansible. */
     public enum Strategy {
-        /** All hosts finish a step before any of them begins the next one. */
+        /** All hosts finish a step before any host starts the next step. */
         LINEAR,
-        /** A host begins the next step as soon as it has finished one, where both concern that host alone. */
+        /**
+         * A host starts the next step without waiting for other hosts, provided that both steps affect only that host.
+         */
         FREE
     }
 
     public Runbook {
         inputs = List.copyOf(inputs);
-        allowances = List.copyOf(allowances);
+        suppressions = List.copyOf(suppressions);
         steps = List.copyOf(steps);
     }
 }

@@ -7,74 +7,78 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The runbook that writes the file of an input which has no value, as {@code from} names it. It gets the file as its input
- * {@code to}, and the values of the inputs that both have.
+ * The runbook that an input names in {@code from}, which produces the input's file when no value is provided. It
+ * receives the output path as its input {@code to}, along with the values of the inputs that both runbooks declare.
  *
- * @param input of the runbook that needs the file
- * @param request to load the one that writes it, without the file
+ * @param input the input that needs the file
+ * @param request the request to load the source runbook, without the output path
  */
-public record SourceRunbook(InputDeclaration input, Request request) {
-    private static final String TARGET = "to";
+public record SourceRunbook(InputDeclaration input, LoadRequest request) {
+    private static final String OUTPUT_INPUT_NAME = "to";
 
-    static Optional<SourceRunbook> of(Request request, InputDeclaration input) {
+    static Optional<SourceRunbook> of(LoadRequest request, InputDeclaration input) {
         return input.from()
                 .map(name -> new SourceRunbook(
                         input,
-                        new Request(
+                        new LoadRequest(
                                 request.runbook().resolveSibling(name),
                                 request.inventories(),
                                 request.values().stream()
-                                        .map(value -> new Request.GivenText(value.text(), value.origin(), true))
+                                        .map(value -> new LoadRequest.InputArgument(value.text(), value.origin(), true))
                                         .toList(),
                                 request.limit(),
                                 Set.of(),
                                 request.unreachable(),
-                                request.surroundings(),
+                                request.environment(),
                                 request.sudoPassword())));
     }
 
-    /** The one to be run first: empty unless its file is the only thing that a runbook lacks. */
-    public static Optional<SourceRunbook> needed(Request request, Loaded.Failed failed) {
-        var awaited = failed.readable().map(Loader::awaited).orElse(List.of());
+    /** Returns the source runbook to run first, or empty unless its file is the only reason why loading failed. */
+    public static Optional<SourceRunbook> findRequired(LoadRequest request, LoadResult.Failed failed) {
+        var missingInputs =
+                failed.partialResult().map(Loader::findMissingInputs).orElse(List.of());
         var errors = failed.problems().stream().filter(Problem::isError).toList();
-        return awaited.size() == 1
-                        && errors.stream().allMatch(each -> each.code().equals(InputValues.MISSING))
-                ? of(request, awaited.getFirst())
+        return missingInputs.size() == 1
+                        && errors.stream().allMatch(each -> each.code().equals(InputValues.MISSING_INPUT_CODE))
+                ? of(request, missingInputs.getFirst())
                 : Optional.empty();
     }
 
-    /** The request to run it. */
-    public Request writing(Path file) {
-        return request.with(new Request.GivenText(TARGET + "=" + file, "from"));
+    /** Returns the request that runs the source runbook with the given output file. */
+    public LoadRequest requestForOutput(Path file) {
+        return request.with(new LoadRequest.InputArgument(OUTPUT_INPUT_NAME + "=" + file, "from"));
     }
 
-    /** Why it cannot write the file for a runbook. */
-    Optional<Problem> problem(Runbook reader, Loader.Checked checked) {
+    /**
+     * Returns the problem that prevents this runbook from producing the file for the consuming runbook, if there is
+     * one.
+     */
+    Optional<Problem> findProblem(Runbook consumer, Loader.ValidationResult checked) {
         var errors = checked.problems().stream().filter(Problem::isError).toList();
         if (!errors.isEmpty()) {
-            return Optional.of(problem(
+            return Optional.of(findProblem(
                     "cannot be used: " + errors.getFirst().summary(),
                     "try `runbook validate " + request.runbook() + "`"));
         }
         var inputs = checked.loaded().orElseThrow().runbook().inputs();
-        if (inputs.stream().noneMatch(each -> each.name().equals(TARGET))) {
-            return Optional.of(problem("has no input `to`", "give it one: the file that it writes"));
+        if (inputs.stream().noneMatch(each -> each.name().equals(OUTPUT_INPUT_NAME))) {
+            return Optional.of(findProblem("has no input `to`", "give it one: the file that it writes"));
         }
         return inputs.stream()
-                .filter(each -> each.required() && !each.name().equals(TARGET))
+                .filter(each -> each.required() && !each.name().equals(OUTPUT_INPUT_NAME))
                 .filter(each ->
-                        reader.inputs().stream().noneMatch(own -> own.name().equals(each.name())))
+                        consumer.inputs().stream().noneMatch(own -> own.name().equals(each.name())))
                 .findFirst()
-                .map(each -> problem(
+                .map(each -> findProblem(
                         "needs the input " + each.name() + ", which this one does not have",
                         "declare " + each.name() + " here, too: its value is passed on"));
     }
 
-    private Problem problem(String what, String next) {
+    private Problem findProblem(String detail, String hint) {
         return Problem.at(
                 input.position(),
                 "source-runbook",
-                request.runbook() + ", which writes the file of the input " + input.name() + ", " + what,
-                next);
+                request.runbook() + ", which writes the file of the input " + input.name() + ", " + detail,
+                hint);
     }
 }

@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One step of a runbook.
+ * A step of a runbook.
  *
- * @param index from 0
- * @param name as given, or its type's
- * @param id name of the step in expressions of later steps
- * @param hosts its own pattern, or the runbook's
- * @param runOnce only on the first of its hosts
- * @param allowances rules whose findings are allowed in it
+ * @param index the zero-based position in the runbook
+ * @param name the declared name, or the name of the step type
+ * @param id the name by which expressions in later steps refer to this step
+ * @param hosts the step's host pattern, or the runbook's if the step has none
+ * @param runOnce whether the step runs only on its first host
+ * @param suppressions the lint rules that are suppressed for this step
  */
 public record Step(
         int index,
@@ -30,23 +30,29 @@ public record Step(
         boolean runOnce,
         Set<String> tags,
         OnFailure onFailure,
-        List<Allowance> allowances,
+        List<RuleSuppression> suppressions,
         StepCall<?> call,
         Position position) {
-    /** What happens when the step fails before the run is committed. */
+    /** Specifies what happens if the step fails before the run is committed. */
     public enum OnFailure {
-        /** The run rolls back. */
+        /** The run is rolled back. */
         ROLLBACK,
-        /** The run stops and leaves every host as it is, for the operator to inspect; it can be resumed or rolled back. */
+        /**
+         * The run stops and leaves every host unchanged for the operator to inspect. The run can then be resumed or
+         * rolled back.
+         */
         STOP
     }
 
     public Step {
-        allowances = List.copyOf(allowances);
+        suppressions = List.copyOf(suppressions);
         tags = Collections.unmodifiableSet(new LinkedHashSet<>(tags));
     }
 
-    /** As in Ansible: no tags select all, and {@code always} is always selected. */
+    /**
+     * Returns whether the tags select this step. As in Ansible, an empty set selects all steps, and a step tagged
+     * {@code always} is always selected.
+     */
     public boolean isSelectedBy(Set<String> selected) {
         return selected.isEmpty() || tags.contains("always") || !Collections.disjoint(tags, selected);
     }

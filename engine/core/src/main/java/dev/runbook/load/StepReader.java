@@ -28,70 +28,73 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reads steps: the common keys, and exactly one step type each. */
+/** Parses steps. Each step has the common keys and exactly one step type. */
 final class StepReader {
-    static final List<String> COMMON =
+    static final List<String> COMMON_KEYS =
             List.of("name", "id", "hosts", "when", "timeout", "run_once", "tags", "on_failure", "allow");
-    private static final Set<String> RESERVED = Set.of("serial", "retries", "delay");
+    private static final Set<String> RESERVED_KEYS = Set.of("serial", "retries", "delay");
 
     private final StepCatalog catalog;
     private final Binder binder;
     private final TemplateReader templates;
-    private final InputTexts texts;
+    private final InputExpressionResolver resolver;
     private final HostsReader hostPatterns;
     private final Optional<HostPattern> runbookHosts;
     private final Consumer<Problem> problems;
     private final Map<String, Scalar> ids = new HashMap<>();
     private final Set<HostPattern> patterns = new LinkedHashSet<>();
-    private boolean runbookHostsAreBroken;
+    private boolean runbookHostsInvalid;
 
     StepReader(
             StepCatalog catalog,
             Binder binder,
             TemplateReader templates,
-            InputTexts texts,
+            InputExpressionResolver resolver,
             HostsReader hostPatterns,
             Optional<HostPattern> runbookHosts,
             Consumer<Problem> problems) {
         this.catalog = catalog;
         this.binder = binder;
         this.templates = templates;
-        this.texts = texts;
+        this.resolver = resolver;
         this.hostPatterns = hostPatterns;
         this.runbookHosts = runbookHosts;
         this.problems = problems;
     }
 
-    /** The patterns of all steps read so far. */
+    /** Returns the host patterns of all steps parsed so far. */
     Set<HostPattern> patterns() {
         return patterns;
     }
 
-    /** States whether the runbook's own pattern is a problem already, so that steps without a pattern are none. */
-    void runbookHostsAreBroken(boolean broken) {
-        runbookHostsAreBroken = broken;
+    /**
+     * Records whether the runbook's host pattern is invalid, so that steps that inherit the pattern do not report
+     * another error.
+     */
+    void setRunbookHostsInvalid(boolean invalid) {
+        runbookHostsInvalid = invalid;
     }
 
-    /** Empty when the step has problems; all of them are reported. */
+    /** Parses a step. If the step is invalid, reports all of its problems and returns empty. */
     Optional<Step> read(YamlValue value, int index) {
         if (!(value instanceof Mapping mapping)) {
             problems.accept(Problem.at(
-                    value.position(), "wrong-type", "a step is a mapping, but this is " + value.described(), ""));
+                    value.position(), "wrong-type", "a step is a mapping, but this is " + value.describe(), ""));
             return Optional.empty();
         }
-        var keys = new MappingReader(mapping, "a step", Optional.of(texts), problems);
-        var call = call(mapping, index);
-        var name = keys.text("name").map(Scalar::text);
-        var id = keys.text("id").filter(this::isNewId).map(Scalar::text);
-        var when = keys.find("when").flatMap(condition -> when(condition, index));
-        var timeout = keys.find("timeout").flatMap(given -> binder.value(given, ValueType.DURATION));
-        var runOnce = keys.flag("run_once").orElse(false);
-        var tags = keys.find("tags").map(this::tags).orElse(Set.of());
-        var onFailure = keys.text("on_failure").flatMap(this::onFailure);
-        var allowances = keys.find("allow")
-                .map(given -> new AllowanceReader(problems).read(given))
+        var keys = new MappingReader(mapping, "a step", Optional.of(resolver), problems);
+        var call = readStepCall(mapping, index);
+        var name = keys.readString("name").map(Scalar::text);
+        var id = keys.readString("id").filter(this::isNewId).map(Scalar::text);
+        var when = keys.find("when").flatMap(condition -> readCondition(condition, index));
+        var timeout = keys.find("timeout").flatMap(provided -> binder.bindValue(provided, ValueType.DURATION));
+        var runOnce = keys.readBoolean("run_once").orElse(false);
+        var tags = keys.find("tags").map(this::readTags).orElse(Set.of());
+        var onFailure = keys.readString("on_failure").flatMap(this::readOnFailure);
+        var suppressions = keys.find("allow")
+                .map(provided -> new RuleSuppressionReader(problems).read(provided))
                 .orElse(List.of());
-        var hosts = hosts(keys, mapping);
+        var hosts = readHosts(keys, mapping);
         hosts.ifPresent(patterns::add);
         if (call.isEmpty() || hosts.isEmpty() || (keys.find("when").isPresent() && when.isEmpty())) {
             return Optional.empty();
@@ -106,26 +109,26 @@ final class StepReader {
                 runOnce,
                 tags,
                 onFailure.orElse(OnFailure.ROLLBACK),
-                allowances,
+                suppressions,
                 call.get(),
                 mapping.position()));
     }
 
-    private Optional<StepCall<?>> call(Mapping mapping, int index) {
+    private Optional<StepCall<?>> readStepCall(Mapping mapping, int index) {
         List<Entry> types = new ArrayList<>();
         var sawUnknown = false;
         for (var entry : mapping.entries()) {
             if (catalog.find(entry.name()).isPresent()) {
                 types.add(entry);
-            } else if (RESERVED.contains(entry.name())) {
+            } else if (RESERVED_KEYS.contains(entry.name())) {
                 problems.accept(Problem.at(
                         entry.key().position(),
                         "not-supported",
                         entry.name() + " is not supported yet on this step",
                         "leave it out"));
-            } else if (!COMMON.contains(entry.name())) {
+            } else if (!COMMON_KEYS.contains(entry.name())) {
                 sawUnknown = true;
-                unknown(entry);
+                reportUnknownKey(entry);
             }
         }
         if (types.size() > 1) {
@@ -145,18 +148,18 @@ final class StepReader {
         return types.isEmpty()
                 ? Optional.empty()
                 : catalog.find(types.getFirst().name())
-                        .flatMap(type -> binder.call(type, types.getFirst(), templates, index));
+                        .flatMap(type -> binder.bindCall(type, types.getFirst(), templates, index));
     }
 
-    private void unknown(Entry entry) {
+    private void reportUnknownKey(Entry entry) {
         List<String> known = new ArrayList<>(catalog.names());
-        known.addAll(COMMON);
-        var nearest = DidYouMean.nearest(entry.name(), known);
+        known.addAll(COMMON_KEYS);
+        var nearest = DidYouMean.findNearest(entry.name(), known);
         var hint = nearest.map(name -> "did you mean " + name + "?")
                 .orElse(DidYouMean.hint(entry.name(), catalog.names()));
         var at = entry.key().position();
         problems.accept(
-                nearest.filter(COMMON::contains).isPresent()
+                nearest.filter(COMMON_KEYS::contains).isPresent()
                         ? Problem.at(at, "unknown-field", "a step has no field \"" + entry.name() + "\"", hint)
                         : Problem.at(at, "unknown-step", "there is no step type \"" + entry.name() + "\"", hint));
     }
@@ -177,12 +180,12 @@ final class StepReader {
         return first == null;
     }
 
-    private Optional<HostPattern> hosts(MappingReader keys, Mapping mapping) {
-        if (keys.find("hosts").isPresent() || keys.isUnknown("hosts")) {
+    private Optional<HostPattern> readHosts(MappingReader keys, Mapping mapping) {
+        if (keys.find("hosts").isPresent() || keys.dependsOnMissingInput("hosts")) {
             return hostPatterns.read(keys);
         }
         if (runbookHosts.isEmpty()
-                && !runbookHostsAreBroken
+                && !runbookHostsInvalid
                 && mapping.find("hosts").isEmpty()) {
             problems.accept(Problem.at(
                     mapping.position(),
@@ -193,20 +196,20 @@ final class StepReader {
         return runbookHosts;
     }
 
-    private Optional<Condition> when(YamlValue value, int index) {
+    private Optional<Condition> readCondition(YamlValue value, int index) {
         if (value instanceof Scalar scalar && scalar.kind() == Kind.BOOL) {
-            return Optional.of(new Condition.Fixed(Boolean.TRUE.equals(scalar.plain())));
+            return Optional.of(new Condition.Fixed(Boolean.TRUE.equals(scalar.toJavaValue())));
         }
         if (!(value instanceof Scalar scalar)) {
             problems.accept(Problem.at(
                     value.position(),
                     "wrong-type",
-                    "when: expected an expression, not " + value.described(),
+                    "when: expected an expression, not " + value.describe(),
                     "join with &&"));
             return Optional.empty();
         }
         return templates
-                .readBare(scalar, index)
+                .readWithOptionalBraces(scalar, index)
                 .filter(this::isBoolean)
                 .map(expression ->
                         new Condition.Computed(expression, scalar.text().strip()));
@@ -219,24 +222,24 @@ final class StepReader {
             case ExpressionType.Known(var type, var mayBeMissing) -> type == ValueType.BOOL;
         };
         if (expression.type() instanceof ExpressionType.Known(var type, var mayBeMissing) && type == ValueType.SECRET) {
-            problems.accept(ExpressionCompiler.secretUse(expression.position()));
+            problems.accept(ExpressionCompiler.secretMisuseProblem(expression.position()));
         } else if (!fits) {
             problems.accept(Problem.at(
                     expression.position(),
                     "wrong-type",
                     "a condition is true or false, but this is "
-                            + expression.type().described(),
+                            + expression.type().describe(),
                     "compare it, as in x == \"yes\""));
         }
         return fits;
     }
 
-    private Set<String> tags(YamlValue value) {
+    private Set<String> readTags(YamlValue value) {
         Set<String> tags = new LinkedHashSet<>();
         switch (value) {
             case Scalar scalar -> List.of(scalar.text().split("[,\\s]+")).forEach(tags::add);
             case Sequence sequence ->
-                binder.value(sequence, ValueType.STRING_LIST)
+                binder.bindValue(sequence, ValueType.STRING_LIST)
                         .ifPresent(items -> ((List<?>) items).forEach(item -> tags.add(String.valueOf(item))));
             case Mapping mapping ->
                 problems.accept(Problem.at(
@@ -245,7 +248,7 @@ final class StepReader {
         return tags;
     }
 
-    private Optional<OnFailure> onFailure(Scalar scalar) {
+    private Optional<OnFailure> readOnFailure(Scalar scalar) {
         return switch (scalar.text()) {
             case "rollback" -> Optional.of(OnFailure.ROLLBACK);
             case "stop" -> Optional.of(OnFailure.STOP);
@@ -253,7 +256,7 @@ final class StepReader {
                 problems.accept(Problem.at(
                         scalar.position(),
                         "wrong-value",
-                        "on_failure: expected rollback or stop, not " + scalar.described(),
+                        "on_failure: expected rollback or stop, not " + scalar.describe(),
                         DidYouMean.hint(scalar.text(), List.of("rollback", "stop"))));
                 yield Optional.empty();
             }

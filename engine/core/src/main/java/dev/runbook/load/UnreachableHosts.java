@@ -9,22 +9,26 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Hosts that the operator declares to be down, by a variable of theirs or on the command line. */
+/** Finds the hosts that the operator declares to be down, either with a host variable or on the command line. */
 final class UnreachableHosts {
     private static final String VARIABLE = "expect";
     private static final String VALUE = "unreachable";
 
     private UnreachableHosts() {}
 
-    static Set<String> of(Inventory inventory, Optional<String> pattern, Consumer<Problem> problems) {
+    static Set<String> find(Inventory inventory, Optional<String> pattern, Consumer<Problem> problems) {
         var declared = new LinkedHashSet<String>();
         inventory.hosts().stream()
-                .filter(host -> host.text(VARIABLE).filter(VALUE::equals).isPresent())
+                .filter(host ->
+                        host.variableText(VARIABLE).filter(VALUE::equals).isPresent())
                 .forEach(host -> declared.add(host.name()));
-        pattern.flatMap(text -> new HostPatternParser(problems).parseCall(text)).ifPresent(wanted -> {
-            new CrossChecks(problems).hosts(wanted, inventory);
-            wanted.select(inventory).hosts().stream().map(Host::name).forEach(declared::add);
-        });
+        pattern.flatMap(text -> new HostPatternParser(problems).parseArgument(text))
+                .ifPresent(hostPattern -> {
+                    new ConsistencyChecker(problems).checkHosts(hostPattern, inventory);
+                    hostPattern.select(inventory).hosts().stream()
+                            .map(Host::name)
+                            .forEach(declared::add);
+                });
         return declared;
     }
 }

@@ -1,9 +1,9 @@
 /**
- * Loads a runbook's text, inventories and the values from the command line to checked records, or to all their problems in
- * one pass.
+ * Loads a runbook, its inventories and the command-line values into validated records, or reports all of their problems
+ * in one pass.
  *
- * <p>May touch {@code model}, {@code step}, {@code yaml} and its own subpackages; reads files through {@code load.source}
- * only, and knows nothing of nodes.
+ * <p>May depend on {@code model}, {@code step}, {@code yaml} and its own subpackages. Reads files only through
+ * {@code load.source} and never accesses nodes.
  */
 @NullMarked
 package dev.runbook.load;

@@ -3,14 +3,14 @@ package dev.runbook.model;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What became of one action on one node. */
+/** The outcome of one action on one node. */
 public sealed interface ActionResult {
     Duration took();
 
     /**
-     * It is so now.
+     * The action was executed successfully.
      *
-     * @param note for the operator: a part of it that could not be told
+     * @param note a note for the operator about a part of the result that could not be determined
      */
     record Done(Duration took, Optional<String> note) implements ActionResult {
         public Done(Duration took) {
@@ -18,31 +18,34 @@ public sealed interface ActionResult {
         }
     }
 
-    /** It was so already; nothing was touched. */
+    /** The node was already in the desired state, so nothing was changed. */
     record AlreadyDone(Duration took) implements ActionResult {}
 
-    /** The node was in a state that is neither before nor after, so nothing was touched. */
+    /** The node was in neither the expected initial state nor the desired state, so nothing was changed. */
     record Refused(Failure failure, Duration took) implements ActionResult {}
 
     /**
-     * Nothing was touched, and nothing is known of the state: the node could not be reached before anything was sent, or
-     * the batch was cancelled.
+     * The node was unreachable before anything was sent, or the batch was canceled. Nothing was changed, and the node's
+     * state is unknown.
      */
     record Barred(Failure failure, Duration took) implements ActionResult {}
 
     /**
-     * The node's lock is not this controller's any more, so it may do nothing there; a wait or a program that was at work
-     * was given up. Never in a journal: the journal is another controller's by then.
+     * This controller no longer holds the node's lock and must not act on the node. Any wait or command in progress was
+     * abandoned. This result is never journaled, because another controller owns the journal by then.
      */
     record Fenced(Failure failure, Duration took) implements ActionResult {}
 
-    /** It was tried and did not work. The effect may be there in part. */
+    /** The action was attempted and failed. It may have had a partial effect. */
     record Failed(Failure failure, Duration took) implements ActionResult {}
 
-    /** The link was lost, or the deadline passed with no word: whether it happened is not known. */
+    /**
+     * The connection was lost or the deadline passed without a response, so it is unknown whether the action was
+     * executed.
+     */
     record InDoubt(Failure failure, Duration took) implements ActionResult {}
 
-    /** The batch ended before its turn came. */
+    /** The batch ended before this action was started. */
     record NotBegun() implements ActionResult {
         @Override
         public Duration took() {
@@ -50,8 +53,8 @@ public sealed interface ActionResult {
         }
     }
 
-    /** Why it did not work; empty when it did, and when it was never begun. */
-    default Optional<Failure> why() {
+    /** Returns the failure, or empty if the action succeeded or was never started. */
+    default Optional<Failure> findFailure() {
         return switch (this) {
             case Done _, AlreadyDone _, NotBegun _ -> Optional.empty();
             case Refused refused -> Optional.of(refused.failure());
@@ -62,7 +65,7 @@ public sealed interface ActionResult {
         };
     }
 
-    /** The same result with another duration. */
+    /** Returns a copy of this result with a different duration. */
     default ActionResult took(Duration time) {
         return switch (this) {
             case Done done -> new Done(time, done.note());

@@ -19,28 +19,31 @@ public final class Alarms {
      *
      * @param accepted complete alarms, or a type alone, which accepts that alarm from every member
      */
-    public static List<String> unexpected(Collection<String> raised, Collection<String> accepted) {
+    public static List<String> findUnexpected(Collection<String> raised, Collection<String> accepted) {
         return raised.stream()
                 .filter(alarm -> !accepted.contains(alarm) && !accepted.contains(type(alarm)))
                 .toList();
     }
 
-    /** Returns what to accept in a cluster that has these alarms. Once one member is full, each of the others may raise NOSPACE too. */
-    public static List<String> accepting(Collection<String> raised) {
+    /**
+     * Returns the alarms to tolerate in a cluster that has the given alarms. Once one member is full, any other member
+     * may also raise NOSPACE.
+     */
+    public static List<String> toAcceptedAlarms(Collection<String> raised) {
         return raised.stream()
                 .map(alarm -> isNoSpace(alarm) ? NO_SPACE : alarm)
                 .distinct()
                 .toList();
     }
 
-    /** Returns a statement such as "alarm NOSPACE 8e9e05c52164694d is raised". */
+    /** Returns a description such as "alarm NOSPACE 8e9e05c52164694d is raised". */
     public static String describe(List<String> raised) {
         return raised.size() == 1
                 ? "alarm " + raised.getFirst() + " is raised"
                 : "alarms " + String.join(", ", raised) + " are raised";
     }
 
-    /** Returns the advice that clears these alarms. */
+    /** Returns instructions for clearing the given alarms. */
     public static String remedy(List<String> raised) {
         return raised.stream().allMatch(Alarms::isNoSpace)
                 ? "run `runbook apply make-room -i INVENTORY` to free space, with -e quota_mib=N if the quota is too"

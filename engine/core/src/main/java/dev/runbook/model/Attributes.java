@@ -1,15 +1,15 @@
 package dev.runbook.model;
 
 /**
- * Owner and mode of a path.
+ * The owner and mode of a path.
  *
- * @param mode octal digits, such as {@code 0600}
- * @param uid owner's number, 0 or more
- * @param gid group's number, 0 or more
+ * @param mode the mode in octal digits, such as {@code 0600}
+ * @param uid the non-negative user ID
+ * @param gid the non-negative group ID
  */
 public record Attributes(String mode, int uid, int gid) {
     public static final Attributes PRIVATE_FILE = new Attributes("0600", 0, 0);
-    public static final Attributes PRIVATE_FOLDER = new Attributes("0700", 0, 0);
+    public static final Attributes PRIVATE_DIRECTORY = new Attributes("0700", 0, 0);
 
     public Attributes {
         if (!mode.matches("[0-7]{3,4}")) {

@@ -5,40 +5,43 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where one part of a backup is written, and how it is protected.
+ * The destination of one part of a backup, with its encryption and signing settings.
  *
- * @param store URL of the store's folder of this cluster: {@code s3://bucket/prod}, {@code sftp://host/backups/prod}, or an
- *     absolute path on this machine
- * @param stem name of the backup, the same for all its parts, such as {@code prod-20261218T145500Z-r12345}
- * @param part which part: {@code db}, or the name of the host whose files it holds
- * @param recipients who can decrypt it: age public keys; none for no encryption
- * @param signingKey private SSH key that signs the manifest
+ * @param store the cluster's location in the store, such as {@code s3://bucket/prod}, {@code sftp://host/backups/prod}
+ *     or an absolute path on the controller
+ * @param stem the backup name that all parts share, such as {@code prod-20261218T145500Z-r12345}
+ * @param part either {@code db} or the name of the host whose files the part holds
+ * @param recipients the age public keys to encrypt for, or an empty list for no encryption
+ * @param signingKey the private SSH key that signs the manifest
  */
 public record BackupTarget(String store, String stem, String part, List<String> recipients, Optional<Path> signingKey) {
-    /** The part that is a snapshot of etcd. */
+    /** The name of the backup part that holds the etcd snapshot. */
     public static final String SNAPSHOT = "db";
 
     public BackupTarget {
         recipients = List.copyOf(recipients);
     }
 
-    /** The name without the endings for compression and encryption. */
+    /** Returns the file name without the extensions for compression and encryption. */
     public String name() {
         return stem + "." + part;
     }
 
-    /** Where the whole backup is, as `snapshot` inputs and the `backups` commands take it. */
+    /**
+     * Returns the location of the whole backup, in the form that {@code snapshot} inputs and the {@code backups}
+     * commands accept.
+     */
     public String location() {
-        return in(stem);
+        return resolveInStore(stem);
     }
 
     @Override
     public String toString() {
-        return in(name());
+        return resolveInStore(name());
     }
 
-    /** A URL's options stay at its end. */
-    private String in(String name) {
+    /** Appends a name to the store's location, keeping any URL query string at the end. */
+    private String resolveInStore(String name) {
         int options = store.indexOf('?');
         return options < 0
                 ? store + "/" + name

@@ -4,18 +4,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** How a host is reached, as its inventory says. */
+/** The connection settings of a host, as specified by its inventory. */
 public sealed interface Connection {
     /**
-     * Over SSH.
+     * An SSH connection.
      *
-     * @param address name or address to dial
-     * @param port 1 to 65535
-     * @param keys private key files to offer, in order; empty means the usual ones of the user's {@code ~/.ssh}
-     * @param jumps hosts to go through, the first one dialled directly
-     * @param arguments what Ansible would give the {@code ssh} program, the host last; the user's own SSH settings are asked
-     *     with them. Empty where only this record counts
-     * @param client who speaks SSH on this machine
+     * @param address the host name or IP address to connect to
+     * @param port the port, from 1 to 65535
+     * @param keys the private key files to offer in order, or an empty list for the default keys in {@code ~/.ssh}
+     * @param jumps the jump hosts, of which the first is connected to directly
+     * @param arguments the arguments that Ansible would pass to {@code ssh}, ending with the host. They are used to
+     *     look up the user's SSH configuration, which is ignored if the list is empty.
+     * @param client the SSH client to use on the controller
      */
     record Ssh(
             String address,
@@ -29,13 +29,13 @@ public sealed interface Connection {
             List<String> arguments,
             Client client)
             implements Connection {
-        /** The built-in one, or the system's {@code ssh}. */
+        /** The SSH client, either the built-in client or the system's {@code ssh}. */
         public enum Client {
             BUILT_IN,
             OPENSSH
         }
 
-        /** A connection for which only this record counts. */
+        /** Creates a connection that ignores the user's SSH configuration. */
         public Ssh(
                 String address,
                 int port,
@@ -70,34 +70,34 @@ public sealed interface Connection {
             arguments = List.copyOf(arguments);
         }
 
-        public Ssh with(Become other) {
+        public Ssh withBecome(Become other) {
             return new Ssh(address, port, user, keys, keyPassphrase, password, jumps, other, arguments, client);
         }
 
-        public Ssh through(List<Ssh> others) {
+        public Ssh withJumpHosts(List<Ssh> others) {
             return new Ssh(address, port, user, keys, keyPassphrase, password, others, become, arguments, client);
         }
 
-        public Ssh by(Client other) {
+        public Ssh withClient(Client other) {
             return new Ssh(address, port, user, keys, keyPassphrase, password, jumps, become, arguments, other);
         }
     }
 
-    /** This machine itself. */
+    /** A connection to the controller itself. */
     record Local(Become become) implements Connection {}
 
-    /** No machine at all: a simulated node. */
+    /** A connection to a simulated node. */
     record Simulated() implements Connection {}
 
-    /** Whose rights the work is done with. */
+    /** The privilege escalation that is used to run commands. */
     sealed interface Become {
-        /** The user that logged in. */
+        /** Runs commands as the login user. */
         record No() implements Become {}
 
         /**
-         * Through sudo; the password goes through its standard input only.
+         * Runs commands with sudo. The password is passed only through standard input.
          *
-         * @param command the program with its flags, such as {@code /opt/bin/sudo -H}
+         * @param command the sudo binary and its flags, such as {@code /opt/bin/sudo -H}
          */
         record Sudo(String user, Optional<Secret> password, List<String> command) implements Become {
             public Sudo {

@@ -6,25 +6,25 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The name that was most likely meant. */
+/** Suggests the intended name for a misspelled name. */
 public final class DidYouMean {
     private DidYouMean() {}
 
-    /** The nearest known name, if it is near enough to be more than a guess. */
-    public static Optional<String> nearest(String written, Collection<String> known) {
-        var tolerated = Math.max(1, Math.min(3, written.length() / 3));
+    /** Returns the most similar known name, or empty if no name is similar enough. */
+    public static Optional<String> findNearest(String input, Collection<String> known) {
+        var maxDistance = Math.max(1, Math.min(3, input.length() / 3));
         return known.stream()
-                // Names that differ in their numbers only, such as cp1 and cp9, are different things and not slips.
-                .filter(name -> !withoutDigits(name).equals(withoutDigits(written))
-                        || fold(name).equals(fold(written)))
-                .filter(name -> distance(fold(written), fold(name)) <= tolerated)
-                .min(Comparator.<String>comparingInt(name -> distance(fold(written), fold(name)))
+                // Names that differ only in their digits, such as cp1 and cp9, are distinct names and not typos.
+                .filter(name -> !withoutDigits(name).equals(withoutDigits(input))
+                        || normalize(name).equals(normalize(input)))
+                .filter(name -> distance(normalize(input), normalize(name)) <= maxDistance)
+                .min(Comparator.<String>comparingInt(name -> distance(normalize(input), normalize(name)))
                         .thenComparing(Comparator.naturalOrder()));
     }
 
-    /** What to do about an unknown name: the nearest one, else all there are. */
-    public static String hint(String written, Collection<String> known) {
-        return nearest(written, known)
+    /** Returns a hint for an unknown name, which suggests the most similar name or otherwise lists the known names. */
+    public static String hint(String input, Collection<String> known) {
+        return findNearest(input, known)
                 .map(name -> "did you mean " + name + "?")
                 .orElseGet(() -> known.isEmpty()
                         ? ""
@@ -34,14 +34,17 @@ public final class DidYouMean {
     }
 
     private static String withoutDigits(String name) {
-        return fold(name).replaceAll("[0-9]", "");
+        return normalize(name).replaceAll("[0-9]", "");
     }
 
-    private static String fold(String name) {
+    private static String normalize(String name) {
         return name.toLowerCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** Insertions, deletions, replacements and swaps of neighbours (Damerau-Levenshtein, each place edited once). */
+    /**
+     * Returns the restricted Damerau-Levenshtein distance, which counts insertions, deletions, substitutions and
+     * adjacent transpositions and edits each position at most once.
+     */
     static int distance(String left, String right) {
         var rows = new int[left.length() + 1][right.length() + 1];
         for (var row = 0; row <= left.length(); row++) {

@@ -4,18 +4,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How to ask one etcd member, as seen from a node: an address to dial from there, and where that node keeps the
- * client certificate for it.
+ * The address and TLS files with which a node connects to an etcd member.
  *
- * @param host name or address, dialled from the node
- * @param port client port, 1 to 65535
- * @param tls empty for plain http
+ * @param host the host name or IP address, as reachable from the node
+ * @param port the client port, from 1 to 65535
+ * @param tls the TLS files on the node, or empty for plain HTTP
  */
 public record EtcdAccess(String host, int port, Optional<TlsFiles> tls) {
     private static final Pattern URL =
             Pattern.compile("(?<scheme>https?)://(?<host>\\[[^\\]]+]|[^:/\\[\\]]+)(:(?<port>\\d{1,5}))?/?");
 
-    private static final int USUAL_PORT = 2379;
+    private static final int DEFAULT_PORT = 2379;
 
     public EtcdAccess {
         if (port < 1 || port > 65535) {
@@ -24,29 +23,29 @@ public record EtcdAccess(String host, int port, Optional<TlsFiles> tls) {
     }
 
     /**
-     * Paths on the node.
+     * The paths of the TLS files on the node.
      *
-     * @param authority what the member's certificate is checked against; empty with {@code --auto-tls}
-     * @param identity the client's own certificate, where the member asks for one
+     * @param authority the CA certificate that verifies the member, or empty with {@code --auto-tls}
+     * @param identity the client certificate, if the member requires one
      */
     public record TlsFiles(Optional<String> authority, Optional<Identity> identity) {}
 
-    /** A client's certificate and its key. */
+    /** A client certificate and its private key. */
     public record Identity(String certificate, String key) {}
 
     /**
-     * The address in a URL; empty when it has no host, or is of another scheme than http and https. Not by {@link
-     * java.net.URI}, which knows no host with an underscore in it.
+     * Parses a client URL. Returns empty if the URL has no host or its scheme is not http or https.
+     * {@link java.net.URI} is not used because it rejects host names with underscores.
      *
-     * @param tls files to come with, if the URL is one of https
+     * @param tls the TLS files to use if the scheme is https
      */
-    public static Optional<EtcdAccess> at(String url, Optional<TlsFiles> tls) {
+    public static Optional<EtcdAccess> fromUrl(String url, Optional<TlsFiles> tls) {
         var parts = URL.matcher(url);
         if (!parts.matches()) {
             return Optional.empty();
         }
         var port =
-                Optional.ofNullable(parts.group("port")).map(Integer::parseInt).orElse(USUAL_PORT);
+                Optional.ofNullable(parts.group("port")).map(Integer::parseInt).orElse(DEFAULT_PORT);
         return port < 1 || port > 65535
                 ? Optional.empty()
                 : Optional.of(new EtcdAccess(

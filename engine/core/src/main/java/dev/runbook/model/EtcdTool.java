@@ -2,34 +2,35 @@ package dev.runbook.model;
 
 import java.util.List;
 
-/** The program on a node that restores snapshots. Which one does depends on etcd's version (3.4: etcdctl). */
+/** The binary that restores snapshots on a node. The choice depends on the etcd version, and etcd 3.4 uses etcdctl. */
 public sealed interface EtcdTool {
-    /** Its name: {@code etcdutl} or {@code etcdctl}. */
+    /** Returns the name of the binary, either {@code etcdutl} or {@code etcdctl}. */
     String program();
 
-    /** As it is found there. */
+    /** An etcd tool as found on the node, without resource limits. */
     sealed interface Plain extends EtcdTool {}
 
-    /** A binary on the node itself. */
+    /** A binary that is installed on the node. */
     record OnHost(String program, String path) implements Plain {}
 
     /**
-     * Inside the etcd image, which a kubeadm node has in containerd's {@code k8s.io} namespace; run through {@code ctr},
-     * since the image has no shell and the etcd container may be down.
+     * A binary in the etcd image, which a kubeadm node has in containerd's {@code k8s.io} namespace. The binary is run
+     * through {@code ctr}, because the image has no shell and the etcd container may be down.
      */
     record InImage(String program, String image) implements Plain {}
 
     /**
-     * Inside an image that podman or docker has: with CRI-O or cri-dockerd containerd does not.
+     * A binary in an image that is run by podman or docker. Used with CRI-O and cri-dockerd, where containerd does not
+     * have the image.
      *
-     * @param client {@code podman} or {@code docker}
+     * @param client either {@code podman} or {@code docker}
      */
     record ByClient(String program, String image, String client) implements Plain {}
 
     /**
-     * The same with the lowest weight for processor and disk, because members that serve run beside it.
+     * A tool that runs with the lowest CPU and I/O weight, because live members share the host.
      *
-     * @param memory bytes that it may use at most; a program on the host is held to them by who starts it
+     * @param memory the memory limit in bytes. For a binary on the host, the caller enforces the limit.
      */
     record Gentle(Plain tool, long memory) implements EtcdTool {
         @Override
@@ -38,13 +39,13 @@ public sealed interface EtcdTool {
         }
     }
 
-    /** How a plan shows it. */
-    default List<String> shown() {
+    /** Returns the command line as it is displayed in a plan. */
+    default List<String> displayCommand() {
         return switch (this) {
             case OnHost(var program, var path) -> List.of(path.isEmpty() ? program : path);
             case InImage(var program, var image) -> List.of("ctr", "run", image, program);
             case ByClient(var program, var image, var client) -> List.of(client, "run", image, program);
-            case Gentle(var tool, var _) -> tool.shown();
+            case Gentle(var tool, var _) -> tool.displayCommand();
         };
     }
 }

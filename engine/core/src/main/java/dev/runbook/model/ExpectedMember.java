@@ -5,12 +5,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a member must show. IDs are lower-case hex without padding, as etcd prints them; an empty field is not asked.
+ * The state that a member must report. IDs are unpadded lowercase hex, as etcd prints them. Empty fields are not
+ * checked.
  *
- * @param minimumRevision the store's revision is this or higher
- * @param hash HashKV at exactly this revision
- * @param settled a leader is known, no alarm is raised but those in {@code tolerated}, no member is a learner
- * @param tolerated alarms that may be raised, as {@link Alarms#unexpected} takes them; empty for none
+ * @param minimumRevision the lowest acceptable revision of the store
+ * @param hash the expected HashKV at a specific revision
+ * @param settled whether the cluster must have a leader, no learners, and no alarms other than those in
+ *     {@code tolerated}
+ * @param tolerated the alarms that may be raised, in the form that {@link Alarms#findUnexpected} accepts, or empty for
+ *     none
  */
 public record ExpectedMember(
         Optional<String> memberId,
@@ -23,7 +26,7 @@ public record ExpectedMember(
         tolerated = tolerated.map(List::copyOf);
     }
 
-    /** A settled member may have no alarm at all. */
+    /** Creates an expectation that tolerates no alarms. */
     public ExpectedMember(
             Optional<String> memberId,
             Optional<String> clusterId,
@@ -33,7 +36,7 @@ public record ExpectedMember(
         this(memberId, clusterId, minimumRevision, hash, settled, Optional.empty());
     }
 
-    public ExpectedMember tolerating(List<String> alarms) {
+    public ExpectedMember withToleratedAlarms(List<String> alarms) {
         return new ExpectedMember(
                 memberId,
                 clusterId,
@@ -43,7 +46,7 @@ public record ExpectedMember(
                 alarms.isEmpty() ? Optional.empty() : Optional.of(alarms));
     }
 
-    public static ExpectedMember anyone() {
+    public static ExpectedMember anyHealthyMember() {
         return new ExpectedMember(Optional.empty(), Optional.empty(), OptionalLong.empty(), Optional.empty(), true);
     }
 

@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * Why something did not work on a node.
+ * Describes why an operation failed on a node.
  *
- * @param summary one line
- * @param command the external program that failed, secrets masked; empty when none was run
- * @param exitCode of that program
- * @param stderr its last lines, secrets masked, 4 KiB at most
+ * @param summary a one-line description
+ * @param command the external command that failed, with secrets masked, or empty if none was run
+ * @param exitCode the exit status of the command
+ * @param stderr the last lines of the command's standard error, at most 4 KiB, with secrets masked
  */
 public record Failure(String summary, Optional<String> command, OptionalInt exitCode, String stderr) {
     public static Failure of(String summary) {

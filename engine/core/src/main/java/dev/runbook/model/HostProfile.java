@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What installed a host, and so which of its files another machine needs to take its place. Folders stand for all that they
- * hold.
+ * The way a host was installed, which determines the files that a replacement machine needs. A directory includes all
+ * of its contents.
  */
 public enum HostProfile {
-    /** A control plane of kubeadm's, kubespray's included. */
+    /** A control plane node set up by kubeadm, including through Kubespray. */
     KUBEADM("""
         /etc/kubernetes/pki
         /etc/kubernetes/pki/ca.crt
@@ -33,7 +33,10 @@ public enum HostProfile {
             /etc/default/kubelet
             /etc/sysconfig/kubelet
             """),
-    /** A member of etcd under systemd, on a host without a control plane. The host's facts name the files it needs. */
+    /**
+     * An etcd member that runs under systemd on a host without a control plane. The required files come from the host's
+     * facts.
+     */
     EXTERNAL("", """
         /etc/etcd
         /etc/ssl/etcd
@@ -77,26 +80,26 @@ public enum HostProfile {
             /etc/sysconfig/rke2-server
             """);
 
-    private final String needed;
-    private final String optional;
+    private final String requiredPaths;
+    private final String optionalPaths;
 
-    /** Paths, one a line. */
-    HostProfile(String needed, String optional) {
-        this.needed = needed;
-        this.optional = optional;
+    /** Creates a profile from two lists that have one path per line. */
+    HostProfile(String requiredPaths, String optionalPaths) {
+        this.requiredPaths = requiredPaths;
+        this.optionalPaths = optionalPaths;
     }
 
-    /** Files and folders without which another machine cannot take the host's place. */
-    public List<String> needed() {
-        return needed.lines().toList();
+    /** Returns the files and directories that a replacement machine requires. */
+    public List<String> requiredPaths() {
+        return requiredPaths.lines().toList();
     }
 
-    /** Files and folders that belong to it where they exist. */
-    public List<String> optional() {
-        return optional.lines().toList();
+    /** Returns the files and directories that are included if they exist. */
+    public List<String> optionalPaths() {
+        return optionalPaths.lines().toList();
     }
 
-    /** As runbooks and manifests write it. */
+    /** Returns the name of the profile as used in runbooks and manifests. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

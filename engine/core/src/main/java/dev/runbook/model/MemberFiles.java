@@ -1,15 +1,16 @@
 package dev.runbook.model;
 
 /**
- * Files of a member, with what a copy of them needs.
+ * The files of a member and the information needed to copy them.
  *
- * @param folder the data folder: it contains {@code member/snap}
- * @param walFolder the folder of its write-ahead log
- * @param segment name of the log's last file
- * @param end offset in it at which the log ends
- * @param commitAll the record to be written there, in hex, so that a member applies every entry of the log
- * @param metaBytes length of the database's two meta pages
- * @param metaSha256 of them: every transaction changes one, so an equal one shows that the data is the same
+ * @param folder the data directory, which contains {@code member/snap}
+ * @param walFolder the directory of the write-ahead log
+ * @param segment the name of the last WAL segment
+ * @param end the offset in that segment at which the log ends
+ * @param commitAll the hex-encoded record to write at that offset so that a member applies every log entry
+ * @param metaBytes the length of the database's two meta pages
+ * @param metaSha256 the SHA-256 of the meta pages. Every transaction changes one of them, so an equal hash means that
+ *     the data is unchanged.
  */
 public record MemberFiles(
         String folder, String walFolder, String segment, long end, String commitAll, int metaBytes, String metaSha256) {

@@ -5,15 +5,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The identity that a restore gives a member.
+ * The identity that a restore assigns to a member.
  *
- * @param initialCluster as the flag wants it, {@code name=url,...}
- * @param bump how many revisions to add, together with --mark-compacted; empty where the version cannot
- * @param memberId predicted, hex
- * @param clusterId predicted, hex
- * @param revision of the restored store, predicted
- * @param hash HashKV at {@code revision}, predicted
- * @param alarms that the snapshot carries, so that they are raised in the restored cluster; empty for none
+ * @param initialCluster the value of the initial-cluster flag, in the form {@code name=url,...}
+ * @param bump the number of revisions to add together with --mark-compacted, or empty if the etcd version does not
+ *     support it
+ * @param memberId the predicted member ID in hex
+ * @param clusterId the predicted cluster ID in hex
+ * @param revision the predicted revision of the restored store
+ * @param hash the predicted HashKV at {@code revision}
+ * @param alarms the alarms in the snapshot, which will be active in the restored cluster, or empty for none
  */
 public record MemberSpec(
         String name,
@@ -31,7 +32,7 @@ public record MemberSpec(
         alarms = alarms.map(List::copyOf);
     }
 
-    /** Of a snapshot without alarms. */
+    /** Creates the specification for a snapshot without alarms. */
     public MemberSpec(
             String name,
             List<String> peerUrls,

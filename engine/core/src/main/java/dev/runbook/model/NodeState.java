@@ -5,9 +5,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A host as a plan sees it between two steps. Paths that were not queried are in no map: unknown, not absent.
+ * The state of a host between two steps, as predicted by a plan. A path that was not queried has no entry and is
+ * unknown, not absent.
  *
- * @param units systemd units, and whether they run
+ * @param units whether each systemd unit is running
  */
 public record NodeState(SortedMap<String, PathState> paths, SortedMap<String, Boolean> units) {
     public NodeState {
@@ -19,35 +20,35 @@ public record NodeState(SortedMap<String, PathState> paths, SortedMap<String, Bo
         return new NodeState(new TreeMap<>(), new TreeMap<>());
     }
 
-    public Optional<PathState> at(String path) {
+    public Optional<PathState> stateOf(String path) {
         return Optional.ofNullable(paths.get(path));
     }
 
-    /** Known to be there. */
-    public boolean present(String path) {
+    /** Returns whether the path is known to exist. */
+    public boolean exists(String path) {
         var state = paths.get(path);
         return state != null && !(state instanceof PathState.Absent);
     }
 
-    public Optional<PathState.TextFile> text(String path) {
-        return at(path).filter(PathState.TextFile.class::isInstance).map(PathState.TextFile.class::cast);
+    public Optional<PathState.TextFile> textFileAt(String path) {
+        return stateOf(path).filter(PathState.TextFile.class::isInstance).map(PathState.TextFile.class::cast);
     }
 
-    public boolean unitRuns(String unit) {
+    public boolean isUnitRunning(String unit) {
         return units.getOrDefault(unit, false);
     }
 
-    public NodeState with(String path, PathState state) {
+    public NodeState withPath(String path, PathState state) {
         var next = new TreeMap<>(paths);
         next.put(path, state);
         return new NodeState(next, units);
     }
 
-    /** A folder is gone, and everything below it. */
-    public NodeState without(String folder) {
+    /** Returns the state after a directory and all of its contents are deleted. */
+    public NodeState withoutDirectory(String directory) {
         var next = new TreeMap<>(paths);
-        next.keySet().removeIf(path -> path.startsWith(folder + "/"));
-        next.put(folder, new PathState.Absent());
+        next.keySet().removeIf(path -> path.startsWith(directory + "/"));
+        next.put(directory, new PathState.Absent());
         return new NodeState(next, units);
     }
 
@@ -57,8 +58,8 @@ public record NodeState(SortedMap<String, PathState> paths, SortedMap<String, Bo
         return new NodeState(paths, next);
     }
 
-    /** A rename takes everything below the folder along. */
-    public NodeState moved(String from, String to) {
+    /** Returns the state after a path is renamed. The contents of a directory move with it. */
+    public NodeState withPathMoved(String from, String to) {
         var next = new TreeMap<String, PathState>();
         paths.forEach((path, state) -> {
             if (path.equals(from) || path.startsWith(from + "/")) {

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Expands a path as glob(3) does for ssh and systemd: {@code *}, {@code ?} and {@code [...]} apply in every component, braces are
- * ordinary characters, and a wildcard does not match a leading dot.
+ * Expands a path as glob(3) does for ssh and systemd: {@code *}, {@code ?} and {@code [...]} apply in every component,
+ * braces are ordinary characters, and a wildcard does not match a leading dot.
  */
 public final class PathGlob {
     /** A bracket expression with its negation and its members, an escaped character, or any other character. */
@@ -18,9 +18,9 @@ public final class PathGlob {
 
     private PathGlob() {}
 
-    /** Lists a directory, on this machine or on a host. */
+    /** Lists a directory, either on the controller or on a host. */
     public interface Lister<E extends Exception> {
-        /** Returns the names in the directory, or none if the path is not a directory. */
+        /** Returns the names in the directory, or an empty list if the path is not a directory. */
         List<String> list(String directory) throws E;
     }
 
@@ -29,7 +29,8 @@ public final class PathGlob {
     }
 
     /**
-     * Returns the paths that match, sorted. Components without wildcards are not looked up, so a path may not exist.
+     * Returns the matching paths in sorted order. Components without wildcards are not looked up, so a returned path
+     * might not exist.
      *
      * @param base the directory that the pattern is relative to, taken literally
      */
@@ -38,7 +39,8 @@ public final class PathGlob {
         for (var component : pattern.split("/", -1)) {
             var next = new ArrayList<String>();
             for (var directory : paths) {
-                var names = isPattern(component) ? matching(lister.list(directory), component) : List.of(component);
+                var names =
+                        isPattern(component) ? filterMatching(lister.list(directory), component) : List.of(component);
                 names.forEach(name -> next.add(directory.endsWith("/") ? directory + name : directory + "/" + name));
             }
             paths = next;
@@ -46,7 +48,7 @@ public final class PathGlob {
         return paths.stream().sorted().toList();
     }
 
-    private static List<String> matching(List<String> names, String component) {
+    private static List<String> filterMatching(List<String> names, String component) {
         return names.stream()
                 .filter(name -> !name.startsWith(".") || component.startsWith("."))
                 .filter(toRegex(component).asMatchPredicate())
@@ -58,7 +60,7 @@ public final class PathGlob {
         for (var token : TOKEN.matcher(component).results().toList()) {
             if (token.group(2) != null) {
                 regex.append(token.group(1).isEmpty() ? "(?=" : "(?!")
-                        .append(members(token.group(2)))
+                        .append(bracketToRegex(token.group(2)))
                         .append(").");
             } else {
                 regex.append(
@@ -72,7 +74,7 @@ public final class PathGlob {
         return Pattern.compile(regex.toString(), Pattern.DOTALL);
     }
 
-    private static String members(String text) {
+    private static String bracketToRegex(String text) {
         return MEMBER.matcher(text)
                 .results()
                 .map(member -> {

@@ -2,20 +2,20 @@ package dev.runbook.model;
 
 import java.util.Optional;
 
-/** What stands at a path, as far as a plan knows. */
+/** The content of a path, as far as a plan knows it. */
 public sealed interface PathState {
     record Absent() implements PathState {}
 
     /**
-     * A folder.
+     * A directory.
      *
-     * @param member who starts on it, when a restore made it
+     * @param member the member whose data the directory holds, if a restore created it
      */
-    record Folder(Attributes attributes, Optional<MemberSpec> member) implements PathState {}
+    record Directory(Attributes attributes, Optional<MemberSpec> member) implements PathState {}
 
-    /** A file whose text the plan knows. */
+    /** A file whose text is known to the plan. */
     record TextFile(String text, Attributes attributes) implements PathState {}
 
-    /** A file whose bytes the plan need not know. */
+    /** A file whose content is irrelevant to the plan. */
     record OtherFile(Attributes attributes) implements PathState {}
 }

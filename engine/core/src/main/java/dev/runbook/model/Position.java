@@ -1,13 +1,13 @@
 package dev.runbook.model;
 
 /**
- * A place in a text.
+ * A position in a source file.
  *
- * @param file the file's name as given
- * @param line from 1
- * @param column from 1, in UTF-16 units
- * @param length of the marked text, 1 or more; the caret line has this many marks
- * @param lineText the whole line, so that a report can show it without reading the file again
+ * @param file the file name as provided
+ * @param line the line number, starting at 1
+ * @param column the column in UTF-16 code units, starting at 1
+ * @param length the length of the text to underline, at least 1
+ * @param lineText the entire line, so that a report can show it without reading the file again
  */
 public record Position(String file, int line, int column, int length, String lineText) implements Comparable<Position> {
     public Position {
@@ -17,7 +17,10 @@ public record Position(String file, int line, int column, int length, String lin
         }
     }
 
-    /** By file, line and column. Written out, because Java makes code for combined comparators whenever a program starts. */
+    /**
+     * Compares by file, line and column. Written by hand because chained comparators make the JVM generate classes at
+     * every startup.
+     */
     @Override
     public int compareTo(Position other) {
         int byFile = file.compareTo(other.file);
@@ -25,7 +28,7 @@ public record Position(String file, int line, int column, int length, String lin
         return byLine != 0 ? byLine : Integer.compare(column, other.column);
     }
 
-    /** {@code file:line:column}, the form that editors and terminals make a link of. */
+    /** Returns {@code file:line:column}, which editors and terminals turn into a link. */
     @Override
     public String toString() {
         return file + ":" + line + ":" + column;

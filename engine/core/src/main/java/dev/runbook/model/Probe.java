@@ -4,25 +4,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A question with yes or no for an answer, asked of a node again and again until it says yes or its deadline passes. */
+/** A condition that is polled on a node until it holds or its deadline passes. */
 public sealed interface Probe {
-    /** One line for plans and messages, as in "waited 30s until <em>etcd's container is gone</em>". */
+    /**
+     * Returns a one-line description for plans and messages, as in "waited 30s until <em>etcd's container is
+     * gone</em>".
+     */
     String describe();
 
-    /** Whether a wait for it that is in vain only reports what was found. */
+    /** Returns whether a timeout is only reported instead of failing the step. */
     default boolean isAdvisory() {
         return false;
     }
 
-    /** Whether nothing of its step may be undone on a host unless it holds there: asked before the first undo. */
-    default boolean permitsUndo() {
+    /**
+     * Returns whether this probe must hold on a host before any action of its step is undone there. Such a probe is
+     * checked before the first undo.
+     */
+    default boolean isUndoPrecondition() {
         return false;
     }
 
-    /** Answered by a few lines of sh on the node. */
+    /** A probe that is evaluated by a short shell script on the node. */
     sealed interface OnNode extends Probe {}
 
-    /** Answered over a connection that is tunnelled through the node. */
+    /** A probe that is evaluated over a connection tunneled through the node. */
     sealed interface Tunnelled extends Probe {}
 
     record PathPresent(String path) implements OnNode {
@@ -39,7 +45,7 @@ public sealed interface Probe {
         }
     }
 
-    /** No process holds bbolt's lock on the file (flock -n succeeds), or the file is not there. */
+    /** Checks that no process holds bbolt's lock on the file (flock -n succeeds), or that the file does not exist. */
     record LockFree(String path) implements OnNode {
         @Override
         public String describe() {
@@ -47,7 +53,7 @@ public sealed interface Probe {
         }
     }
 
-    /** A container of this name runs in the kubelet's runtime. */
+    /** Checks that a container with this name is running in the kubelet's container runtime. */
     record ContainerRunning(String name) implements OnNode {
         @Override
         public String describe() {
@@ -55,7 +61,7 @@ public sealed interface Probe {
         }
     }
 
-    /** No container of this name runs in the kubelet's runtime. */
+    /** Checks that no container with this name is running in the kubelet's container runtime. */
     record ContainerGone(String name) implements OnNode {
         @Override
         public String describe() {
@@ -63,17 +69,20 @@ public sealed interface Probe {
         }
     }
 
-    /** All that components need to start is there, so that what is stopped now can start again. */
-    record CanStart(List<Need> needs) implements OnNode {
+    /**
+     * Checks that all required files and images are present, so that components can start again after they are stopped.
+     */
+    record CanStart(List<StartupRequirement> needs) implements OnNode {
         public CanStart {
             needs = List.copyOf(needs);
         }
 
         @Override
         public String describe() {
-            var who = needs.stream().map(Need::component).distinct().toList();
-            return "all " + needs.size() + " files and images that " + String.join(", ", who)
-                    + (who.size() == 1 ? " needs" : " need") + " to start again are there";
+            var components =
+                    needs.stream().map(StartupRequirement::component).distinct().toList();
+            return "all " + needs.size() + " files and images that " + String.join(", ", components)
+                    + (components.size() == 1 ? " needs" : " need") + " to start again are there";
         }
     }
 
@@ -92,10 +101,10 @@ public sealed interface Probe {
     }
 
     /**
-     * systemd has a setting as a drop-in wrote it: no other one overrides it.
+     * Checks that a systemd property has the value from this run's drop-in and is not overridden by another drop-in.
      *
-     * @param property as {@code systemctl show} names it
-     * @param text words that its value contains, without double quotes
+     * @param property the property name as shown by {@code systemctl show}
+     * @param text the text that the value must contain, without double quotes
      */
     record UnitShows(String unit, String property, String text) implements OnNode {
         @Override
@@ -104,7 +113,7 @@ public sealed interface Probe {
         }
     }
 
-    /** The program ends with status 0. */
+    /** Checks that a command exits with status 0. */
     record ProgramSucceeds(List<String> argv) implements OnNode {
         public ProgramSucceeds {
             argv = List.copyOf(argv);
@@ -117,9 +126,9 @@ public sealed interface Probe {
     }
 
     /**
-     * One of etcd's programs runs on this host, and says that it is of this release.
+     * Checks that an etcd binary can run on this host and reports the expected version.
      *
-     * @param version such as {@code 3.5.30}
+     * @param version the expected version, such as {@code 3.5.30}
      */
     record ProgramVersion(String path, String version) implements OnNode {
         @Override
@@ -128,7 +137,10 @@ public sealed interface Probe {
         }
     }
 
-    /** What a member of etcd 3.6 reads of its log at a start is of 3.6, by these folders of raft snapshots and of the log. */
+    /**
+     * Checks that the Raft snapshot and WAL entries that a member reads at startup were written by etcd 3.6, as an
+     * upgrade to etcd 3.7 requires.
+     */
     record RaftSnapshotSaved(String snapshots, String log) implements OnNode {
         @Override
         public String describe() {
@@ -136,7 +148,10 @@ public sealed interface Probe {
         }
     }
 
-    /** The latest raft snapshot in this directory has no keys, users or roles of the v2 API. etcd 3.6 does not start with them. */
+    /**
+     * Checks that the latest Raft snapshot in the directory has no v2 API keys, users or roles, which would prevent
+     * etcd 3.6 from starting.
+     */
     record NoV2Keys(String snapshots) implements OnNode {
         @Override
         public String describe() {
@@ -144,7 +159,10 @@ public sealed interface Probe {
         }
     }
 
-    /** The WAL in this directory has no request of the v2 API after the latest raft snapshot. etcd 3.6 cannot replay them. */
+    /**
+     * Checks that the WAL in the directory has no v2 API requests after the latest Raft snapshot, because etcd 3.6
+     * cannot replay them.
+     */
     record NoV2Requests(String log) implements OnNode {
         @Override
         public String describe() {
@@ -152,7 +170,7 @@ public sealed interface Probe {
         }
     }
 
-    /** A member answers for itself, and is who and what it should be. */
+    /** Checks that a member responds and has the expected identity and state. */
     record MemberIs(EtcdAccess access, ExpectedMember expected) implements Tunnelled {
         @Override
         public String describe() {
@@ -161,10 +179,10 @@ public sealed interface Probe {
     }
 
     /**
-     * No alarm is raised, and the member accepts a write. The write changes no key, no revision and no HashKV.
+     * Checks that no alarm is raised and that the member accepts a write. The write changes no key, revision or HashKV.
      *
-     * @param accepted alarms that existed before the run, as {@link Alarms#unexpected} takes them. While one of them is raised, the
-     *     probe holds with a reservation that says how to clear the alarm.
+     * @param accepted the alarms that existed before the run, in the form that {@link Alarms#findUnexpected} accepts.
+     *     While one of them is raised, the probe succeeds with a warning that explains how to clear the alarm.
      */
     record AcceptsWrites(EtcdAccess access, List<String> accepted) implements Tunnelled {
         public AcceptsWrites {
@@ -179,9 +197,10 @@ public sealed interface Probe {
     }
 
     /**
-     * A member runs a release of etcd.
+     * Checks that a member runs the expected etcd version.
      *
-     * @param cluster the cluster's version as MAJOR.MINOR, if it matters: it follows once every member runs the release
+     * @param cluster the expected cluster version, such as 3.6, if it is to be checked. The cluster version changes
+     *     once every member runs the new version.
      */
     record MemberRuns(EtcdAccess access, String version, Optional<String> cluster) implements Tunnelled {
         @Override
@@ -192,11 +211,12 @@ public sealed interface Probe {
     }
 
     /**
-     * A member can return to its earlier release: the others have quorum without it, and the cluster is still of that
-     * release's version. It stays so while any member runs that release, and for some seconds longer, in which none can return.
+     * Checks that a member can be rolled back to its previous etcd version. The other members must have quorum without
+     * it, and the cluster version must still be the previous one. The cluster version changes a few seconds after the
+     * last member is upgraded, and no member can be rolled back during that interval.
      *
-     * @param others empty for the only member of a cluster
-     * @param version MAJOR.MINOR
+     * @param others the other members, or an empty list in a single-member cluster
+     * @param version the previous minor version, such as 3.5
      */
     record CanRollBack(EtcdAccess member, List<EtcdAccess> others, String version) implements Tunnelled {
         public CanRollBack {
@@ -209,17 +229,17 @@ public sealed interface Probe {
         }
 
         @Override
-        public boolean permitsUndo() {
+        public boolean isUndoPrecondition() {
             return true;
         }
     }
 
     /**
-     * Stopping the member does not cost the cluster its quorum: enough other members know a leader, or the member is
-     * not serving anyway.
+     * Checks that stopping the member will not break quorum, because enough other members have a leader or because the
+     * member is already unhealthy.
      *
      * @param others the other voting members
-     * @param required how many of them must know a leader
+     * @param required the number of other members that must have a leader
      */
     record MemberCanStop(EtcdAccess member, List<EtcdAccess> others, int required) implements Tunnelled {
         public MemberCanStop {
@@ -234,16 +254,16 @@ public sealed interface Probe {
         }
 
         @Override
-        public boolean permitsUndo() {
+        public boolean isUndoPrecondition() {
             return true;
         }
     }
 
     /**
-     * Stopping the API server does not make the API unavailable: another API server is ready, or this one is not ready
-     * anyway.
+     * Checks that stopping the API server will not make the API unavailable, because another API server is ready or
+     * because this one is already not ready.
      *
-     * @param others empty if no other API server is required
+     * @param others the other API servers, or an empty list if none is required
      */
     record ApiServerCanStop(HttpsOk server, List<HttpsOk> others) implements Tunnelled {
         public ApiServerCanStop {
@@ -258,14 +278,14 @@ public sealed interface Probe {
         }
 
         @Override
-        public boolean permitsUndo() {
+        public boolean isUndoPrecondition() {
             return true;
         }
     }
 
     /**
-     * All these members, asked through one node, show one cluster ID, one leader and one HashKV at one explicit
-     * revision. For the case that no prediction is there to compare with.
+     * Checks, through one node, that all members report the same cluster ID, leader and HashKV at a common revision.
+     * Used when there is no prediction to compare with.
      */
     record MembersAgree(List<EtcdAccess> members) implements Tunnelled {
         public MembersAgree {
@@ -279,18 +299,27 @@ public sealed interface Probe {
         }
     }
 
-    /** For members that are each proven alone, with databases of this many bytes. */
-    static Probe agreement(List<EtcdAccess> members, long databaseBytes) {
-        return databaseBytes > MembersCompared.HASHED ? new MembersCompared(members) : new MembersAgree(members);
+    /**
+     * Returns the probe that compares members that have each been verified individually, chosen by database size in
+     * bytes.
+     */
+    static Probe forMemberAgreement(List<EtcdAccess> members, long databaseBytes) {
+        return databaseBytes > MembersCompared.MAX_HASHED_BYTES
+                ? new MembersCompared(members)
+                : new MembersAgree(members);
     }
 
     /**
-     * The same beside a backup, which is there already, or once each member is proven: those that do not answer in time are only reported, and a
-     * difference is one all the same. A member takes no writes while it computes its HashKV, so large ones are not asked for it.
+     * Compares members on a best-effort basis, after a backup or after each member has been verified. Members that do
+     * not respond in time are only reported, but any difference is a failure. HashKV is skipped for large databases,
+     * because a member accepts no writes while computing it.
      */
     record MembersCompared(List<EtcdAccess> members) implements Tunnelled {
-        /** Bytes of a database that is read in 0.1 s from memory, and in a second from a slow disk. */
-        public static final int HASHED = 100_000_000;
+        /**
+         * The largest database size in bytes for which HashKV is compared. Reading this much takes 0.1 s from memory
+         * and 1 s from a slow disk.
+         */
+        public static final int MAX_HASHED_BYTES = 100_000_000;
 
         public MembersCompared {
             members = List.copyOf(members);
@@ -303,7 +332,10 @@ public sealed interface Probe {
         }
     }
 
-    /** GET https://host:port/path answers 200. Certificates are checked against the authority file on the node. */
+    /**
+     * Checks that an HTTPS GET request returns status 200. The server certificate is verified against the CA file on
+     * the node.
+     */
     record HttpsOk(String host, int port, String path, Optional<String> authorityFile) implements Tunnelled {
         @Override
         public String describe() {
@@ -312,13 +344,14 @@ public sealed interface Probe {
     }
 
     /**
-     * An API server does what those who have rights ask for: it lists nodes, which it reads from etcd. Its /readyz answers 200
-     * only seconds later. Where the certificate has no rights it holds, with a reservation, once /readyz does.
+     * Checks that an API server accepts authenticated requests by listing nodes, which requires a read from etcd. This
+     * succeeds a few seconds before /readyz returns 200. If the certificate lacks permission, the probe succeeds with a
+     * warning once /readyz does.
      *
-     * @param identity on the node
+     * @param identity the client certificate on the node
      */
     record ApiServes(HttpsOk ready, EtcdAccess.Identity identity) implements Tunnelled {
-        /** What is asked for with the certificate. */
+        /** Returns the request that is sent with the client certificate. */
         public HttpsOk request() {
             return new HttpsOk(ready.host(), ready.port(), "/api/v1/nodes?limit=1", ready.authorityFile());
         }
@@ -330,8 +363,8 @@ public sealed interface Probe {
     }
 
     /**
-     * The member serves its peers: its peer port answers in its own protocol. A starting member opens that port before its
-     * initial corruption check and answers there only after it.
+     * Checks that the member responds to the peer protocol. A starting member opens its peer port before the initial
+     * corruption check but responds only after the check.
      */
     record PeerServes(String host, int port, boolean tls) implements Tunnelled {
         @Override
@@ -341,7 +374,7 @@ public sealed interface Probe {
         }
     }
 
-    /** The member has stopped: nothing listens on its peer port any more, which etcd closes last. */
+    /** Checks that the member has stopped by testing that nothing listens on its peer port, which etcd closes last. */
     record PeerStopped(String host, int port) implements Tunnelled {
         @Override
         public String describe() {
@@ -349,7 +382,7 @@ public sealed interface Probe {
         }
     }
 
-    /** A key is there, or is not, as the member at this address sees it. */
+    /** Checks that a key is present or absent on the given member. */
     record KeyPresence(EtcdAccess access, String key, boolean present) implements Tunnelled {
         @Override
         public String describe() {
@@ -357,7 +390,10 @@ public sealed interface Probe {
         }
     }
 
-    /** A member's own index has this many keys at a revision: one that HashKV, which reads the file, does not see. */
+    /**
+     * Checks the number of keys in a member's in-memory index at a revision. HashKV reads only the database file and
+     * does not cover the index.
+     */
     record KeyCount(EtcdAccess access, long revision, long keys) implements Tunnelled {
         @Override
         public String describe() {
@@ -366,9 +402,9 @@ public sealed interface Probe {
     }
 
     /**
-     * Every part of Kubernetes that renews a lease while it runs has done so since a revision: kubelets, controllers and API servers.
+     * Checks that the kubelets, controllers and API servers have renewed their leases since a revision.
      *
-     * @param since revision at which a restored store starts, or one from before its API servers started
+     * @param since the first revision of a restored store, or a revision from before the API servers started
      */
     record LeasesRenewed(EtcdAccess access, long since) implements Tunnelled {
         @Override
@@ -383,9 +419,10 @@ public sealed interface Probe {
     }
 
     /**
-     * Kubelets have renewed their node leases since a revision, and since the last API server started.
+     * Checks that kubelets have renewed their node leases since a revision and since the last API server started.
      *
-     * @param nodes names of the nodes that must have done so; if empty, all nodes are checked and the result is only reported
+     * @param nodes the names of the nodes that must have renewed. If the list is empty, all nodes are checked and the
+     *     result is only reported.
      */
     record KubeletsConnected(EtcdAccess access, long since, List<String> nodes) implements Tunnelled {
         public KubeletsConnected {
@@ -404,9 +441,9 @@ public sealed interface Probe {
     }
 
     /**
-     * The member's own metrics are within limits.
+     * Checks that the member's metrics are within limits.
      *
-     * @param page where it serves them; empty where it does at {@code access}
+     * @param page the metrics endpoint, or empty if metrics are served at {@code access}
      */
     record WithinLimits(EtcdAccess access, Optional<EtcdAccess> page, List<Limit> limits) implements Tunnelled {
         public WithinLimits {
@@ -422,10 +459,10 @@ public sealed interface Probe {
     }
 
     /**
-     * A limit for metrics.
+     * A limit on a member's metrics.
      *
-     * @param condition in CEL, over the names that {@code etcd.metrics} knows
-     * @param warn whether a member beyond it is only reported
+     * @param condition a CEL expression over the metric names defined in {@code etcd.metrics}
+     * @param warn whether exceeding the limit is only a warning
      */
     record Limit(String condition, boolean warn) {
         String describe() {
@@ -434,9 +471,9 @@ public sealed interface Probe {
     }
 
     /**
-     * HashKV at a revision.
+     * The HashKV of a store at a revision.
      *
-     * @param hash CRC32C as an unsigned 32-bit number
+     * @param hash the CRC32C as an unsigned 32-bit number
      */
     record HashAt(long revision, long hash) {}
 }

@@ -3,36 +3,36 @@ package dev.runbook.model;
 import java.util.Optional;
 
 /**
- * One thing that is wrong, said once and whole.
+ * An error or warning with its location and a hint for fixing it.
  *
- * @param code a stable name in kebab case, such as {@code unknown-field}, or that of a rule, such as {@code RB101}
- * @param where in a text, on a node, or neither
- * @param summary what is wrong, in one line without a final stop
- * @param next what to do about it; empty when the summary says it already
+ * @param code a stable name in kebab case, such as {@code unknown-field}, or a rule code, such as {@code RB101}
+ * @param where the location in a file, on a host or on the command line
+ * @param summary a one-line description without a final period
+ * @param next a hint for fixing the problem, or an empty string if the summary makes the fix obvious
  */
-public record Problem(Severity severity, String code, Where where, String summary, String next) {
-    /** Where a problem stands. */
-    public sealed interface Where {
-        /** In a runbook, an inventory or a value. */
-        record InText(Position position) implements Where {}
+public record Problem(Severity severity, String code, Location where, String summary, String next) {
+    /** The location of a problem. */
+    public sealed interface Location {
+        /** A location in a runbook, an inventory or a value. */
+        record InText(Position position) implements Location {}
 
-        /** On a node, in a step when the step is known. */
-        record OnHost(String host, Optional<String> step) implements Where {}
+        /** A location on a host, including the step if it is known. */
+        record OnHost(String host, Optional<String> step) implements Location {}
 
-        /** In the call itself: a flag, an option, a missing file. */
-        record InCall() implements Where {}
+        /** A location on the command line, such as an option or the name of a missing file. */
+        record InCall() implements Location {}
     }
 
     public static Problem at(Position position, String code, String summary, String next) {
-        return new Problem(Severity.ERROR, code, new Where.InText(position), summary, next);
+        return new Problem(Severity.ERROR, code, new Location.InText(position), summary, next);
     }
 
-    public static Problem on(String host, String code, String summary, String next) {
-        return new Problem(Severity.ERROR, code, new Where.OnHost(host, Optional.empty()), summary, next);
+    public static Problem onHost(String host, String code, String summary, String next) {
+        return new Problem(Severity.ERROR, code, new Location.OnHost(host, Optional.empty()), summary, next);
     }
 
-    public static Problem ofCall(String code, String summary, String next) {
-        return new Problem(Severity.ERROR, code, new Where.InCall(), summary, next);
+    public static Problem onCommandLine(String code, String summary, String next) {
+        return new Problem(Severity.ERROR, code, new Location.InCall(), summary, next);
     }
 
     public Problem asWarning() {
@@ -43,7 +43,7 @@ public record Problem(Severity severity, String code, Where where, String summar
         return new Problem(severity, code, where, other, next);
     }
 
-    public Problem withNext(String other) {
+    public Problem withHint(String other) {
         return new Problem(severity, code, where, summary, other);
     }
 

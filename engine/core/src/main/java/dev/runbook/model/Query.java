@@ -2,72 +2,101 @@ package dev.runbook.model;
 
 import java.util.List;
 
-/** What is asked of a node before anything is decided. Reads only; many go in one round trip. */
+/** A read-only request that gathers facts from a node before planning. Many queries can be sent in one round trip. */
 public sealed interface Query {
-    /** Who we are there, and what time it is: {@link Answer.Identity}. */
+    /** Queries the node's current user, host name and time. The result is {@link QueryResult.Identity}. */
     record WhoAmI() implements Query {}
 
-    /** One path, not following a final symbolic link: {@link Answer.PathInfo}. */
+    /**
+     * Queries the metadata of a path without following a final symbolic link. The result is
+     * {@link QueryResult.PathInfo}.
+     */
     record Stat(String path) implements Query {}
 
-    /** Where a path leads, and whether anything can be changed there: {@link Answer.Place}, or {@link Answer.Missing}. */
+    /**
+     * Resolves a path and checks whether it can be modified. The result is {@link QueryResult.Place} or
+     * {@link QueryResult.Missing}.
+     */
     record Place(String path) implements Query {}
 
-    /** A text file: {@link Answer.Text}, or {@link Answer.Missing}; over the limit is {@link Answer.Refused}. */
+    /**
+     * Reads a text file. The result is {@link QueryResult.Text}, {@link QueryResult.Missing}, or
+     * {@link QueryResult.Refused} if the file exceeds the size limit.
+     */
     record ReadText(String path, int maximumBytes) implements Query {}
 
-    /** Blocks of 4 KiB of a file: {@link Answer.Content}, shorter where the file ends, or {@link Answer.Missing}. */
+    /**
+     * Reads 4 KiB blocks of a file. The result is {@link QueryResult.Content}, which is shorter at the end of the file,
+     * or {@link QueryResult.Missing}.
+     */
     record ReadBlocks(String path, long first, int count) implements Query {
-        public static final int BLOCK = 4096;
+        public static final int BLOCK_BYTES = 4096;
     }
 
-    /** Names in a folder, sorted: {@link Answer.Names}, or {@link Answer.Missing}. */
+    /**
+     * Lists the names in a directory in sorted order. The result is {@link QueryResult.Names} or
+     * {@link QueryResult.Missing}.
+     */
     record ListFolder(String path) implements Query {}
 
     /**
-     * What starts a program, running or not: {@link Answer.Names} of systemd units, and of the control groups of other processes
-     * with the program's name.
+     * Finds the services that start a binary, whether or not it is running. The result is {@link QueryResult.Names}
+     * with the systemd units and the cgroups of other processes that have the binary's name.
      */
     record StartersOf(String program) implements Query {}
 
     /**
-     * How long the threads of a program were ready and got no processor, in nanoseconds since their start: {@link Answer.Text}, or
-     * {@link Answer.Missing} where none runs or the kernel does not count that.
+     * Queries how many nanoseconds the threads of a process have spent waiting for a CPU since they started. The result
+     * is {@link QueryResult.Text}, or {@link QueryResult.Missing} if the process is not running or the kernel does not
+     * track the value.
      */
     record ProcessorWait(String program) implements Query {}
 
-    /** Free space on the file system of the nearest existing parent, without the reserve of root, which a member may not use: {@link Answer.Bytes}. */
+    /**
+     * Queries the free space on the file system of the nearest existing parent. Blocks reserved for root are excluded
+     * because a member may be unable to use them. The result is {@link QueryResult.Bytes}.
+     */
     record FreeSpace(String path) implements Query {}
 
-    /** Bytes that a tree takes: {@link Answer.Bytes}, or {@link Answer.Missing}. */
+    /** Queries the size of a directory tree. The result is {@link QueryResult.Bytes} or {@link QueryResult.Missing}. */
     record TreeSize(String path) implements Query {}
 
-    /** SHA-256 of a file: {@link Answer.Text} in hex, or {@link Answer.Missing}. */
+    /** Computes the SHA-256 of a file. The result is {@link QueryResult.Text} in hex or {@link QueryResult.Missing}. */
     record Digest(String path) implements Query {}
 
-    /** {@code systemctl show} of a unit: {@link Answer.Properties}; {@link Answer.Missing} without systemd. */
+    /**
+     * Runs {@code systemctl show} for a unit. The result is {@link QueryResult.Properties}, or
+     * {@link QueryResult.Missing} if the node has no systemd.
+     */
     record UnitProperties(String unit, List<String> names) implements Query {
         public UnitProperties {
             names = List.copyOf(names);
         }
     }
 
-    /** Where a program is, and the first line of what it prints with these arguments: {@link Answer.Tool}. */
+    /**
+     * Locates a binary and captures the first line that it prints for the given arguments. The result is
+     * {@link QueryResult.Tool}.
+     */
     record FindTool(String program, List<String> versionArguments) implements Query {
         public FindTool {
             versionArguments = List.copyOf(versionArguments);
         }
     }
 
-    /** Why a component could not start with this as it stands: {@link Answer.Lack}. */
-    record LackOf(Need need) implements Query {}
+    /** Checks whether a startup requirement of a component is currently met. The result is {@link QueryResult.Lack}. */
+    record LackOf(StartupRequirement need) implements Query {}
 
-    /** Running containers of the kubelet's runtime: {@link Answer.Containers}; {@link Answer.Missing} without one. */
+    /**
+     * Lists the running containers of the kubelet's container runtime. The result is {@link QueryResult.Containers}, or
+     * {@link QueryResult.Missing} if the node has no runtime.
+     */
     record RunningContainers() implements Query {}
 
     /**
-     * What TLS servers show to the node: {@link Answer.Text} with a line for each, of its host and port and, where it answers, its certificate in
-     * base64; {@link Answer.Missing} without openssl.
+     * Fetches the certificates that TLS servers present to the node. The result is {@link QueryResult.Text} with one
+     * line per server, containing the host, the port and, if the server responds, its base64 certificate. The result is
+     * {@link QueryResult.Missing} if the node has no openssl.
      */
     record ServedCertificates(List<String> servers) implements Query {
         public ServedCertificates {
@@ -76,10 +105,11 @@ public sealed interface Query {
     }
 
     /**
-     * The ClusterConfiguration in the ConfigMap {@code kube-system/kubeadm-config}: {@link Answer.Text}. {@link Answer.Missing} if the
-     * node has no {@code admin.conf} or the cluster has no such ConfigMap, and {@link Answer.Refused} if kubectl is missing or fails.
+     * Reads the ClusterConfiguration from the ConfigMap {@code kube-system/kubeadm-config}. The result is
+     * {@link QueryResult.Text}, {@link QueryResult.Missing} if the node has no {@code admin.conf} or the cluster has no
+     * such ConfigMap, or {@link QueryResult.Refused} if kubectl is missing or fails.
      *
-     * @param server URL of the node's own API server
+     * @param server the URL of the node's own API server
      */
     record KubeadmConfig(String server) implements Query {}
 }

@@ -1,7 +1,8 @@
 package dev.runbook.model;
 
 /**
- * A text that must reach no argv, log, journal, plan or exception. Only {@link #reveal} gives it, at the last moment.
+ * A secret string that must never appear in command arguments, logs, journals, plans or exceptions. Call
+ * {@link #reveal} only at the point of use.
  */
 public final class Secret {
     private final String text;

@@ -1,12 +1,12 @@
 package dev.runbook.model;
 
-/** How much a {@link Problem} weighs: an error stops the run, a warning is shown and the run continues. */
+/** The severity of a {@link Problem}. An error stops the run, while a warning is only reported. */
 public enum Severity {
     ERROR,
     WARNING;
 
-    /** As every report writes it. */
-    public String word() {
+    /** Returns the lowercase label that reports use. */
+    public String label() {
         return switch (this) {
             case ERROR -> "error";
             case WARNING -> "warning";

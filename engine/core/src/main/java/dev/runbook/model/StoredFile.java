@@ -3,20 +3,20 @@ package dev.runbook.model;
 import java.util.Optional;
 
 /**
- * A file as a store has it: compressed with zstd, and not encrypted.
+ * A zstd-compressed, unencrypted file in a backup store.
  *
- * @param store URL of the store
- * @param object its name there
- * @param downloaded whether the plan was made from a copy on this machine, which a host is sent that does not reach the store;
- *     empty in older journals, where it always was
+ * @param store the URL of the store
+ * @param object the object name in the store
+ * @param downloaded whether the plan used a copy on the controller, which is sent to hosts that cannot reach the store.
+ *     Empty in older journals, where this was always true.
  */
 public record StoredFile(String store, String object, Optional<Boolean> downloaded) {
-    /** Whether hosts have no other way to it. */
-    public boolean staysThere() {
+    /** Returns whether the controller has no copy, so that hosts must fetch the file from the store. */
+    public boolean requiresDirectDownload() {
         return !downloaded.orElse(true);
     }
 
-    /** The store without its options. */
+    /** Returns the file's URL without the store's query string. */
     @Override
     public String toString() {
         int options = store.indexOf('?');

@@ -1,16 +1,16 @@
 package dev.runbook.model;
 
-/** A host as URLs write it: an IPv6 address is in brackets there, and nowhere else. */
+/** Converts host names to and from their URL form, in which an IPv6 address is enclosed in brackets. */
 public final class UrlHost {
     private UrlHost() {}
 
-    /** With brackets where a URL needs them. */
+    /** Returns the host as it appears in a URL, adding brackets to an IPv6 address. */
     public static String of(String host) {
         return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 
-    /** Without them. */
-    public static String plain(String urlHost) {
+    /** Returns the host without the brackets of an IPv6 address. */
+    public static String stripBrackets(String urlHost) {
         return urlHost.startsWith("[") ? urlHost.substring(1, urlHost.length() - 1) : urlHost;
     }
 }

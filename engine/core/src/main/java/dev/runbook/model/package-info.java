@@ -1,7 +1,7 @@
 /**
- * What every other package speaks: problems, locations, actions, probes, states and facts, as records.
+ * The records that all other packages share, such as problems, locations, actions, probes, states and facts.
  *
- * <p>May touch nothing but the JDK.
+ * <p>May depend only on the JDK.
  */
 @NullMarked
 package dev.runbook.model;

@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Which flags of etcd, the API server and its companions name files that they read at their start. */
+/** Identifies the flags of etcd, the API server and related components that refer to files read at startup. */
 public final class FileFlags {
-    private static final Pattern READ =
+    private static final Pattern INPUT_FILE_FLAG =
             Pattern.compile("(.*-)?(file|cafile|certfile|keyfile|cert|key|certificate|kubeconfig|config)");
 
-    /** Files that are written, or that need not be there. */
-    private static final Set<String> NOT_READ =
+    /** Flags that refer to output files or optional files. */
+    private static final Set<String> EXCLUDED_FLAGS =
             Set.of("bootstrap-kubeconfig", "log-file", "lock-file", "pid-file", "audit-log-file");
 
-    /** Certificate flags with the flag of their key. */
-    private static final Map<String, String> KEYS = Map.of(
+    /** Maps each certificate flag to the corresponding private key flag. */
+    private static final Map<String, String> KEY_FLAG_BY_CERTIFICATE_FLAG = Map.of(
             "cert-file", "key-file",
             "peer-cert-file", "peer-key-file",
             "client-cert-file", "client-key-file",
@@ -32,34 +32,39 @@ public final class FileFlags {
     /** A flag with its value. */
     public record Flag(String name, String value) {}
 
-    /** Flags of a command line, each use of one, without dashes. */
-    public static List<Flag> parse(List<String> words) {
+    /**
+     * Parses the flags of a command line. Leading dashes are removed, and a repeated flag is returned once per
+     * occurrence.
+     */
+    public static List<Flag> parse(List<String> arguments) {
         var flags = new ArrayList<Flag>();
-        for (int index = 0; index < words.size(); index++) {
-            var word = words.get(index);
-            if (!word.startsWith("-")) {
+        for (int index = 0; index < arguments.size(); index++) {
+            var argument = arguments.get(index);
+            if (!argument.startsWith("-")) {
                 continue;
             }
-            var name = word.replaceFirst("^--?", "");
+            var name = argument.replaceFirst("^--?", "");
             int equals = name.indexOf('=');
             if (equals >= 0) {
                 flags.add(new Flag(name.substring(0, equals), name.substring(equals + 1)));
-            } else if (index + 1 < words.size() && !words.get(index + 1).startsWith("-")) {
-                flags.add(new Flag(name, words.get(index + 1)));
+            } else if (index + 1 < arguments.size() && !arguments.get(index + 1).startsWith("-")) {
+                flags.add(new Flag(name, arguments.get(index + 1)));
             }
         }
         return flags;
     }
 
-    /** Whether the component reads a file that this flag names, by an absolute path. */
-    static boolean namesFile(Flag flag) {
-        return flag.value().startsWith("/") && READ.matcher(flag.name()).matches() && !NOT_READ.contains(flag.name());
+    /** Returns whether the flag's value is the absolute path of a file that the component reads. */
+    static boolean isInputFile(Flag flag) {
+        return flag.value().startsWith("/")
+                && INPUT_FILE_FLAG.matcher(flag.name()).matches()
+                && !EXCLUDED_FLAGS.contains(flag.name());
     }
 
-    /** Paths of certificates, each with that of its key. */
-    static Map<String, String> pairs(List<Flag> flags) {
+    /** Returns a map from each certificate path to the path of its private key. */
+    static Map<String, String> findKeyPairs(List<Flag> flags) {
         var pairs = new java.util.LinkedHashMap<String, String>();
-        KEYS.forEach((certificate, key) -> flags.stream()
+        KEY_FLAG_BY_CERTIFICATE_FLAG.forEach((certificate, key) -> flags.stream()
                 .filter(flag -> flag.name().equals(certificate))
                 .forEach(flag -> flags.stream()
                         .filter(other -> other.name().equals(key))

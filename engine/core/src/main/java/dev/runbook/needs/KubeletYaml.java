@@ -6,18 +6,20 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** Files of the kubelet's folder, YAML or JSON, as the kubelet reads them. */
+/** Parses YAML and JSON files in the static pod directory in the same way as the kubelet. */
 final class KubeletYaml {
-    /** Characters of a manifest. */
-    private static final int LARGEST = 256 * 1024;
+    /** The maximum size of a manifest, in characters. */
+    private static final int MAX_MANIFEST_LENGTH = 256 * 1024;
 
     /**
-     * The kubelet reads the first document of a file, and takes a trailing {@code ---}. The parser's buffer holds every file that
-     * is read, because snakeyaml-engine 3.0.1 fails where it ends between the halves of a character.
+     * Reads only the first document of a file and accepts a trailing {@code ---}, as the kubelet does. The parser's
+     * buffer is large enough for a whole file, because snakeyaml-engine 3.0.1 fails if the buffer ends in the middle of
+     * a surrogate pair.
      */
     static final YAMLMapper MAPPER = YAMLMapper.builder(YAMLFactory.builder()
-                    .loadSettings(
-                            LoadSettings.builder().setBufferSize(LARGEST + 1).build())
+                    .loadSettings(LoadSettings.builder()
+                            .setBufferSize(MAX_MANIFEST_LENGTH + 1)
+                            .build())
                     .build())
             .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();

@@ -38,7 +38,7 @@ public final class PodSummary {
         return lines;
     }
 
-    /** Leaves out the flags, of which a control plane component has dozens. */
+    /** Describes a container without its flags, because a control plane component has dozens of them. */
     private static String describe(JsonNode container) {
         var command = Stream.concat(
                         container.path("command").valueStream(),

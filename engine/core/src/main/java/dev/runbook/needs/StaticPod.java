@@ -12,17 +12,18 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The pod that a file of the kubelet's folder defines.
+ * A pod defined by a file in the kubelet's static pod directory.
  *
- * @param id its namespace and name: of two files with the same the kubelet runs one
- * @param programs of its containers by their names; empty where the image has the program
+ * @param id the namespace and name. If two files have the same ID, the kubelet runs only one of them.
+ * @param executables the executable name by container name, or an empty string if the container uses the image's
+ *     entrypoint
  */
-public record StaticPod(String id, Map<String, String> programs) {
+public record StaticPod(String id, Map<String, String> executables) {
     public StaticPod {
-        programs = Map.copyOf(programs);
+        executables = Map.copyOf(executables);
     }
 
-    /** Reads a file's text; empty where the kubelet would find no pod in it. */
+    /** Parses a manifest. Returns empty if the kubelet would not recognize the manifest as a pod. */
     public static Optional<StaticPod> read(String manifest) {
         try {
             var pod = KubeletYaml.MAPPER.readTree(manifest);
@@ -31,12 +32,12 @@ public record StaticPod(String id, Map<String, String> programs) {
                 return Optional.empty();
             }
             var namespace = text(pod.path("metadata").path("namespace"));
-            var programs = new LinkedHashMap<String, String>();
+            var executables = new LinkedHashMap<String, String>();
             for (var container : pod.path("spec").path("containers")) {
-                var program = text(container.path("command").path(0));
-                programs.put(text(container.path("name")), program.substring(program.lastIndexOf('/') + 1));
+                var executable = text(container.path("command").path(0));
+                executables.put(text(container.path("name")), executable.substring(executable.lastIndexOf('/') + 1));
             }
-            return Optional.of(new StaticPod((namespace.isEmpty() ? "default" : namespace) + "/" + name, programs));
+            return Optional.of(new StaticPod((namespace.isEmpty() ? "default" : namespace) + "/" + name, executables));
         } catch (JacksonException noYaml) {
             return Optional.empty();
         }
@@ -50,9 +51,9 @@ public record StaticPod(String id, Map<String, String> programs) {
      */
     public record Mount(String container, String hostPath, boolean created) {}
 
-    /** Returns the hostPath mounts of a manifest, which are none if the text is not YAML. */
+    /** Returns the hostPath mounts of a manifest, or an empty list if the manifest is not valid YAML. */
     public static List<Mount> mounts(String manifest) {
-        var spec = spec(manifest);
+        var spec = parseSpec(manifest);
         var mounts = new ArrayList<Mount>();
         for (var container : spec.path("containers")) {
             for (var mount : container.path("volumeMounts")) {
@@ -75,7 +76,7 @@ public record StaticPod(String id, Map<String, String> programs) {
 
     /** Returns the literal values that the containers of a manifest have for an environment variable. */
     public static List<String> environmentValues(String manifest, String variable) {
-        return spec(manifest)
+        return parseSpec(manifest)
                 .path("containers")
                 .valueStream()
                 .flatMap(container -> container.path("env").valueStream())
@@ -84,7 +85,7 @@ public record StaticPod(String id, Map<String, String> programs) {
                 .toList();
     }
 
-    private static JsonNode spec(String manifest) {
+    private static JsonNode parseSpec(String manifest) {
         try {
             return KubeletYaml.MAPPER.readTree(manifest).path("spec");
         } catch (JacksonException notYaml) {
@@ -92,11 +93,14 @@ public record StaticPod(String id, Map<String, String> programs) {
         }
     }
 
-    /** The container that is or runs a component, such as {@code etcd}. */
-    public Optional<String> containerOf(String component) {
-        return programs.containsKey(component)
+    /**
+     * Returns the name of the container that is named after a component, such as {@code etcd}, or that runs the
+     * component's binary.
+     */
+    public Optional<String> findContainer(String component) {
+        return executables.containsKey(component)
                 ? Optional.of(component)
-                : programs.entrySet().stream()
+                : executables.entrySet().stream()
                         .filter(container -> container.getValue().equals(component))
                         .map(Map.Entry::getKey)
                         .findFirst();

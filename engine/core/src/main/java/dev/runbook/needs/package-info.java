@@ -1,7 +1,7 @@
 /**
- * What static pods and their flags need on their host, read from their manifests.
+ * Derives the host prerequisites of static pods from their manifests and flags. Does not access any host.
  *
- * <p>Knows {@code model}; looks at no host.
+ * <p>May depend on {@code model}.
  */
 @NullMarked
 package dev.runbook.needs;

@@ -4,26 +4,29 @@ import dev.runbook.model.ActionResult;
 import java.util.OptionalLong;
 
 /**
- * Notified of each action of a batch as it ends, and now and then of the one that is under way; {@code index} counts from 0
- * within the batch. Called from the thread that performs the batch, or from one that moves its bytes.
+ * Receives the result of each action in a batch, and periodic progress updates for the running action. The
+ * {@code index} is the zero-based position in the batch. Methods are called from the thread that executes the batch or
+ * from a transfer thread.
  */
 @FunctionalInterface
 public interface ActionListener {
-    /** The action has ended. */
-    void ended(int index, ActionResult result);
+    /** Called when an action has finished. */
+    void onFinished(int index, ActionResult result);
 
     /**
-     * The action still waits. Says nothing of its result; a wait may well end without it.
+     * Called while an action is waiting. The call implies nothing about the result, and a wait may finish without any
+     * call.
      *
-     * @param seen what was found last, in one line or a few; whatever a program of the node printed may be in it
+     * @param observation the latest observation, in one or a few lines, which may include arbitrary output of commands
+     *     on the node
      */
-    default void waits(int index, String seen) {}
+    default void onWaiting(int index, String observation) {}
 
     /**
-     * The action still moves bytes.
+     * Called while an action is transferring data.
      *
-     * @param bytes that have left this machine, or have arrived on it
-     * @param total how many there will be; empty where that is not known
+     * @param bytes the number of bytes that the controller has sent or received so far
+     * @param total the total number of bytes, or empty if unknown
      */
-    default void transferred(int index, long bytes, OptionalLong total) {}
+    default void onTransferProgress(int index, long bytes, OptionalLong total) {}
 }

@@ -8,58 +8,66 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
-/** Writes parts of backups into their stores. Nodes bring the bytes, and know no store. Several threads may use it. */
+/**
+ * Writes the parts of a backup to a store. Nodes only supply the data and know nothing about stores. Implementations
+ * are thread-safe.
+ */
 public interface BackupWriter {
-    /** A node, as far as a backup needs it. */
+    /** The operations that a snapshot backup needs from a node. */
     interface Source {
-        /** The inventory's name for it. */
+        /** Returns the node's name in the inventory. */
         String host();
 
-        /** The run that makes the backup; empty for none. */
+        /** Returns the ID of the run that creates the backup, or an empty string if there is no run. */
         String run();
 
-        /** Passes a snapshot of the action's member on, and compares its trailing SHA-256 at the end. */
-        StreamedSnapshot stream(OutputStream target) throws IOException, NodeUnreachable, MemberUnreachable;
+        /** Streams a snapshot of the action's member to the target and verifies the trailing SHA-256. */
+        StreamedSnapshot stream(OutputStream target)
+                throws IOException, NodeUnreachableException, MemberUnreachableException;
 
-        /** Opens a reader of that member. The caller closes it. */
-        MemberReader openMember() throws NodeUnreachable, MemberUnreachable;
+        /** Opens a reader for the member that is backed up. The caller must close the reader. */
+        MemberReader openMember() throws NodeUnreachableException, MemberUnreachableException;
     }
 
-    /** The files of a node, as an archive. */
+    /** Supplies the files of a node as an archive. */
     interface FileSource {
         String host();
 
         String run();
 
-        /** Passes a tar archive of the action's files on. */
-        void stream(OutputStream target) throws IOException, NodeUnreachable;
+        /** Streams a tar archive of the action's files to the target. */
+        void stream(OutputStream target) throws IOException, NodeUnreachableException;
     }
 
     /**
-     * Writes the part whole, reads it back, and then writes its manifest.
+     * Writes the complete snapshot, verifies it by reading it back, and then writes its manifest.
      *
-     * @return what an operator wants to know of it, in one line
-     * @throws IOException of the store; its message names it, without secrets
+     * @return a one-line summary for the operator
+     * @throws IOException if the store fails. The message names the store and contains no secrets.
      */
     String write(BackupAction.BackUpSnapshot action, Source source)
-            throws IOException, NodeUnreachable, MemberUnreachable;
+            throws IOException, NodeUnreachableException, MemberUnreachableException;
 
-    /** As {@link #write(BackupAction.BackUpSnapshot, Source)}, for files. */
-    String write(BackupAction.BackUpFiles action, FileSource source) throws IOException, NodeUnreachable;
+    /** Backs up files in the same way that {@link #write(BackupAction.BackUpSnapshot, Source)} backs up a snapshot. */
+    String write(BackupAction.BackUpFiles action, FileSource source) throws IOException, NodeUnreachableException;
 
     /**
-     * An address at which a host can read a stored file itself, for some minutes.
+     * A URL, valid for a few minutes, from which a host can download a stored file directly.
      *
-     * @param authority certificates in PEM that the store's own is checked with; empty for those that every machine trusts
+     * @param caCertificates the PEM CA certificates that verify the store's certificate, or empty to use the system
+     *     trust store
      */
-    record Address(Secret url, Optional<String> authority) {}
+    record DownloadUrl(Secret url, Optional<String> caCertificates) {}
 
-    /** Empty where the store gives no such addresses, or cannot be opened here. */
-    default Optional<Address> addressOf(StoredFile file) {
+    /**
+     * Returns a temporary download URL, or empty if the store does not support such URLs or cannot be opened on the
+     * controller.
+     */
+    default Optional<DownloadUrl> createDownloadUrl(StoredFile file) {
         return Optional.empty();
     }
 
-    /** For a program that makes no backups in stores. */
+    /** A writer that rejects every write, for callers that do not use backup stores. */
     BackupWriter NONE = new BackupWriter() {
         @Override
         public String write(BackupAction.BackUpSnapshot action, Source source) throws IOException {

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Actions on one node, sent at once.
+ * A group of actions that are sent to one node in a single request.
  *
- * @param run the run that they belong to; its lock on the node must be held
- * @param epoch of the controller that sends them; a node that has seen a higher one does nothing
- * @param numbers of the actions in the node's journal
+ * @param run the ID of the run, which must hold the node's lock
+ * @param epoch the epoch of the sending controller. A node that has seen a higher epoch executes nothing.
+ * @param numbers the sequence numbers of the actions in the node's journal
  */
 public record Batch(String run, long epoch, List<Long> numbers, List<Action> actions) {
-    /** Actions whose numbers follow each other. */
+    /** Creates a batch of consecutively numbered actions. */
     public Batch(String run, long epoch, long first, List<Action> actions) {
         this(run, epoch, LongStream.range(first, first + actions.size()).boxed().toList(), actions);
     }

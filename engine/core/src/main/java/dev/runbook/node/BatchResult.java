@@ -3,7 +3,7 @@ package dev.runbook.node;
 import dev.runbook.model.ActionResult;
 import java.util.List;
 
-/** One result for every action that was begun, in order; only the last one can be other than a success. */
+/** The results of the actions that were started, in execution order. All results except the last are successes. */
 public record BatchResult(List<ActionResult> results) {
     public BatchResult {
         results = List.copyOf(results);

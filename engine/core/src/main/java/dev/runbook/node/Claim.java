@@ -3,16 +3,16 @@ package dev.runbook.node;
 import java.time.Instant;
 
 /**
- * Who wants a node.
+ * A request for a node's lock, which identifies the run and its controller.
  *
- * @param owner as {@code user@host}, for the one who is refused
- * @param epoch 1 for a new run, one more for every takeover
+ * @param owner the operator as {@code user@host}, shown to anyone who is denied the lock
+ * @param epoch 1 for a new run, incremented at every takeover
  */
 public record Claim(String run, long epoch, String owner, Instant since) {
     /**
-     * A text for the run's folder on the node.
+     * A text file to store in the run's directory on the node.
      *
-     * @param name letters, digits and dashes
+     * @param name the file name, consisting of letters, digits and dashes
      */
-    public record Kept(String name, String text) {}
+    public record RunFile(String name, String text) {}
 }

@@ -1,10 +1,10 @@
 package dev.runbook.node;
 
-/** Whether the lock is ours. */
+/** The result of an attempt to acquire a node's lock. */
 public sealed interface ClaimResult {
-    /** It is. */
+    /** The lock was acquired. */
     record Granted() implements ClaimResult {}
 
-    /** Another run has it, or a newer controller of this one. */
+    /** The lock is held by another run, or by a newer controller of the same run. */
     record HeldBy(Claim holder) implements ClaimResult {}
 }

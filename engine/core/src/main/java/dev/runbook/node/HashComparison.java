@@ -7,21 +7,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** HashKV of several members, compared where it says something of their data. */
+/** Compares the HashKV values of several members, if the values are comparable. */
 final class HashComparison {
-    /** How often, and after which time, members are asked again whose hashes cannot be compared. */
-    private static final int LOOKS = 3;
+    /** The maximum number of times to query members whose hashes are not comparable. */
+    private static final int MAX_ATTEMPTS = 3;
 
-    private static final Duration PAUSE = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private HashComparison() {}
 
     /**
-     * Compares them. Hashes of unequal compactions are asked for again at a later revision, which there is as soon as a client
-     * writes. In an idle cluster there is none, and they are neither equal nor different: that is said.
+     * Compares the members' hashes. If the compaction revisions differ, retries at a later revision, which exists as
+     * soon as a client writes. An idle cluster has no later revision, so the result then reports that the hashes cannot
+     * be compared.
      */
-    static ProbeResult of(List<MemberReader> readers) throws MemberUnreachable {
-        for (int look = 1; ; look++) {
+    static ProbeResult compare(List<MemberReader> readers) throws MemberUnreachableException {
+        for (int attempt = 1; ; attempt++) {
             var revision = Long.MAX_VALUE;
             for (var reader : readers) {
                 revision = Math.min(revision, reader.status().revision());
@@ -30,40 +31,40 @@ final class HashComparison {
             for (var reader : readers) {
                 try {
                     hashes.add(reader.hashAt(revision));
-                } catch (MemberUnreachable e) {
-                    // etcd 3.4 has none of the very revision that it compacted.
+                } catch (MemberUnreachableException e) {
+                    // etcd 3.4 cannot compute a hash at exactly the compacted revision.
                     if (String.valueOf(e.getMessage()).contains("compacted")
                             && reader.status().revision() == revision) {
-                        return new ProbeResult.Holds(Optional.of("HashKV cannot be compared at revision " + revision
+                        return new ProbeResult.Satisfied(Optional.of("HashKV cannot be compared at revision " + revision
                                 + ", which is compacted, until a client writes"));
                     }
                     throw e;
                 }
             }
-            var different = among(hashes, revision);
+            var different = findMismatch(hashes, revision);
             if (different.isPresent()) {
-                return new ProbeResult.DoesNotHold(different.get());
+                return new ProbeResult.NotSatisfied(different.get());
             }
-            if (comparable(hashes)) {
-                return new ProbeResult.Holds();
+            if (areComparable(hashes)) {
+                return new ProbeResult.Satisfied();
             }
-            if (look == LOOKS) {
-                return new ProbeResult.Holds(Optional.of("HashKV cannot be compared at revision " + revision
-                        + ": the members answer hashes of different compactions (" + compactions(hashes)
+            if (attempt == MAX_ATTEMPTS) {
+                return new ProbeResult.Satisfied(Optional.of("HashKV cannot be compared at revision " + revision
+                        + ": the members answer hashes of different compactions (" + formatCompactRevisions(hashes)
                         + "), until a client writes"));
             }
             pause();
         }
     }
 
-    private static String compactions(List<MemberReader.Hash> hashes) {
+    private static String formatCompactRevisions(List<MemberReader.Hash> hashes) {
         return hashes.stream()
                 .map(hash -> Long.toString(hash.compactRevision()))
                 .collect(Collectors.joining(", "));
     }
 
-    /** Different hashes of the same revision after the same compaction. */
-    private static Optional<String> among(List<MemberReader.Hash> hashes, long revision) {
+    /** Describes the mismatch if any hashes with the same revision and compaction revision differ. */
+    private static Optional<String> findMismatch(List<MemberReader.Hash> hashes, long revision) {
         var groups = new HashSet<List<Long>>();
         var distinct = new HashSet<>(hashes);
         boolean differ =
@@ -74,7 +75,7 @@ final class HashComparison {
                 : Optional.empty();
     }
 
-    private static boolean comparable(List<MemberReader.Hash> hashes) {
+    private static boolean areComparable(List<MemberReader.Hash> hashes) {
         return hashes.stream()
                         .map(one -> List.of(one.compactRevision(), one.hashRevision()))
                         .distinct()
@@ -82,12 +83,12 @@ final class HashComparison {
                 <= 1;
     }
 
-    private static void pause() throws MemberUnreachable {
+    private static void pause() throws MemberUnreachableException {
         try {
-            Thread.sleep(PAUSE);
+            Thread.sleep(RETRY_DELAY);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new MemberUnreachable("interrupted while members were compared");
+            throw new MemberUnreachableException("interrupted while members were compared");
         }
     }
 }

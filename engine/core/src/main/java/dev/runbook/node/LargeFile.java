@@ -5,33 +5,33 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file of this machine that is read whole. */
+/** Copies large local files efficiently. */
 public final class LargeFile {
-    /** The JDK reads 16 KiB at a time, which takes five times as long. */
-    private static final int PIECE = 1 << 18;
+    /** The buffer size in bytes. The JDK's default of 16 KiB makes copying five times slower. */
+    private static final int BUFFER_SIZE = 1 << 18;
 
     private LargeFile() {}
 
-    /** Copies all of its bytes, in constant memory; their number. */
+    /** Copies the whole file using constant memory, and returns the number of bytes copied. */
     public static long copy(Path file, OutputStream out) throws IOException {
         return copy(file, 0, Long.MAX_VALUE, out);
     }
 
-    /** Copies the bytes from one place to another, or to the end of the file; their number. */
+    /** Copies a byte range, stopping early at the end of the file, and returns the number of bytes copied. */
     public static long copy(Path file, long from, long to, OutputStream out) throws IOException {
         try (var in = Files.newInputStream(file)) {
             in.skipNBytes(from);
-            var piece = new byte[PIECE];
-            long at = from;
-            while (at < to) {
-                int count = in.read(piece, 0, (int) Math.min(PIECE, to - at));
+            var buffer = new byte[BUFFER_SIZE];
+            long position = from;
+            while (position < to) {
+                int count = in.read(buffer, 0, (int) Math.min(BUFFER_SIZE, to - position));
                 if (count < 0) {
                     break;
                 }
-                out.write(piece, 0, count);
-                at += count;
+                out.write(buffer, 0, count);
+                position += count;
             }
-            return at - from;
+            return position - from;
         }
     }
 }

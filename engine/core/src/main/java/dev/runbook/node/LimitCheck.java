@@ -1,7 +1,7 @@
 package dev.runbook.node;
 
 import dev.cel.runtime.CelEvaluationException;
-import dev.runbook.cel.Condition;
+import dev.runbook.cel.CelCondition;
 import dev.runbook.etcd.metrics.Metric;
 import dev.runbook.etcd.metrics.MetricsPage;
 import dev.runbook.model.Probe;
@@ -21,55 +21,58 @@ final class LimitCheck {
         this.members = members;
     }
 
-    /** A limit, and its condition ready to be evaluated. */
-    private record Compiled(Probe.Limit limit, Condition condition) {
-        static Compiled of(Probe.Limit limit) {
-            return new Compiled(limit, Condition.of(limit.condition(), Metric.samples()));
+    /** A limit with its compiled condition. */
+    private record CompiledLimit(Probe.Limit limit, CelCondition condition) {
+        static CompiledLimit of(Probe.Limit limit) {
+            return new CompiledLimit(limit, CelCondition.of(limit.condition(), Metric.samples()));
         }
     }
 
-    /** Holds with a reservation where a limit is only for a warning, or cannot be checked because a metric is missing. */
-    ProbeResult check(Probe.WithinLimits probe) throws NodeUnreachable, MemberUnreachable {
-        var limits = probe.limits().stream().map(Compiled::of).toList();
-        var beyond = new ArrayList<String>();
+    /**
+     * Checks all limits. Passes with a warning if a warning-only limit is exceeded, or if a limit cannot be checked
+     * because a metric is missing.
+     */
+    ProbeResult check(Probe.WithinLimits probe) throws NodeUnreachableException, MemberUnreachableException {
+        var limits = probe.limits().stream().map(CompiledLimit::of).toList();
+        var violations = new ArrayList<String>();
         var warnings = new ArrayList<String>();
         try {
-            var values = read(probe, limits);
-            for (var each : limits) {
-                var missing = each.condition().names().stream()
+            var values = readMetrics(probe, limits);
+            for (var compiled : limits) {
+                var missing = compiled.condition().names().stream()
                         .filter(name -> !values.containsKey(name))
                         .toList();
                 if (!missing.isEmpty()) {
-                    warnings.add(unchecked(each.limit(), missing));
-                } else if (!holds(each.condition(), values)) {
-                    (each.limit().warn() ? warnings : beyond).add(found(each, values));
+                    warnings.add(describeMissingMetrics(compiled.limit(), missing));
+                } else if (!isSatisfied(compiled.condition(), values)) {
+                    (compiled.limit().warn() ? warnings : violations).add(describeViolation(compiled, values));
                 }
             }
-        } catch (MemberUnreachable e) {
+        } catch (MemberUnreachableException e) {
             if (!probe.limits().stream().allMatch(Probe.Limit::warn)) {
                 throw e;
             }
             warnings.add("its limits are not checked: " + e.getMessage());
         }
-        if (beyond.isEmpty()) {
-            return new ProbeResult.Holds(
+        if (violations.isEmpty()) {
+            return new ProbeResult.Satisfied(
                     warnings.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", warnings)));
         }
-        beyond.addAll(warnings);
-        return new ProbeResult.DoesNotHold(String.join("; ", beyond));
+        violations.addAll(warnings);
+        return new ProbeResult.NotSatisfied(String.join("; ", violations));
     }
 
-    private Map<String, Object> read(Probe.WithinLimits probe, List<Compiled> limits)
-            throws NodeUnreachable, MemberUnreachable {
+    private Map<String, Object> readMetrics(Probe.WithinLimits probe, List<CompiledLimit> limits)
+            throws NodeUnreachableException, MemberUnreachableException {
         var values = new HashMap<String, Object>();
         try (var member = members.open(probe.page().orElse(probe.access()))) {
             var page = MetricsPage.parse(member.metrics());
             for (var metric : Metric.values()) {
-                metric.in(page).ifPresent(value -> values.put(metric.label(), value));
+                metric.readFrom(page).ifPresent(value -> values.put(metric.label(), value));
             }
         }
-        // Alarms need quorum, so they are asked for only where a limit names them.
-        if (limits.stream().anyMatch(each -> each.condition().names().contains(Metric.ALARMS.label()))) {
+        // Listing alarms requires quorum, so query them only if a limit refers to them.
+        if (limits.stream().anyMatch(compiled -> compiled.condition().names().contains(Metric.ALARMS.label()))) {
             try (var member = members.open(probe.access())) {
                 values.put(Metric.ALARMS.label(), (long) member.alarms().size());
             }
@@ -77,27 +80,27 @@ final class LimitCheck {
         return values;
     }
 
-    private static boolean holds(Condition condition, Map<String, Object> values) {
+    private static boolean isSatisfied(CelCondition condition, Map<String, Object> values) {
         try {
-            return condition.holds(values);
+            return condition.evaluate(values);
         } catch (CelEvaluationException undefined) {
-            // Such as a division by a counter that is 0: the limit is not shown to be kept.
+            // An evaluation error, such as division by a zero counter, counts as a violation of the limit.
             return false;
         }
     }
 
-    private static String found(Compiled each, Map<String, Object> values) {
-        var names = each.condition().names();
-        return each.limit().condition() + " does not hold: "
+    private static String describeViolation(CompiledLimit compiled, Map<String, Object> values) {
+        var names = compiled.condition().names();
+        return compiled.limit().condition() + " does not hold: "
                 + names.stream()
                         .map(name -> name + " is " + Metric.format(Objects.requireNonNull(values.get(name))))
                         .collect(Collectors.joining(", "))
-                + " (" + Metric.labelled(names.getFirst()).remedy() + ")";
+                + " (" + Metric.fromLabel(names.getFirst()).remedy() + ")";
     }
 
-    private static String unchecked(Probe.Limit limit, List<String> missing) {
+    private static String describeMissingMetrics(Probe.Limit limit, List<String> missing) {
         return limit.condition() + " is not checked: the member's metrics lack "
-                + missing.stream().map(name -> Metric.labelled(name).series()).collect(Collectors.joining(", "))
+                + missing.stream().map(name -> Metric.fromLabel(name).series()).collect(Collectors.joining(", "))
                 + ", as in other versions of etcd and before the first measurement";
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.node;
 
-import dev.runbook.etcd.config.start.EtcdRelease;
+import dev.runbook.etcd.config.start.EtcdServerVersion;
 import dev.runbook.etcd.metrics.MetricsPage;
 import dev.runbook.model.Alarms;
 import dev.runbook.model.EtcdAccess;
@@ -12,12 +12,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 
-/** Probes of etcd members, the same for every node; each tells what was found instead, and nothing when it holds. */
+/**
+ * Implements the etcd member probes for all node types. A probe that fails describes the observed state. A probe that
+ * passes returns no failure message.
+ */
 public final class MemberProbes {
-    /** A way to members from one node. */
+    /** Opens connections to members from one node. */
     @FunctionalInterface
     public interface Opener {
-        MemberReader open(EtcdAccess access) throws NodeUnreachable, MemberUnreachable;
+        MemberReader open(EtcdAccess access) throws NodeUnreachableException, MemberUnreachableException;
     }
 
     private final Opener members;
@@ -26,9 +29,9 @@ public final class MemberProbes {
         this.members = members;
     }
 
-    /** A member is who and what it should be. */
-    public Optional<String> memberIs(EtcdAccess access, ExpectedMember expected)
-            throws NodeUnreachable, MemberUnreachable {
+    /** Checks that a member has the expected identity and state, and describes any mismatch. */
+    public Optional<String> checkMember(EtcdAccess access, ExpectedMember expected)
+            throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(access)) {
             var status = member.status();
             var found = new ArrayList<String>();
@@ -43,7 +46,8 @@ public final class MemberProbes {
                 found.add("it is at revision " + status.revision());
             }
             if (found.isEmpty() && expected.settled()) {
-                found.addAll(unsettled(member, status, expected.tolerated().orElse(List.of())));
+                found.addAll(
+                        findHealthProblems(member, status, expected.tolerated().orElse(List.of())));
             }
             if (found.isEmpty() && expected.hash().isPresent()) {
                 var want = expected.hash().get();
@@ -52,12 +56,12 @@ public final class MemberProbes {
                     found.add("its HashKV at " + want.revision() + " is " + have.hash());
                 }
             }
-            return joined(found);
+            return joinProblems(found);
         }
     }
 
-    private static List<String> unsettled(MemberReader member, MemberReader.Status status, List<String> tolerated)
-            throws MemberUnreachable {
+    private static List<String> findHealthProblems(
+            MemberReader member, MemberReader.Status status, List<String> tolerated) throws MemberUnreachableException {
         var found = new ArrayList<String>();
         if (status.leaderId().isEmpty()) {
             found.add("it knows no leader");
@@ -66,42 +70,52 @@ public final class MemberProbes {
         if (status.learner() || member.members().stream().anyMatch(MemberReader.Member::learner)) {
             found.add("a member is a learner");
         }
-        var alarms = Alarms.unexpected(member.alarms(), tolerated);
+        var alarms = Alarms.findUnexpected(member.alarms(), tolerated);
         if (!alarms.isEmpty()) {
             found.add("alarms are raised: " + String.join(", ", alarms));
         }
         return found;
     }
 
-    /** Checks the alarms, then writes. An alarm never clears by itself, so an unexpected alarm ends the wait at once. */
-    public ProbeResult acceptsWrites(Probe.AcceptsWrites probe) throws NodeUnreachable, MemberUnreachable {
+    /**
+     * Checks the alarms and then performs a test write. An alarm never clears by itself, so an unexpected alarm ends
+     * the wait immediately.
+     */
+    public ProbeResult checkAcceptsWrites(Probe.AcceptsWrites probe)
+            throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(probe.access())) {
             var alarms = member.alarms();
             if (alarms.isEmpty()) {
                 // A database at its quota rejects this write and raises NOSPACE, which the next attempt reports.
                 member.probeWrite();
-                return new ProbeResult.Holds();
+                return new ProbeResult.Satisfied();
             }
             var cause = " because " + Alarms.describe(alarms) + "; " + Alarms.remedy(alarms);
-            return Alarms.unexpected(alarms, probe.accepted()).isEmpty()
-                    ? new ProbeResult.Holds(Optional.of("etcd still rejects writes" + cause))
-                    : new ProbeResult.DoesNotHold("etcd rejects writes" + cause, true);
+            return Alarms.findUnexpected(alarms, probe.accepted()).isEmpty()
+                    ? new ProbeResult.Satisfied(Optional.of("etcd still rejects writes" + cause))
+                    : new ProbeResult.NotSatisfied("etcd rejects writes" + cause, true);
         }
     }
 
-    /** Cluster ID, leader and HashKV are the same on all of them, HashKV as far as it can be compared. */
-    public ProbeResult membersAgree(List<EtcdAccess> all) throws NodeUnreachable, MemberUnreachable {
-        return membersAgree(all, Long.MAX_VALUE);
+    /** Checks that all members report the same cluster ID, the same leader and, where comparable, the same HashKV. */
+    public ProbeResult checkMembersAgree(List<EtcdAccess> endpoints)
+            throws NodeUnreachableException, MemberUnreachableException {
+        return checkMembersAgree(endpoints, Long.MAX_VALUE);
     }
 
-    /** @param hashed bytes of the largest database for which a member is asked for its hash */
-    private ProbeResult membersAgree(List<EtcdAccess> all, long hashed) throws NodeUnreachable, MemberUnreachable {
+    /**
+     * Checks that the members agree, comparing hashes only if all databases are small enough.
+     *
+     * @param maxHashedBytes the maximum database size, in bytes, for which HashKV is requested
+     */
+    private ProbeResult checkMembersAgree(List<EtcdAccess> endpoints, long maxHashedBytes)
+            throws NodeUnreachableException, MemberUnreachableException {
         var readers = new ArrayList<MemberReader>();
         try {
             var clusters = new ArrayList<String>();
             var leaders = new ArrayList<String>();
             long largest = 0;
-            for (var access : all) {
+            for (var access : endpoints) {
                 var reader = members.open(access);
                 readers.add(reader);
                 var status = reader.status();
@@ -110,36 +124,36 @@ public final class MemberProbes {
                 leaders.add(status.leaderId().orElse("none"));
             }
             var found = new ArrayList<String>();
-            differing("cluster IDs", clusters).ifPresent(found::add);
-            differing("leaders", leaders).ifPresent(found::add);
+            describeMismatch("cluster IDs", clusters).ifPresent(found::add);
+            describeMismatch("leaders", leaders).ifPresent(found::add);
             if (leaders.contains("none")) {
                 found.add("no leader is known");
             }
             if (!found.isEmpty()) {
-                return new ProbeResult.DoesNotHold(String.join(", ", found));
+                return new ProbeResult.NotSatisfied(String.join(", ", found));
             }
-            return largest > hashed ? new ProbeResult.Holds() : HashComparison.of(readers);
+            return largest > maxHashedBytes ? new ProbeResult.Satisfied() : HashComparison.compare(readers);
         } finally {
             readers.forEach(MemberReader::close);
         }
     }
 
     /**
-     * The same beside a backup, without HashKV of large databases. No answer is no reason to fail, nor to ask again: a member hashes on
-     * for whoever has given up.
+     * Compares the members during a backup, skipping HashKV for large databases. A member that does not respond causes
+     * neither a failure nor a retry, because a member keeps hashing after the client has timed out.
      */
-    public ProbeResult membersCompared(List<EtcdAccess> all) throws NodeUnreachable {
+    public ProbeResult compareMembers(List<EtcdAccess> endpoints) throws NodeUnreachableException {
         try {
-            return membersAgree(all, Probe.MembersCompared.HASHED);
-        } catch (MemberUnreachable e) {
-            return new ProbeResult.Holds(Optional.of("the members are not compared: " + e.getMessage()
+            return checkMembersAgree(endpoints, Probe.MembersCompared.MAX_HASHED_BYTES);
+        } catch (MemberUnreachableException e) {
+            return new ProbeResult.Satisfied(Optional.of("the members are not compared: " + e.getMessage()
                     + "; `etcdctl endpoint hashkv --cluster --command-timeout=10m` does it later"));
         }
     }
 
-    /** A key is there, or is not. */
-    public Optional<String> keyPresence(EtcdAccess access, String key, boolean present)
-            throws NodeUnreachable, MemberUnreachable {
+    /** Checks that a key is present or absent, as specified. */
+    public Optional<String> checkKeyPresence(EtcdAccess access, String key, boolean present)
+            throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(access)) {
             if (member.value(key).isPresent() == present) {
                 return Optional.empty();
@@ -148,16 +162,18 @@ public final class MemberProbes {
         }
     }
 
-    /** As many keys are there. */
-    public Optional<String> keyCount(Probe.KeyCount wanted) throws NodeUnreachable, MemberUnreachable {
-        try (var member = members.open(wanted.access())) {
-            long found = member.countKeys(wanted.revision());
-            return found == wanted.keys() ? Optional.empty() : Optional.of("it has " + found + " keys");
+    /** Checks that a member has the expected number of keys. */
+    public Optional<String> checkKeyCount(Probe.KeyCount probe)
+            throws NodeUnreachableException, MemberUnreachableException {
+        try (var member = members.open(probe.access())) {
+            long found = member.countKeys(probe.revision());
+            return found == probe.keys() ? Optional.empty() : Optional.of("it has " + found + " keys");
         }
     }
 
-    /** A member runs a release, and its cluster follows. */
-    public Optional<String> memberRuns(Probe.MemberRuns probe) throws NodeUnreachable, MemberUnreachable {
+    /** Checks that a member runs the expected etcd version and, if specified, reports the expected cluster version. */
+    public Optional<String> checkMemberVersion(Probe.MemberRuns probe)
+            throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(probe.access())) {
             var running = member.status().version();
             if (!running.equals(probe.version())) {
@@ -166,7 +182,7 @@ public final class MemberProbes {
             if (probe.cluster().isEmpty()) {
                 return Optional.empty();
             }
-            var cluster = clusterVersion(member);
+            var cluster = readClusterVersion(member);
             return cluster.equals(probe.cluster())
                     ? Optional.empty()
                     : Optional.of("the cluster's version is " + cluster.orElse("not told"));
@@ -174,19 +190,19 @@ public final class MemberProbes {
     }
 
     /**
-     * Checks whether a member can be restarted with its earlier version. etcd refuses to start when the cluster version is
-     * higher than its own, so one member that reports a higher cluster version is enough to refuse for good.
+     * Checks whether a member can be restarted with its earlier version. etcd refuses to start when the cluster version
+     * is higher than its own, so the check fails permanently if any member reports a higher cluster version.
      */
-    public ProbeResult canRollBack(Probe.CanRollBack probe) throws NodeUnreachable {
-        var all = new ArrayList<>(probe.others());
-        all.add(probe.member());
+    public ProbeResult checkCanRollBack(Probe.CanRollBack probe) throws NodeUnreachableException {
+        var endpoints = new ArrayList<>(probe.others());
+        endpoints.add(probe.member());
         var unavailable = new LinkedHashMap<EtcdAccess, String>();
         var higherCluster = Optional.<String>empty();
         var listed = List.<MemberReader.Member>of();
         var healthy = new HashSet<String>();
         int responding = 0;
         int upgraded = 0;
-        for (var access : all) {
+        for (var access : endpoints) {
             try (var member = members.open(access)) {
                 var status = member.status();
                 responding++;
@@ -197,26 +213,26 @@ public final class MemberProbes {
                 }
                 if (isLaterMinor(status.version(), probe.version())) {
                     upgraded++;
-                    var reported = clusterVersion(member).filter(cluster -> isLaterMinor(cluster, probe.version()));
+                    var reported = readClusterVersion(member).filter(cluster -> isLaterMinor(cluster, probe.version()));
                     if (reported.isPresent()) {
                         higherCluster = reported;
                         listed = member.members();
                     }
                 }
-            } catch (MemberUnreachable e) {
+            } catch (MemberUnreachableException e) {
                 unavailable.put(access, String.valueOf(e.getMessage()));
             }
         }
         var cannotStart = ", so etcd " + probe.version() + " can no longer start on this data";
         if (higherCluster.isPresent()) {
-            // Only a probe that queried every member can tell which of them are down.
-            var down = listed.size() > all.size()
+            // The unhealthy members can be listed only if the probe queried every member.
+            var down = listed.size() > endpoints.size()
                     ? List.<String>of()
                     : listed.stream()
                             .filter(member -> !healthy.contains(member.id()))
                             .map(MemberReader.Member::name)
                             .toList();
-            return new ProbeResult.DoesNotHold(
+            return new ProbeResult.NotSatisfied(
                     "the cluster version is already " + higherCluster.get() + cannotStart
                             + (down.isEmpty()
                                     ? ""
@@ -224,85 +240,91 @@ public final class MemberProbes {
                     true);
         }
         // The leader raises the cluster version within seconds.
-        if (upgraded == all.size() && unavailable.isEmpty()) {
-            return new ProbeResult.DoesNotHold("every member runs the new version" + cannotStart, true);
+        if (upgraded == endpoints.size() && unavailable.isEmpty()) {
+            return new ProbeResult.NotSatisfied("every member runs the new version" + cannotStart, true);
         }
         int others = probe.others().size();
         if (responding == 0 && others > 0) {
-            return new ProbeResult.DoesNotHold(
+            return new ProbeResult.NotSatisfied(
                     "no member responds, so the cluster version is unknown. Start the members, then roll back or"
                             + " resume",
                     true);
         }
-        // The member itself may be down: that is what a rollback is for.
+        // The member being rolled back may itself be down, which is a normal reason for a rollback.
         unavailable.remove(probe.member());
         return unavailable.isEmpty() || 2 * (others - unavailable.size()) > others + 1
-                ? new ProbeResult.Holds()
-                : new ProbeResult.DoesNotHold(
+                ? new ProbeResult.Satisfied()
+                : new ProbeResult.NotSatisfied(
                         "without this member the cluster has no quorum: " + String.join("; ", unavailable.values()));
     }
 
     /** Checks that the cluster keeps its quorum if the member stops now. */
-    public ProbeResult memberCanStop(Probe.MemberCanStop probe) throws NodeUnreachable {
-        var faults = new ArrayList<String>();
+    public ProbeResult checkMemberCanStop(Probe.MemberCanStop probe) throws NodeUnreachableException {
+        var failures = new ArrayList<String>();
         int serving = 0;
         for (var other : probe.others()) {
             if (serving < probe.required()) {
-                var fault = whyNotServing(other);
-                fault.ifPresent(faults::add);
-                serving += fault.isEmpty() ? 1 : 0;
+                var failure = findUnhealthyReason(other);
+                failure.ifPresent(failures::add);
+                serving += failure.isEmpty() ? 1 : 0;
             }
         }
-        return serving >= probe.required() || whyNotServing(probe.member()).isPresent()
-                ? new ProbeResult.Holds()
-                : new ProbeResult.DoesNotHold(
-                        "the cluster would lose its quorum without this member: " + String.join("; ", faults));
+        return serving >= probe.required()
+                        || findUnhealthyReason(probe.member()).isPresent()
+                ? new ProbeResult.Satisfied()
+                : new ProbeResult.NotSatisfied(
+                        "the cluster would lose its quorum without this member: " + String.join("; ", failures));
     }
 
-    private Optional<String> whyNotServing(EtcdAccess access) throws NodeUnreachable {
+    private Optional<String> findUnhealthyReason(EtcdAccess access) throws NodeUnreachableException {
         try (var member = members.open(access)) {
             return member.status().leaderId().isPresent()
                     ? Optional.empty()
                     : Optional.of(access.url() + " has no leader");
-        } catch (MemberUnreachable e) {
+        } catch (MemberUnreachableException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
     private static boolean isLaterMinor(String version, String other) {
-        int minor = EtcdRelease.find(other).orElseThrow().minor();
-        return EtcdRelease.find(version).filter(found -> found.minor() <= minor).isEmpty();
+        int minor = EtcdServerVersion.find(other).orElseThrow().minor();
+        return EtcdServerVersion.find(version)
+                .filter(found -> found.minor() <= minor)
+                .isEmpty();
     }
 
-    private static Optional<String> clusterVersion(MemberReader member) throws MemberUnreachable {
-        return MetricsPage.parse(member.metrics()).labelOfOne("etcd_cluster_version", "cluster_version");
+    private static Optional<String> readClusterVersion(MemberReader member) throws MemberUnreachableException {
+        return MetricsPage.parse(member.metrics()).infoLabel("etcd_cluster_version", "cluster_version");
     }
 
-    /** A member's metrics are within limits. */
-    public ProbeResult withinLimits(Probe.WithinLimits probe) throws NodeUnreachable, MemberUnreachable {
+    /** Checks that a member's metrics are within the limits. */
+    public ProbeResult checkLimits(Probe.WithinLimits probe)
+            throws NodeUnreachableException, MemberUnreachableException {
         return new LimitCheck(members).check(probe);
     }
 
-    /** What runs in Kubernetes renews its leases. */
-    public ProbeResult leasesRenewed(EtcdAccess access, long since) throws NodeUnreachable, MemberUnreachable {
+    /** Checks that the Kubernetes components have renewed their leases. */
+    public ProbeResult checkLeasesRenewed(EtcdAccess access, long since)
+            throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(access)) {
-            return LeaseCheck.look(member, since);
+            return LeaseCheck.checkRenewals(member, since);
         }
     }
 
-    public ProbeResult kubeletsConnected(Probe.KubeletsConnected probe) throws NodeUnreachable, MemberUnreachable {
+    public ProbeResult checkKubeletsConnected(Probe.KubeletsConnected probe)
+            throws NodeUnreachableException, MemberUnreachableException {
         try (var member = members.open(probe.access())) {
             return LeaseCheck.checkKubelets(member, probe.since(), probe.nodes());
         }
     }
 
-    private static Optional<String> differing(String what, List<String> values) {
+    private static Optional<String> describeMismatch(String label, List<String> values) {
         return values.stream().distinct().count() > 1
-                ? Optional.of(what + " differ: " + String.join(", ", values))
+                ? Optional.of(label + " differ: " + String.join(", ", values))
                 : Optional.empty();
     }
 
-    private static Optional<String> joined(List<String> found) {
+    private static Optional<String> joinProblems(List<String> found) {
         return found.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", found));
     }
 }

@@ -6,69 +6,75 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** Queries one etcd member and never changes a key. Every call has a deadline of its own. */
+/** Queries one etcd member without changing any key. Each call has its own timeout. */
 public interface MemberReader extends AutoCloseable {
-    Status status() throws MemberUnreachable;
+    Status status() throws MemberUnreachableException;
 
-    /** All members as this one knows them, not linearizable: it works without quorum. */
-    List<Member> members() throws MemberUnreachable;
+    /** Returns the member list as this member sees it. The read is not linearizable, so it works without quorum. */
+    List<Member> members() throws MemberUnreachableException;
 
-    /** HashKV at exactly this revision. */
-    Hash hashAt(long revision) throws MemberUnreachable;
+    /** Returns the HashKV at exactly the given revision. */
+    Hash hashAt(long revision) throws MemberUnreachableException;
 
-    /** Alarms raised, as {@code NOSPACE 8e9e05c52164694d}. Needs quorum. */
-    List<String> alarms() throws MemberUnreachable;
+    /** Returns the active alarms, in the form {@code NOSPACE 8e9e05c52164694d}. Requires quorum. */
+    List<String> alarms() throws MemberUnreachableException;
 
     /** Performs a write that leaves no key and no revision behind. Throws if the member rejects the write. */
-    void probeWrite() throws MemberUnreachable;
+    void probeWrite() throws MemberUnreachableException;
 
-    /** Keys under a prefix, without their values, as this member sees them, at most {@code limit}. */
-    List<String> keys(String prefix, int limit) throws MemberUnreachable;
-
-    /** Addresses of the API servers that keep a lease, as this member sees them, whatever their {@code --etcd-prefix}. */
-    List<String> apiServers() throws MemberUnreachable;
+    /** Returns up to {@code limit} keys under a prefix, without values, from this member's local data. */
+    List<String> keys(String prefix, int limit) throws MemberUnreachableException;
 
     /**
-     * Shows all keys under a prefix in byte order without their values, as this member sees them at one revision.
-     *
-     * @param revision 0 for the current one
-     * @param prefix empty for every key
-     * @return that revision
+     * Returns the addresses of the API servers that hold a lease in this member's local data, regardless of their
+     * {@code --etcd-prefix}.
      */
-    long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachable;
+    List<String> apiServers() throws MemberUnreachableException;
 
-    /** How many keys there are at a revision, as this member sees them. */
-    long countKeys(long revision) throws MemberUnreachable;
+    /**
+     * Visits all keys under a prefix in byte order, without values, from this member's local data at a single revision.
+     *
+     * @param revision the revision to read, or 0 for the current revision
+     * @param prefix the key prefix, or an empty string for all keys
+     * @return the revision that was read
+     */
+    long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException;
 
-    /** How many objects of each resource API servers had stored at a revision, as this member sees them; reads no values. */
-    SortedMap<String, Long> countObjects(long revision) throws MemberUnreachable;
+    /** Returns the number of keys in this member's local data at a revision. */
+    long countKeys(long revision) throws MemberUnreachableException;
 
-    /** A value, read without asking the others. */
-    Optional<byte[]> value(String key) throws MemberUnreachable;
+    /**
+     * Returns the number of Kubernetes objects per resource in this member's local data at a revision. Reads no values.
+     */
+    SortedMap<String, Long> countObjects(long revision) throws MemberUnreachableException;
 
-    /** Its metrics page, in Prometheus's text format. */
-    String metrics() throws MemberUnreachable;
+    /** Returns the value of a key from this member's local data, without contacting other members. */
+    Optional<byte[]> value(String key) throws MemberUnreachableException;
+
+    /** Returns the member's metrics in the Prometheus text format. */
+    String metrics() throws MemberUnreachableException;
 
     @Override
     void close();
 
     /**
-     * HashKV. Two of them say something of each other's data only where compaction and revision are equal: a member that
-     * keeps the hash of its last compaction answers that, and one that was restarted since computes another over equal data.
+     * A HashKV result. Two results are comparable only if both their compaction revisions and their hash revisions are
+     * equal. A member that has cached the hash of its last compaction returns that hash, while a member that has since
+     * restarted computes a different hash for the same data.
      *
      * @param hash an unsigned 32-bit number
-     * @param compactRevision -1 before the first compaction
-     * @param hashRevision the revision that the hash is of
+     * @param compactRevision the revision of the last compaction, or -1 before the first compaction
+     * @param hashRevision the revision at which the hash was computed
      */
     record Hash(long hash, long compactRevision, long hashRevision) {}
 
     /**
-     * What a member says of itself.
+     * The status that a member reports.
      *
-     * @param memberId hex, unpadded, as etcd prints it
-     * @param leaderId empty when the member knows no leader
-     * @param databaseSize bytes that the backend takes on disk
-     * @param databaseInUse those of them that are no free pages
+     * @param memberId the ID in unpadded hexadecimal, as etcd prints it
+     * @param leaderId the leader's ID, or empty if the member has no leader
+     * @param databaseSize the size of the backend database on disk, in bytes
+     * @param databaseInUse the database size excluding free pages, in bytes
      */
     record Status(
             String memberId,
@@ -82,7 +88,7 @@ public interface MemberReader extends AutoCloseable {
             long databaseInUse,
             boolean learner) {}
 
-    /** One row of the member list. */
+    /** An entry in the member list. */
     record Member(String id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
         public Member {
             peerUrls = List.copyOf(peerUrls);

@@ -1,114 +1,128 @@
 package dev.runbook.node;
 
-import dev.runbook.model.Answer;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * One machine. The engine cannot tell a real one from a simulated one. Calls on one node come from one thread at a
- * time, but for {@link #cancel}.
+ * A host as the engine sees it. The engine treats real and simulated nodes identically. Only one thread at a time may
+ * call a node, except for {@link #cancel}.
  */
 public interface Node extends AutoCloseable {
-    /** The inventory's name for it. */
+    /** Returns the node's name in the inventory. */
     String name();
 
     /**
-     * Asks all of them in one round trip.
+     * Executes all queries in one round trip.
      *
-     * @return one answer a query, in the same order
-     * @throws NodeUnreachable when the link is lost or the deadline passes
+     * @return one result per query, in the same order
+     * @throws NodeUnreachableException if the connection is lost or the timeout expires
      */
-    List<Answer> ask(List<Query> queries, Duration deadline) throws NodeUnreachable;
+    List<QueryResult> ask(List<Query> queries, Duration deadline) throws NodeUnreachableException;
 
     /**
-     * Performs a batch in order and stops at the first action that does not succeed; the ones behind it have no result.
-     * Never throws for what happens on the node: that is in the results.
+     * Executes the actions of a batch in order and stops at the first action that does not succeed. The remaining
+     * actions have no result. Failures on the node are reported in the results and are never thrown.
      */
-    BatchResult perform(Batch batch, ActionListener listener);
+    BatchResult execute(Batch batch, ActionListener listener);
 
     /**
-     * Takes this node's lock for a run and makes the run's own folder on it. The lock is one atomic rename; the same run
-     * with a higher epoch takes it over from itself, another run never does.
+     * Acquires this node's lock for a run and creates the run's directory on the node. The lock is acquired with an
+     * atomic rename. The same run can take over the lock with a higher epoch, but a different run cannot.
      *
-     * @param records of the run's plan in the node journal, which a full disk must not refuse later; only for a new run
-     * @param text to be kept there from the beginning, as {@link #keep} does; only for a new run
+     * @param records the number of node journal records to reserve space for, so that a full disk cannot block them
+     *     later. Applies only to a new run.
+     * @param text a file to store immediately, as with {@link #writeRunFile}. Applies only to a new run.
      */
-    ClaimResult claim(Claim claim, int records, Optional<Claim.Kept> text) throws NodeUnreachable;
+    ClaimResult claim(Claim claim, int records, Optional<Claim.RunFile> text) throws NodeUnreachableException;
 
-    /** The same for a run that begins or continues without a plan. */
-    default ClaimResult claim(Claim claim) throws NodeUnreachable {
+    /** Acquires this node's lock for a run that starts or resumes without a plan. */
+    default ClaimResult claim(Claim claim) throws NodeUnreachableException {
         return claim(claim, 0, Optional.empty());
     }
 
-    /** Appends a record, such as the commit, to the run's journal on the node and syncs it. The lock must be held. */
-    void record(Claim claim, String line) throws NodeUnreachable;
+    /**
+     * Appends a record, such as the commit, to the run's journal on the node and syncs the journal. The lock must be
+     * held.
+     */
+    void appendJournalNote(Claim claim, String line) throws NodeUnreachableException;
 
     /**
-     * Keeps a text in the run's folder on the node, readable by root alone, whole or not at all; one of the same name is
-     * replaced. The lock must be held.
+     * Atomically writes a text file, readable only by root, to the run's directory on the node. Replaces any file with
+     * the same name. The lock must be held.
      *
-     * @param name letters, digits and dashes
+     * @param name the file name, consisting of letters, digits and dashes
      */
-    void keep(Claim claim, String name, String text) throws NodeUnreachable;
-
-    /** A text that was kept; empty where none is. Needs no lock. */
-    Optional<String> kept(String run, String name) throws NodeUnreachable;
-
-    /** What the node itself knows of a run, and who has it now. Changes nothing, and needs no lock. */
-    NodeJournal readJournal(String run) throws NodeUnreachable;
+    void writeRunFile(Claim claim, String name, String text) throws NodeUnreachableException;
 
     /**
-     * Waits until nothing of a batch is at work any more that an earlier connection of this very controller sent, or
-     * stops it; a program that outlives its shell continues. Nothing sent over that connection begins afterwards.
-     *
-     * @param left the actions of which it is not known what became of them
-     * @return what the node knows then
+     * Returns the content of a file in the run's directory, or empty if the file does not exist. Does not require the
+     * lock.
      */
-    default NodeJournal settle(Batch left) throws NodeUnreachable {
-        return readJournal(left.run());
+    Optional<String> readRunFile(String run, String name) throws NodeUnreachableException;
+
+    /**
+     * Reads the node's journal for a run, together with the current lock holder. Changes nothing and does not require
+     * the lock.
+     */
+    NodeJournal readJournal(String run) throws NodeUnreachableException;
+
+    /**
+     * Waits for or stops any remaining work of a batch that this controller sent over an earlier connection. A command
+     * that outlives its shell keeps running. No action sent over the earlier connection can start afterwards.
+     *
+     * @param inDoubt the actions whose outcome is unknown
+     * @return the node's journal after the wait
+     */
+    default NodeJournal awaitPendingActions(Batch inDoubt) throws NodeUnreachableException {
+        return readJournal(inDoubt.run());
     }
 
-    /** The runs that this node has a folder for, sorted. */
-    List<String> runs() throws NodeUnreachable;
+    /** Returns the sorted IDs of the runs that have a directory on this node. */
+    List<String> runs() throws NodeUnreachableException;
 
     /**
-     * What a finished run keeps here: those of the folders that are there, and the run's own. Changes nothing. A
-     * simulated node keeps nothing beyond its process.
+     * Lists the directories that a finished run has retained on this node, including the run's own directory. Changes
+     * nothing. A simulated node retains nothing after its process exits.
      *
-     * @param folders that the run made, each named after it
+     * @param directories the directories that the run created, each named after the run
      */
-    default List<RetainedFolder> remains(String run, List<String> folders) throws NodeUnreachable {
+    default List<RetainedDirectory> listRetainedDirectories(String run, List<String> directories)
+            throws NodeUnreachableException {
         return List.of();
     }
 
     /**
-     * Deletes the retained artifacts of a finished run here, except for those in use.
+     * Deletes the retained artifacts of a finished run on this node, except for those in use.
      *
-     * @return what is there still
-     * @throws NodeUnreachable also when the run holds this node's lock
+     * @return the directories that remain
+     * @throws NodeUnreachableException if the node is unreachable or the run still holds the node's lock
      */
-    default List<RetainedFolder> clean(String run, List<String> folders) throws NodeUnreachable {
+    default List<RetainedDirectory> clean(String run, List<String> directories) throws NodeUnreachableException {
         return List.of();
     }
 
-    /** Gives the lock back; what the run kept stays. Not held any more is success. */
-    void release(Claim claim) throws NodeUnreachable;
+    /** Releases the lock and leaves the run's files in place. Succeeds if the lock is no longer held. */
+    void release(Claim claim) throws NodeUnreachableException;
 
-    /** Looks once, without waiting. */
-    ProbeResult check(Probe probe, Duration deadline) throws NodeUnreachable;
+    /** Evaluates a probe once, without retrying. */
+    ProbeResult check(Probe probe, Duration deadline) throws NodeUnreachableException;
 
     /**
-     * Opens a reader of the member at this address, dialled from this node. The caller closes it.
+     * Opens a reader for the member at the given address, connecting from this node. The caller must close the reader.
      *
-     * @throws MemberUnreachable when the certificates for it cannot be used
+     * @throws MemberUnreachableException if the certificates for the member cannot be used
      */
-    MemberReader openMember(EtcdAccess access) throws NodeUnreachable, MemberUnreachable;
+    MemberReader openMember(EtcdAccess access) throws NodeUnreachableException, MemberUnreachableException;
 
-    /** Ends what runs now, from any thread: the action in flight ends as failed, the next ones are not begun. */
+    /**
+     * Cancels the current batch. The running action fails, and the remaining actions are not started. May be called
+     * from any thread.
+     */
     void cancel();
 
     @Override

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a node itself knows of a run.
+ * A node's own record of a run.
  *
- * @param holder who has the node now, for this run or another
- * @param connected whether the holder's connection still stands, which a dead link may seem to do for a while
- * @param rebooted whether the host has started anew since the holder's run took it, by whichever controller
- * @param records of the run, in the order in which they were written; none where the node never saw it
- * @param running number of the action whose program still runs
- * @param programs status by number of each program of the run that ended
+ * @param holder the current lock holder, which may belong to another run
+ * @param connected whether the holder's connection is still open. A broken connection may appear open for some time.
+ * @param rebooted whether the host has rebooted since any controller of the holder's run acquired the lock
+ * @param records the run's records in the order written, or an empty list if the run never reached the node
+ * @param running the number of the action whose command is still running
+ * @param exitStatuses the exit status of each finished command of the run, by action number
  */
 public record NodeJournal(
         Optional<Claim> holder,
@@ -21,14 +21,14 @@ public record NodeJournal(
         boolean rebooted,
         List<NodeRecord> records,
         OptionalLong running,
-        Map<Long, Integer> programs) {
+        Map<Long, Integer> exitStatuses) {
     public NodeJournal {
         records = List.copyOf(records);
-        programs = Map.copyOf(programs);
+        exitStatuses = Map.copyOf(exitStatuses);
     }
 
-    /** Whether a controller left this note. */
-    public boolean noted(String text) {
+    /** Returns whether a controller wrote a note with the given text. */
+    public boolean hasNote(String text) {
         return records.stream()
                 .anyMatch(record ->
                         record.kind() == NodeRecord.Kind.NOTE && record.text().equals(text));

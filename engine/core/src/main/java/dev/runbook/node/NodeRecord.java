@@ -1,25 +1,25 @@
 package dev.runbook.node;
 
 /**
- * What a node wrote down of one action, or of the run.
+ * A node journal entry about one action or about the run.
  *
- * @param epoch of the controller that it worked for
- * @param number of the action; 0 for a note
- * @param text of a note
+ * @param epoch the epoch of the controller that sent the request
+ * @param number the action number, or 0 for a note
+ * @param text the text of a note
  */
 public record NodeRecord(long epoch, Kind kind, long number, String text) {
-    /** What it tells. */
+    /** The type of a node journal entry. */
     public enum Kind {
-        /** It is about to be done, or was. */
+        /** The action is about to be executed, or may already have been executed. */
         STARTED,
         DONE,
-        /** It was so when it was started. */
+        /** The desired state already existed when the action started. */
         ALREADY,
-        /** Nothing was touched. */
+        /** The action was rejected and changed nothing. */
         REFUSED,
-        /** Part of it may have happened. */
+        /** The action failed and may have had a partial effect. */
         FAILED,
-        /** A line of the controller's, such as the commit. */
+        /** A note written by the controller, such as the commit. */
         NOTE
     }
 }

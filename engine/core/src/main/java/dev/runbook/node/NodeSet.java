@@ -18,22 +18,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Nodes by host, and how work is spread over them: one thread each. */
+/** The nodes of a run, by host name. Runs work on the nodes in parallel, with one thread per node. */
 public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable {
     /**
-     * Threads that are used again, because a run does this for every step. They are not virtual: sockets of virtual threads are
-     * watched by threads that never end, and for those a JVM waits 0.3 s at its own end.
+     * A cached pool of platform threads, because a run needs one thread per host for every step. Virtual threads are
+     * avoided because their socket poller threads never terminate, which delays JVM exit by 0.3 s.
      */
     private static final ExecutorService THREADS = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), NodeSet::thread);
+            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), NodeSet::newThread);
 
-    private static final AtomicInteger NUMBER = new AtomicInteger();
+    private static final AtomicInteger NEXT_THREAD_NUMBER = new AtomicInteger();
 
-    /** A factory that numbers its threads makes code for that, which every host waits for. */
-    private static Thread thread(Runnable work) {
+    /**
+     * Creates a numbered thread. The JDK's numbering thread factory generates code on first use, which would delay
+     * every host.
+     */
+    private static Thread newThread(Runnable work) {
         return Thread.ofPlatform()
                 .daemon()
-                .name("host-" + NUMBER.getAndIncrement())
+                .name("host-" + NEXT_THREAD_NUMBER.getAndIncrement())
                 .unstarted(work);
     }
 
@@ -49,26 +52,29 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
         return node;
     }
 
-    /** Ends what runs on all of them. */
+    /** Cancels the running actions on all nodes. */
     public void cancel() {
         nodes.values().forEach(Node::cancel);
     }
 
-    /** Drops every connection at once, from any thread: what waits for an answer gets none. */
+    /** Closes all connections immediately, so pending requests receive no response. May be called from any thread. */
     public void disconnect() {
         nodes.values().forEach(Node::close);
     }
 
     @Override
     public void close() {
-        onEach(nodes.keySet(), host -> {
+        runInParallel(nodes.keySet(), host -> {
             node(host).close();
             return host;
         });
     }
 
-    /** Does the same on many hosts at once and waits for all; the order of the result is that of the hosts. */
-    public static <H, T> SequencedMap<H, T> onEach(Collection<H> hosts, Function<H, T> work) {
+    /**
+     * Applies a function to all hosts in parallel and waits for completion. The results are in the same order as the
+     * hosts.
+     */
+    public static <H, T> SequencedMap<H, T> runInParallel(Collection<H> hosts, Function<H, T> work) {
         var unfinished = new Phaser(1);
         var running = new LinkedHashMap<H, Future<T>>();
         try {
@@ -79,20 +85,20 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
             }
             var results = new LinkedHashMap<H, T>();
             for (Map.Entry<H, Future<T>> entry : running.entrySet()) {
-                results.put(entry.getKey(), finished(entry.getValue(), new ArrayList<>(running.values())));
+                results.put(entry.getKey(), awaitResult(entry.getValue(), new ArrayList<>(running.values())));
             }
             return results;
         } finally {
-            // Also after an interrupt, and after work that threw: no host is left at work behind the caller's back.
+            // Wait even after an interrupt or an exception, so that no task is still running when the caller continues.
             unfinished.arriveAndAwaitAdvance();
         }
     }
 
-    /** Begins work on a thread of its own, and gives what waits for its result. */
-    public static <T> Supplier<T> begin(Supplier<T> work) {
+    /** Starts a task on a separate thread and returns a supplier that waits for the result. */
+    public static <T> Supplier<T> startAsync(Supplier<T> work) {
         var task = new FutureTask<>(work::get);
         THREADS.execute(task);
-        return () -> finished(task, List.of(task));
+        return () -> awaitResult(task, List.of(task));
     }
 
     private static void start(Runnable task, Phaser unfinished) {
@@ -111,7 +117,7 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
         }
     }
 
-    private static <T> T finished(Future<T> future, Collection<Future<T>> all) {
+    private static <T> T awaitResult(Future<T> future, Collection<Future<T>> all) {
         try {
             return future.get();
         } catch (ExecutionException e) {

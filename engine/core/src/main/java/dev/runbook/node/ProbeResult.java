@@ -2,28 +2,28 @@ package dev.runbook.node;
 
 import java.util.Optional;
 
-/** What a probe found. */
+/** The result of evaluating a probe. */
 public sealed interface ProbeResult {
     /**
-     * It is so.
+     * The probe's condition is satisfied.
      *
-     * @param reservation a part that could not be told now, in one line; empty nearly always
+     * @param warning a one-line warning about a part of the condition that could not be checked. Usually empty.
      */
-    record Holds(Optional<String> reservation) implements ProbeResult {
-        public Holds() {
+    record Satisfied(Optional<String> warning) implements ProbeResult {
+        public Satisfied() {
             this(Optional.empty());
         }
     }
 
     /**
-     * It is not so.
+     * The probe's condition is not satisfied.
      *
-     * @param found what was there instead, in one line, for the message when the deadline passes
-     * @param forGood whether no wait changes that
+     * @param observation a one-line description of the observed state, which is reported if the wait times out
+     * @param permanent whether the failure is permanent, so that waiting longer cannot help
      */
-    record DoesNotHold(String found, boolean forGood) implements ProbeResult {
-        public DoesNotHold(String found) {
-            this(found, false);
+    record NotSatisfied(String observation, boolean permanent) implements ProbeResult {
+        public NotSatisfied(String observation) {
+            this(observation, false);
         }
     }
 }

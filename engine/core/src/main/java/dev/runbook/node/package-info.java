@@ -1,7 +1,8 @@
 /**
- * What a node is to the engine: something that answers queries, performs actions and checks probes.
+ * Defines the engine's view of a node, which runs queries, executes actions and evaluates probes. The subpackages
+ * implement the transports, and {@code etcd} reads etcd members through a node.
  *
- * <p>Knows {@code model}; its subpackages are the ways to reach one, and {@code etcd} for reading members through it.
+ * <p>May depend on {@code model}.
  */
 @NullMarked
 package dev.runbook.node;

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Checks that a step keeps etcd's quorum and an API server, whatever the type of the step is. */
+/** Checks that a step of any type preserves etcd's quorum and at least one API server. */
 public final class AvailabilityCheck {
     /** The code of the warning that a cluster of one or two members loses its quorum during a restart. */
     public static final String ETCD_DOWNTIME = "etcd-downtime";
@@ -30,32 +30,38 @@ public final class AvailabilityCheck {
     private final Map<String, NodeState> nodes;
     private final PlannedStep step;
 
-    /** @param nodes the states of the hosts before the step */
+    /**
+     * Creates a check for one step.
+     *
+     * @param nodes the states of the hosts before the step
+     */
     AvailabilityCheck(Availability before, Map<String, NodeState> nodes, PlannedStep step) {
         this.before = before;
         this.nodes = nodes;
         this.step = step;
     }
 
-    /** Returns whether the step restarts a serving member or API server, so that its hosts must take turns. */
+    /**
+     * Returns whether the step restarts a healthy member or API server and must therefore run on one host at a time.
+     */
     boolean needsRolling() {
         return Arrays.stream(CriticalService.values())
                 .anyMatch(service -> before.mayBeAvailable(service)
                         && !hostsWhere(service, Impact::restarts).isEmpty());
     }
 
-    /** Returns whether the step restarts a service of the host that is not known to serve. */
+    /** Returns whether the step restarts a service on the host that is not known to be healthy. */
     boolean restartsUnhealthy(String host) {
         return Arrays.stream(CriticalService.values())
                 .anyMatch(service -> !before.state(host, service).isServing()
                         && impact(host, service).after().isServing());
     }
 
-    Availability after() {
+    Availability availabilityAfterStep() {
         var after = before;
         for (var host : step.hosts().keySet()) {
             if (!step.actionsOn(host).isEmpty()) {
-                after = after.after(host, node(host), step.actionsOn(host));
+                after = after.afterActions(host, node(host), step.actionsOn(host));
             }
         }
         return after;
@@ -67,26 +73,28 @@ public final class AvailabilityCheck {
      *
      * @param name the name of the step in the runbook
      */
-    List<Problem> problems(String name) {
+    List<Problem> findProblems(String name) {
         var problems = new ArrayList<Problem>();
         for (var service : CriticalService.values()) {
             if (before.mayBeAvailable(service)) {
                 hostsWhere(service, impact -> impact.restarts() && impact.leavesRestartToKubelet())
-                        .forEach(host -> problems.add(restartedByKubelet(name, host, service)));
+                        .forEach(host -> problems.add(kubeletRestartProblem(name, host, service)));
                 hostsWhere(
                                 service,
                                 impact ->
                                         impact.restarts() && !impact.leavesRestartToKubelet() && !impact.awaitsHealth())
-                        .forEach(host -> problems.add(noHealthCheck(name, host, service)));
+                        .forEach(host -> problems.add(missingHealthCheckProblem(name, host, service)));
             }
         }
         if (problems.isEmpty() && !before.isApiStopped()) {
-            loss(name, ETCD).or(() -> loss(name, API_SERVER)).ifPresent(problems::add);
+            findAvailabilityLoss(name, ETCD)
+                    .or(() -> findAvailabilityLoss(name, API_SERVER))
+                    .ifPresent(problems::add);
         }
         return problems;
     }
 
-    private Optional<Problem> loss(String name, CriticalService service) {
+    private Optional<Problem> findAvailabilityLoss(String name, CriticalService service) {
         var interrupted = hostsWhere(service, Impact::interrupts);
         var stopped = hostsWhere(service, impact -> impact.interrupts() && !impact.restarts());
         if (service == API_SERVER) {
@@ -101,35 +109,40 @@ public final class AvailabilityCheck {
             }
         }
         interrupted.retainAll(new HashSet<>(before.hosts(service)));
-        int left = before.servingWithout(service, interrupted);
-        if (interrupted.isEmpty() || !before.mayBeAvailable(service) || left >= before.required(service)) {
+        int remaining = before.countServingExcept(service, interrupted);
+        if (interrupted.isEmpty()
+                || !before.mayBeAvailable(service)
+                || remaining >= before.requiredInstances(service)) {
             return Optional.empty();
         }
         if (!before.isRedundant(service) && stopped.isEmpty()) {
-            return Optional.of(downtime(name, service).asWarning());
+            return Optional.of(downtimeProblem(name, service).asWarning());
         }
         var action = "the step \"" + name + "\" " + (stopped.isEmpty() ? "restarts " : "stops ") + service.description()
                 + " on " + String.join(", ", interrupted);
         var unhealthy = before.hosts(service).stream()
                 .filter(host -> !interrupted.contains(host)
-                        && before.servingWithout(service, Set.of(host)) == before.servingWithout(service, Set.of()))
+                        && before.countServingExcept(service, Set.of(host))
+                                == before.countServingExcept(service, Set.of()))
                 .toList();
         var details = unhealthy.isEmpty() ? "" : " (not known to be serving: " + String.join(", ", unhealthy) + ")";
-        var hint = hint(service, !unhealthy.isEmpty(), !stopped.isEmpty());
+        var hint = buildHint(service, !unhealthy.isEmpty(), !stopped.isEmpty());
         return Optional.of(
                 switch (service) {
                     case ETCD ->
-                        Problem.ofCall(
+                        Problem.onCommandLine(
                                 "quorum-would-be-lost",
-                                action + ", which leaves " + left + " of " + before.size(ETCD)
-                                        + " voting members when the quorum is " + before.required(ETCD) + details,
+                                action + ", which leaves " + remaining + " of " + before.size(ETCD)
+                                        + " voting members when the quorum is " + before.requiredInstances(ETCD)
+                                        + details,
                                 hint);
                     case API_SERVER ->
-                        Problem.ofCall("api-would-be-lost", action + ", which leaves no API server" + details, hint);
+                        Problem.onCommandLine(
+                                "api-would-be-lost", action + ", which leaves no API server" + details, hint);
                 });
     }
 
-    private String hint(CriticalService service, boolean hasUnhealthyHosts, boolean stops) {
+    private String buildHint(CriticalService service, boolean hasUnhealthyHosts, boolean stops) {
         var outage = switch (service) {
             case ETCD ->
                 "to accept downtime, use stop-apiserver and stop-etcd before the change, and start-etcd and"
@@ -147,11 +160,11 @@ public final class AvailabilityCheck {
         return (stops ? "use `state: restarted`, which restarts one host at a time. Or, " : "") + outage;
     }
 
-    private Problem downtime(String name, CriticalService service) {
+    private Problem downtimeProblem(String name, CriticalService service) {
         var hint = "run it in a maintenance window";
         return switch (service) {
             case ETCD ->
-                Problem.ofCall(
+                Problem.onCommandLine(
                         ETCD_DOWNTIME,
                         "downtime: etcd and the Kubernetes API are unavailable during the step \"" + name
                                 + "\", because a cluster of "
@@ -159,7 +172,7 @@ public final class AvailabilityCheck {
                                 + " has no quorum while a member restarts",
                         hint);
             case API_SERVER ->
-                Problem.ofCall(
+                Problem.onCommandLine(
                         API_DOWNTIME,
                         "downtime: the Kubernetes API is unavailable during the step \"" + name
                                 + "\", because the cluster has only one API server",
@@ -167,8 +180,8 @@ public final class AvailabilityCheck {
         };
     }
 
-    private static Problem restartedByKubelet(String name, String host, CriticalService service) {
-        return Problem.on(
+    private static Problem kubeletRestartProblem(String name, String host, CriticalService service) {
+        return Problem.onHost(
                 host,
                 "unchecked-restart",
                 "after the step \"" + name + "\", the kubelet would restart " + service.description()
@@ -177,8 +190,8 @@ public final class AvailabilityCheck {
                         + (service == ETCD ? "stop-etcd" : "stop-apiserver") + " holds the pod stopped");
     }
 
-    private static Problem noHealthCheck(String name, String host, CriticalService service) {
-        return Problem.on(
+    private static Problem missingHealthCheckProblem(String name, String host, CriticalService service) {
+        return Problem.onHost(
                 host,
                 "unchecked-restart",
                 "the step \"" + name + "\" restarts " + service.description() + " without waiting until it is healthy",

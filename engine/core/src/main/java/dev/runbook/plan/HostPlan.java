@@ -7,7 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** Plan of one step on one host. Without actions, the notes say why the step does nothing there. */
+/**
+ * The plan for one step on one host. If there are no actions, the notes explain why the step does nothing on that host.
+ */
 public record HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
     public HostPlan {
         actions = List.copyOf(actions);
@@ -15,11 +17,11 @@ public record HostPlan(List<Action> actions, List<String> notes, List<FileDiff> 
         diffs = List.copyOf(diffs);
     }
 
-    /** By path, how each file changes, in the form of diff -u with secrets masked. */
+    /** Returns the unified diff of each changed file by path, with secrets masked. */
     public SequencedMap<String, List<String>> maskedDiffs() {
         var masked = new LinkedHashMap<String, List<String>>();
         diffs.forEach(diff ->
-                masked.computeIfAbsent(diff.path(), _ -> new ArrayList<>()).addAll(UnifiedDiff.of(diff)));
+                masked.computeIfAbsent(diff.path(), _ -> new ArrayList<>()).addAll(UnifiedDiff.render(diff)));
         return masked;
     }
 }

@@ -8,7 +8,7 @@ import dev.runbook.model.NodeState;
 import dev.runbook.model.PathState;
 import java.util.Optional;
 
-/** A host's state before the first step, from its facts. */
+/** Derives the state of a host before the first step from the host's facts. */
 final class InitialState {
     private InitialState() {}
 
@@ -20,13 +20,13 @@ final class InitialState {
             }
         }
         for (var unit : facts.units().values()) {
-            state = state.withUnit(unit.unit(), unit.active());
+            state = state.withUnit(unit.unit(), unit.isActive());
         }
         if (facts.member().isPresent()) {
             var member = facts.member().get();
-            state = withFolder(state, member.data());
+            state = withDirectory(state, member.data());
             if (member.walDir().isPresent()) {
-                state = withFolder(state, member.walDir().get());
+                state = withDirectory(state, member.walDir().get());
             }
             switch (member.source()) {
                 case MemberSource.StaticPod _ -> {}
@@ -44,13 +44,13 @@ final class InitialState {
     }
 
     private static NodeState withFile(NodeState state, FileFacts file, HostFacts facts) {
-        return state.with(file.path(), new PathState.OtherFile(file.attributes()))
-                .with(facts.place(file.path()), new PathState.TextFile(file.text(), file.attributes()));
+        return state.withPath(file.path(), new PathState.OtherFile(file.attributes()))
+                .withPath(facts.resolvePath(file.path()), new PathState.TextFile(file.text(), file.attributes()));
     }
 
-    private static NodeState withFolder(NodeState state, DataFacts data) {
-        return state.with(
+    private static NodeState withDirectory(NodeState state, DataFacts data) {
+        return state.withPath(
                 data.path(),
-                data.present() ? new PathState.Folder(data.attributes(), Optional.empty()) : new PathState.Absent());
+                data.present() ? new PathState.Directory(data.attributes(), Optional.empty()) : new PathState.Absent());
     }
 }

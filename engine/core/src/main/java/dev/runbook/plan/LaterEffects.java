@@ -1,6 +1,6 @@
 package dev.runbook.plan;
 
-import dev.runbook.load.Loaded;
+import dev.runbook.load.LoadResult;
 import dev.runbook.step.Effect;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * For each step, the effects of the steps after it by host, without those that a condition may skip. Steps that add none share the
- * map of the step after them, so that long runbooks on many hosts cost no more than their effects.
+ * For each step, the effects that the later unconditional steps have on each host. A step that adds no effects shares
+ * the map of the next step, so the cost depends on the number of effects rather than on the number of steps and hosts.
  */
 final class LaterEffects {
     private final List<Map<String, Set<Effect>>> afterStep;
@@ -20,28 +20,32 @@ final class LaterEffects {
         this.afterStep = afterStep;
     }
 
-    static LaterEffects of(Loaded.Ok loaded) {
-        var fromTheLast = new ArrayList<Map<String, Set<Effect>>>();
+    static LaterEffects of(LoadResult.Ok loaded) {
+        var inReverseOrder = new ArrayList<Map<String, Set<Effect>>>();
         Map<String, Set<Effect>> later = Map.of();
         for (var step : loaded.steps().reversed()) {
-            fromTheLast.add(later);
+            inReverseOrder.add(later);
             var sets =
                     step.when().isEmpty() ? step.call().effects(loaded.inputs()).sets() : Set.<Effect>of();
             if (!sets.isEmpty()) {
-                var more = new HashMap<>(later);
+                var extended = new HashMap<>(later);
                 for (var host : loaded.hostsOf(step)) {
-                    var union = new HashSet<>(more.getOrDefault(host.name(), Set.of()));
+                    var union = new HashSet<>(extended.getOrDefault(host.name(), Set.of()));
                     union.addAll(sets);
-                    more.put(host.name(), Set.copyOf(union));
+                    extended.put(host.name(), Set.copyOf(union));
                 }
-                later = more;
+                later = extended;
             }
         }
-        return new LaterEffects(List.copyOf(fromTheLast.reversed()));
+        return new LaterEffects(List.copyOf(inReverseOrder.reversed()));
     }
 
-    /** @param step its position in the runbook, from 0 */
-    Set<Effect> on(String host, int step) {
+    /**
+     * Returns the effects of the later steps on a host.
+     *
+     * @param step the zero-based position of the step in the runbook
+     */
+    Set<Effect> effectsAfter(String host, int step) {
         return afterStep.get(step).getOrDefault(host, Set.of());
     }
 }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * All actions of a run, host by host, known before the first one is executed.
+ * All actions of a run for every host, computed before the first action is executed.
  *
- * @param facts on which it is based; a change of their fingerprint makes the plan stale
- * @param warnings accepted problems, and warnings for the operator
+ * @param facts the facts that the plan is based on. The plan becomes stale if their fingerprint changes.
+ * @param warnings the accepted problems and the warnings for the operator
  */
 public record Plan(
         RunIdentity run, String runbook, List<PlannedStep> steps, ClusterFacts facts, List<Problem> warnings) {
@@ -21,13 +21,13 @@ public record Plan(
         warnings = List.copyOf(warnings);
     }
 
-    /** Hosts on which any step runs, in the order of the inventory. */
+    /** Returns the hosts on which any step runs, in inventory order. */
     public SequencedSet<String> hosts() {
         return new LinkedHashSet<>(facts.hosts().keySet());
     }
 
-    /** Whether any action changes a host. */
-    public boolean changes() {
+    /** Returns whether any action modifies a host. */
+    public boolean hasChanges() {
         return steps.stream()
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
@@ -39,7 +39,7 @@ public record Plan(
         var state = InitialState.of(facts.of(host));
         for (var step : steps) {
             for (var action : step.actionsOn(host)) {
-                state = action.after(state);
+                state = action.predictState(state);
             }
         }
         return state;

@@ -1,6 +1,6 @@
 package dev.runbook.plan;
 
-import dev.runbook.model.Question;
+import dev.runbook.model.OperatorPrompt;
 import dev.runbook.model.action.Action;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,15 +11,17 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * One step on its hosts. Steps are barriers, unless the runbook's strategy is free: all hosts finish one before any host
- * begins the next.
+ * One step with its actions for each host. Unless the runbook uses the free strategy, every step is a barrier, so all
+ * hosts finish a step before any host starts the next.
  *
- * @param index from 0
- * @param type such as {@code stop-etcd}
+ * @param index the zero-based position in the plan
+ * @param type the step type, such as {@code stop-etcd}
  * @param commits whether the run can no longer roll back after this step
- * @param rollsBack whether a failure rolls back the run ({@code on_failure: rollback}) or stops it as it is
- * @param question that the operator must answer with yes before it begins
- * @param barrier the earlier step at which hosts last wait for each other; empty where they wait before this one
+ * @param rollsBack whether a failure rolls back the run ({@code on_failure: rollback}) instead of stopping it in its
+ *     current state
+ * @param question the prompt that the operator must confirm before the step starts
+ * @param barrier the index of the last earlier step at which the hosts wait for each other, or empty if they wait
+ *     before this step
  */
 public record PlannedStep(
         int index,
@@ -28,9 +30,9 @@ public record PlannedStep(
         SequencedMap<String, HostPlan> hosts,
         boolean commits,
         boolean rollsBack,
-        Optional<Question> question,
+        Optional<OperatorPrompt> question,
         Optional<Integer> barrier) {
-    /** A step without a question. */
+    /** Creates a step without a confirmation prompt. */
     public PlannedStep(
             int index,
             String name,
@@ -45,27 +47,27 @@ public record PlannedStep(
         hosts = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(hosts));
     }
 
-    /** The actions on a host; empty where the step does not run. */
+    /** Returns the actions for a host, or an empty list if the step does not run on that host. */
     public List<Action> actionsOn(String host) {
         var planned = hosts.get(host);
         return planned == null ? List.of() : planned.actions();
     }
 
-    /** Returns the same step with other actions on one of its hosts. */
+    /** Returns a copy of this step with different actions for one host. */
     PlannedStep withActions(String host, List<Action> actions) {
         var changed = new LinkedHashMap<>(hosts);
         changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs()));
         return new PlannedStep(index, name, type, changed, commits, rollsBack, question, barrier);
     }
 
-    /** The same step, which each host begins as soon as it has finished the one before. */
-    PlannedStep behind(PlannedStep before) {
-        var last = before.barrier().orElse(before.index());
+    /** Returns a copy of this step that each host starts as soon as that host has finished the previous step. */
+    PlannedStep withoutBarrierAfter(PlannedStep previous) {
+        var last = previous.barrier().orElse(previous.index());
         return new PlannedStep(index, name, type, hosts, commits, rollsBack, question, Optional.of(last));
     }
 
     /** Returns one step for each host that has actions. The first step also lists the hosts that have none. */
-    List<PlannedStep> inTurn(Comparator<String> order) {
+    List<PlannedStep> splitByHost(Comparator<String> order) {
         var acting = hosts.keySet().stream()
                 .filter(host -> !actionsOn(host).isEmpty())
                 .sorted(order)
@@ -75,13 +77,13 @@ public record PlannedStep(
         }
         var steps = new ArrayList<PlannedStep>();
         for (var host : acting) {
-            var own = new LinkedHashMap<>(hosts);
-            own.keySet().removeIf(other -> !other.equals(host) && (!steps.isEmpty() || acting.contains(other)));
+            var partHosts = new LinkedHashMap<>(hosts);
+            partHosts.keySet().removeIf(other -> !other.equals(host) && (!steps.isEmpty() || acting.contains(other)));
             steps.add(new PlannedStep(
                     index + steps.size(),
                     name + " (" + (steps.size() + 1) + " of " + acting.size() + ": " + host + ")",
                     type,
-                    own,
+                    partHosts,
                     commits,
                     rollsBack,
                     steps.isEmpty() ? question : Optional.empty(),

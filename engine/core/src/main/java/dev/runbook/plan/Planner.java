@@ -2,21 +2,21 @@ package dev.runbook.plan;
 
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.NewSite;
-import dev.runbook.load.Loaded;
+import dev.runbook.load.LoadResult;
 import dev.runbook.load.Runbook;
 import dev.runbook.load.Step;
-import dev.runbook.load.expression.Bound;
-import dev.runbook.load.expression.Scope;
+import dev.runbook.load.expression.BindResult;
+import dev.runbook.load.expression.ExpressionScope;
 import dev.runbook.load.inventory.Host;
 import dev.runbook.model.NodeState;
+import dev.runbook.model.OperatorPrompt;
 import dev.runbook.model.Problem;
-import dev.runbook.model.Question;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.step.Availability;
 import dev.runbook.step.Effect;
+import dev.runbook.step.FactLevel;
 import dev.runbook.step.LocalFiles;
-import dev.runbook.step.NeededFacts;
 import dev.runbook.step.RunIdentity;
 import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepContext;
@@ -34,13 +34,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Plans every step on every host, each on the state predicted after the earlier steps. */
+/** Plans every step on every host, based on the state that the earlier steps are predicted to leave. */
 public final class Planner {
-    /** Result of planning. */
+    /** The result of planning. */
     public sealed interface Result {
         record Planned(Plan plan) implements Result {}
 
-        /** A problem blocks the run, so no host may be changed. Warnings are among the problems. */
+        /** A problem blocks the run, so no host may be changed. The list of problems also includes warnings. */
         record Refused(List<Problem> problems) implements Result {
             public Refused {
                 problems = List.copyOf(problems);
@@ -48,44 +48,44 @@ public final class Planner {
         }
     }
 
-    /** More could not be told apart in the journals of the nodes. */
-    private static final int MOST_STEPS = 1000;
+    /** The maximum number of steps that the node journals can distinguish. */
+    private static final int MAX_STEPS = 1000;
 
-    private final Loaded.Ok loaded;
+    private final LoadResult.Ok loaded;
     private final ClusterFacts facts;
     private final NewSite site;
     private final RunIdentity run;
     private final Snapshots snapshots;
     private final LocalFiles files;
-    private final LaterEffects later;
+    private final LaterEffects laterEffects;
 
     private final Map<String, NodeState> states = new HashMap<>();
-    /** Outputs by step id, then host, then name. */
+    /** The step outputs, keyed by step ID, host and output name. */
     private final Map<String, Map<String, Map<String, Object>>> outputs = new LinkedHashMap<>();
 
-    /** Effects of the steps that are planned so far. */
-    private final Set<Effect> earlier = EnumSet.noneOf(Effect.class);
+    /** The effects of the steps planned so far. */
+    private final Set<Effect> earlierEffects = EnumSet.noneOf(Effect.class);
 
     private final List<Problem> problems = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
-    /** Questions of the step that is planned now. */
-    private final List<Question> questions = new ArrayList<>();
+    /** The confirmation prompts of the current step. */
+    private final List<OperatorPrompt> questions = new ArrayList<>();
 
-    /** The facts, with the control planes that the steps so far make. */
+    /** The cluster facts, including the control planes that the steps planned so far will create. */
     private ClusterFacts predicted;
 
-    /** The members and API servers that serve after the steps so far. */
+    /** The members and API servers that will be available after the steps planned so far. */
     private Availability availability;
 
-    /** The place in the runbook of the step that is planned now. */
+    /** The position of the current step in the runbook. */
     private int position;
 
-    /** Whether the step that is planned now is refused on a host. */
+    /** Whether the current step was rejected on any host. */
     private boolean refused;
 
     private Planner(
-            Loaded.Ok loaded,
+            LoadResult.Ok loaded,
             ClusterFacts facts,
             NewSite site,
             RunIdentity run,
@@ -99,37 +99,37 @@ public final class Planner {
         this.run = run;
         this.snapshots = snapshots;
         this.files = files;
-        this.later = LaterEffects.of(loaded);
+        this.laterEffects = LaterEffects.of(loaded);
         facts.hosts().forEach((host, found) -> states.put(host, InitialState.of(found)));
     }
 
     public static Result plan(
-            Loaded.Ok loaded, ClusterFacts facts, RunIdentity run, Snapshots snapshots, LocalFiles files) {
+            LoadResult.Ok loaded, ClusterFacts facts, RunIdentity run, Snapshots snapshots, LocalFiles files) {
         return plan(loaded, facts, NewSite.NONE, run, snapshots, files, List.of());
     }
 
     /**
-     * Plans without the hosts that the facts lack.
+     * Plans a run that skips the hosts for which there are no facts.
      *
-     * @param leftOut warnings, one for each of them
+     * @param skippedHostWarnings a warning for each skipped host
      */
     public static Result plan(
-            Loaded.Ok loaded,
+            LoadResult.Ok loaded,
             ClusterFacts facts,
             NewSite site,
             RunIdentity run,
             Snapshots snapshots,
             LocalFiles files,
-            List<Problem> leftOut) {
+            List<Problem> skippedHostWarnings) {
         var planner = new Planner(loaded, facts, site, run, snapshots, files);
-        leftOut.forEach(planner::report);
+        skippedHostWarnings.forEach(planner::report);
         return planner.plan();
     }
 
     private Result plan() {
         loaded.warnings().forEach(this::report);
         var steps = new ArrayList<PlannedStep>();
-        boolean mayFollow = false;
+        boolean previousWasFree = false;
         for (position = 0; position < loaded.steps().size(); position++) {
             var step = loaded.steps().get(position);
             refused = false;
@@ -140,77 +140,83 @@ public final class Planner {
                 hosts = hosts.subList(0, 1);
             }
             var nodes = Map.copyOf(states);
-            var planned = planned(step, steps.size(), hosts);
-            availability = availability.with(predicted);
+            var planned = planStep(step, steps.size(), hosts);
+            availability = availability.withFacts(predicted);
             var check = new AvailabilityCheck(availability, nodes, planned);
-            boolean rolling = step.call().type().inTurn() || check.needsRolling();
-            boolean free = !rolling && isFree(step, planned);
-            var before = free && mayFollow ? Optional.of(steps.getLast()) : Optional.<PlannedStep>empty();
+            boolean rolling = step.call().type().isRolling() || check.needsRolling();
+            boolean free = !rolling && canRunWithoutBarrier(step, planned);
+            var before = free && previousWasFree ? Optional.of(steps.getLast()) : Optional.<PlannedStep>empty();
             if (before.isPresent() && before.get().rollsBack() == planned.rollsBack()) {
-                planned = planned.behind(before.get());
+                planned = planned.withoutBarrierAfter(before.get());
             }
-            mayFollow = free;
-            for (var part : rolling ? planned.inTurn(restartOrder(check)) : List.of(planned)) {
+            previousWasFree = free;
+            for (var part : rolling ? planned.splitByHost(restartOrder(check)) : List.of(planned)) {
                 checkAvailability(step, part, nodes);
                 steps.add(part);
             }
-            // The state after a refused step is unknown, so problems of later steps would only follow from it.
+            // The state after a rejected step is unknown, so later steps would only report follow-on errors.
             if (refused && !step.call().type().isReadOnly()) {
                 break;
             }
         }
-        if (steps.size() > MOST_STEPS) {
-            report(Problem.ofCall(
+        if (steps.size() > MAX_STEPS) {
+            report(Problem.onCommandLine(
                     "too-many-steps",
-                    "the plan has " + steps.size() + " steps, and a run has " + MOST_STEPS + " at most",
+                    "the plan has " + steps.size() + " steps, and a run has " + MAX_STEPS + " at most",
                     "divide the runbook, or let one `command` do what several do"));
         }
         return problems.stream().anyMatch(Problem::isError)
-                ? new Result.Refused(withoutRepetitions())
+                ? new Result.Refused(deduplicateProblems())
                 : new Result.Planned(
                         new Plan(run, loaded.runbook().name(), RollbackRestarts.defer(steps), facts, problems));
     }
 
-    /** Unhealthy hosts restart first, because the others cannot be spared before that. The etcd leader restarts last. */
+    /**
+     * Returns the order of a rolling restart. Unhealthy hosts restart first, because the healthy hosts are needed until
+     * then. The etcd leader restarts last.
+     */
     private Comparator<String> restartOrder(AvailabilityCheck check) {
         return Comparator.<String, Boolean>comparing(host ->
                         !check.restartsUnhealthy(host) && !facts.of(host).hasUnresponsiveMember())
-                .thenComparing(host -> facts.of(host).leads());
+                .thenComparing(host -> facts.of(host).isLeader());
     }
 
     private void checkAvailability(Step step, PlannedStep planned, Map<String, NodeState> nodes) {
         var check = new AvailabilityCheck(availability, nodes, planned);
         if (!refused && !step.call().type().declaresOutage()) {
-            var found = check.problems(step.name());
+            var found = check.findProblems(step.name());
             found.forEach(this::report);
             refused = found.stream().anyMatch(Problem::isError);
         }
-        availability = check.after();
+        availability = check.availabilityAfterStep();
     }
 
-    /** Whether the step concerns each host alone, in a runbook whose hosts need not wait for each other. */
-    private boolean isFree(Step step, PlannedStep planned) {
+    /** Returns whether each host can run the step independently, without waiting for the other hosts. */
+    private boolean canRunWithoutBarrier(Step step, PlannedStep planned) {
         var type = step.call().type();
-        boolean alone = loaded.runbook().strategy() == Runbook.Strategy.FREE
-                && step.call().facts(loaded.inputs()) == NeededFacts.LOGIN;
-        return (alone || type.preparesOnly()) && planned.question().isEmpty() && !step.runOnce();
+        boolean independent = loaded.runbook().strategy() == Runbook.Strategy.FREE
+                && step.call().requiredFacts(loaded.inputs()) == FactLevel.LOGIN;
+        return (independent || type.isPreparationOnly()) && planned.question().isEmpty() && !step.runOnce();
     }
 
-    private void refuse(List<Problem> why) {
+    private void refuse(List<Problem> causes) {
         refused = true;
-        why.forEach(this::report);
+        causes.forEach(this::report);
     }
 
-    /** A problem that two steps find is reported once; one that a step accepts and another does not is an error. */
+    /**
+     * Records a problem, ignoring duplicates from other steps. A problem that one step accepts and another does not
+     * remains an error.
+     */
     private void report(Problem problem) {
-        var where = problem.where() instanceof Problem.Where.OnHost onHost ? onHost.host() : "";
+        var where = problem.where() instanceof Problem.Location.OnHost onHost ? onHost.host() : "";
         if (reported.add(where + "\n" + problem.isError() + problem.code() + "\n" + problem.summary())) {
             problems.add(problem);
         }
     }
 
-    /** A warning says nothing beside an error of the same words. */
-    private List<Problem> withoutRepetitions() {
+    /** Returns the problems without warnings that duplicate an error. */
+    private List<Problem> deduplicateProblems() {
         var errors = problems.stream().filter(Problem::isError).toList();
         return problems.stream()
                 .filter(problem -> problem.isError()
@@ -221,16 +227,16 @@ public final class Planner {
                 .toList();
     }
 
-    private PlannedStep planned(Step step, int index, List<Host> hosts) {
+    private PlannedStep planStep(Step step, int index, List<Host> hosts) {
         var plans = new LinkedHashMap<String, HostPlan>();
         boolean commits = false;
         questions.clear();
-        var scopes = new LinkedHashMap<String, Scope>();
+        var scopes = new LinkedHashMap<String, ExpressionScope>();
         for (var host : hosts) {
-            var scope = new Scope(host, loaded.inputs(), outputsFor(host.name()), run.id());
-            switch (step.when().map(condition -> condition.holds(scope)).orElse(new Bound.Ok<>(true))) {
-                case Bound.Failed<Boolean>(var why) -> refuse(why);
-                case Bound.Ok<Boolean>(Boolean holds) -> {
+            var scope = new ExpressionScope(host, loaded.inputs(), outputsFor(host.name()), run.id());
+            switch (step.when().map(condition -> condition.evaluate(scope)).orElse(new BindResult.Ok<>(true))) {
+                case BindResult.Failed<Boolean>(var causes) -> refuse(causes);
+                case BindResult.Ok<Boolean>(Boolean holds) -> {
                     if (holds) {
                         scopes.put(host.name(), scope);
                     }
@@ -240,15 +246,15 @@ public final class Planner {
                 }
             }
         }
-        // What is done once, on one of the hosts, must not fall to one that the step skips.
+        // Work that runs on only one host must not be assigned to a host that the step skips.
         var names = List.copyOf(scopes.keySet());
         for (var each : scopes.entrySet()) {
-            commits |= onHost(step, names, each.getKey(), each.getValue(), plans);
+            commits |= planOnHost(step, names, each.getKey(), each.getValue(), plans);
         }
         if (!scopes.isEmpty()) {
             var effects = step.call().effects(loaded.inputs());
-            earlier.addAll(effects.sets());
-            earlier.removeAll(effects.clears());
+            earlierEffects.addAll(effects.sets());
+            earlierEffects.removeAll(effects.clears());
         }
         return new PlannedStep(
                 index,
@@ -257,20 +263,21 @@ public final class Planner {
                 plans,
                 commits,
                 step.onFailure() == Step.OnFailure.ROLLBACK,
-                question(),
+                combineQuestions(),
                 Optional.empty());
     }
 
-    /** The questions of all hosts as one, which the operator answers at once. */
-    private Optional<Question> question() {
+    /** Combines the prompts of all hosts into one, so that the operator confirms only once. */
+    private Optional<OperatorPrompt> combineQuestions() {
         return questions.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Question(
-                        questions.stream().map(Question::text).distinct().collect(Collectors.joining("\n")),
+                : Optional.of(new OperatorPrompt(
+                        questions.stream().map(OperatorPrompt::text).distinct().collect(Collectors.joining("\n")),
                         questions.getFirst().limit()));
     }
 
-    private boolean onHost(Step step, List<String> names, String host, Scope scope, Map<String, HostPlan> plans) {
+    private boolean planOnHost(
+            Step step, List<String> names, String host, ExpressionScope scope, Map<String, HostPlan> plans) {
         var context = new PlanningContext(
                 host,
                 names,
@@ -281,46 +288,55 @@ public final class Planner {
                 run,
                 snapshots,
                 files,
-                Set.copyOf(earlier),
-                later.on(host, position),
+                Set.copyOf(earlierEffects),
+                laterEffects.effectsAfter(host, position),
                 step.timeout());
-        return switch (StepPlanning.plan(step.call(), scope, context)) {
-            case StepPlan.Refused(var why) -> {
-                refuse(why);
+        return switch (SingleStepPlanner.plan(step.call(), scope, context)) {
+            case StepPlan.Refused(var causes) -> {
+                refuse(causes);
                 yield false;
             }
             case StepPlan.Planned planned -> {
                 planned.warnings().forEach(this::report);
-                FixedPaths.changedBy(planned.actions(), context.facts()).forEach(this::report);
+                UnmodifiablePathCheck.findProblems(planned.actions(), context.facts())
+                        .forEach(this::report);
                 var state = context.state();
                 for (var action : planned.actions()) {
-                    state = action.after(state);
+                    state = action.predictState(state);
                 }
                 states.put(host, state);
                 site.host(host)
-                        .filter(_ -> InputFiles.wantedHost(step.call(), scope).isPresent())
-                        .ifPresent(made -> predicted = predicted.with(made.predicted()));
+                        .filter(_ -> StepRequirements.requestedHost(step.call(), scope)
+                                .isPresent())
+                        .ifPresent(newHost -> predicted = predicted.withHost(newHost.predicted()));
                 step.id()
                         .ifPresent(id -> outputs.computeIfAbsent(id, _ -> new LinkedHashMap<>())
                                 .put(host, planned.outputs()));
                 plans.put(
                         host,
-                        new HostPlan(withTimeToRollBack(planned.actions(), context), planned.notes(), planned.diffs()));
+                        new HostPlan(
+                                extendRollbackDeadlines(planned.actions(), context), planned.notes(), planned.diffs()));
                 planned.question().ifPresent(questions::add);
                 yield planned.commits();
             }
         };
     }
 
-    /** Here and not in the step types, because neither one of them nor a step's timeout may give a rollback up while members still read. */
-    private static List<Action> withTimeToRollBack(List<Action> actions, StepContext context) {
-        var reading = Duration.ofSeconds(context.largestData() / StepContext.SLOWEST_DISK);
+    /**
+     * Extends the waits of a rollback by the time that members need to read their data. This is done centrally so that
+     * neither a step type nor a step timeout can abort a rollback while members are still reading.
+     */
+    private static List<Action> extendRollbackDeadlines(List<Action> actions, StepContext context) {
+        var readTime = Duration.ofSeconds(context.largestDatabaseBytes() / StepContext.SLOW_DISK_BYTES_PER_SECOND);
         return actions.stream()
-                .map(action -> action instanceof Await wait ? wait.allowingInRollback(reading) : action)
+                .map(action -> action instanceof Await wait ? wait.withExtraRollbackTime(readTime) : action)
                 .toList();
     }
 
-    /** Outputs of earlier steps; a host on which a step did not run gets those of the step's first host. */
+    /**
+     * Returns the outputs of earlier steps for a host. If a step did not run on that host, the outputs from the step's
+     * first host are used.
+     */
     private Map<String, Map<String, Object>> outputsFor(String host) {
         var visible = new LinkedHashMap<String, Map<String, Object>>();
         outputs.forEach((id, byHost) -> visible.put(

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Input to one step type's plan on one host. */
+/** The input from which a step type plans one step on one host. */
 record PlanningContext(
         String host,
         List<String> stepHosts,
@@ -36,17 +36,17 @@ record PlanningContext(
     }
 
     @Override
-    public boolean earlier(Effect effect) {
+    public boolean hasEarlierEffect(Effect effect) {
         return earlierEffects.contains(effect);
     }
 
     @Override
-    public boolean later(Effect effect) {
+    public boolean hasLaterEffect(Effect effect) {
         return laterEffects.contains(effect);
     }
 
     @Override
-    public Duration timeoutOr(Duration usual) {
-        return timeout.orElse(usual);
+    public Duration timeoutOr(Duration defaultTimeout) {
+        return timeout.orElse(defaultTimeout);
     }
 }

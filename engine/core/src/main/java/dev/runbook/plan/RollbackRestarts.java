@@ -14,30 +14,32 @@ import java.util.stream.Stream;
 /**
  * Defers the restart that a rollback performs until the rollback has restored the files.
  *
- * <p>A runbook typically changes files in one step and restarts a unit in a later one. A rollback in reverse order would
- * restart the unit while the new files are still in place. The restart and its checks therefore move to the first step
- * that changed a file on the host.
+ * <p>A runbook typically changes files in one step and restarts a unit in a later one. A rollback in reverse order
+ * would restart the unit while the new files are still in place. The restart and its checks therefore move to the first
+ * step that changed a file on the host.
  */
 final class RollbackRestarts {
     private RollbackRestarts() {}
 
-    /** Returns the steps with every such restart moved. */
+    /** Returns the steps with each rollback restart moved to the first step that changed a file. */
     static List<PlannedStep> defer(List<PlannedStep> planned) {
         var steps = new ArrayList<>(planned);
         for (int index = 0; index < steps.size(); index++) {
             for (var host : planned.get(index).hosts().keySet()) {
                 var actions = steps.get(index).actionsOn(host);
-                var first = isRestartOnly(actions) ? firstFileChange(steps, index, host) : OptionalInt.empty();
+                var first = isRestartOnly(actions) ? findFirstFileChange(steps, index, host) : OptionalInt.empty();
                 if (first.isPresent()) {
                     var target = steps.get(first.getAsInt());
-                    var moved = Stream.concat(only(Direction.BACKWARD, actions), target.actionsOn(host).stream());
+                    var moved = Stream.concat(
+                            restrictToDirection(Direction.BACKWARD, actions), target.actionsOn(host).stream());
                     steps.set(target.index(), target.withActions(host, moved.toList()));
                     steps.set(
                             index,
                             steps.get(index)
                                     .withActions(
                                             host,
-                                            only(Direction.FORWARD, actions).toList()));
+                                            restrictToDirection(Direction.FORWARD, actions)
+                                                    .toList()));
                 }
             }
         }
@@ -52,8 +54,11 @@ final class RollbackRestarts {
                                 action instanceof ServiceAction.RestartUnit && action.direction() == Direction.BOTH);
     }
 
-    /** Searches backwards, as far as the commit or the previous step that started or stopped the host's services. */
-    private static OptionalInt firstFileChange(List<PlannedStep> steps, int restart, String host) {
+    /**
+     * Finds the first step that changed a file on the host. The search runs backward and stops at the commit or at the
+     * previous step that started or stopped the host's services.
+     */
+    private static OptionalInt findFirstFileChange(List<PlannedStep> steps, int restart, String host) {
         var first = OptionalInt.empty();
         for (var step : steps.subList(0, restart).reversed()) {
             var actions = step.actionsOn(host);
@@ -72,8 +77,8 @@ final class RollbackRestarts {
                 || (action instanceof ServiceAction && !(action instanceof ServiceAction.ReloadUnits));
     }
 
-    /** Returns the waits and restarts that apply in one direction, limited to that direction. */
-    private static Stream<Action> only(Direction direction, List<Action> actions) {
+    /** Returns the waits and restarts that apply in the given direction, restricted to that direction. */
+    private static Stream<Action> restrictToDirection(Direction direction, List<Action> actions) {
         return actions.stream()
                 .filter(action -> action.direction() == direction || action.direction() == Direction.BOTH)
                 .map(action -> action instanceof ServiceAction.RestartUnit restart

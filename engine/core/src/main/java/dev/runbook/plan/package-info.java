@@ -1,7 +1,8 @@
 /**
- * Turns a runbook and facts into a plan: every action on every host, before any of them is executed. Pure.
+ * Builds a plan from a runbook and facts. A plan lists every action on every host before any action is executed.
+ * Planning has no side effects.
  *
- * <p>Knows {@code load}, {@code step}, {@code facts} and {@code model}; no node.
+ * <p>May depend on {@code load}, {@code step}, {@code facts} and {@code model}, but not on nodes.
  */
 @NullMarked
 package dev.runbook.plan;

@@ -21,9 +21,9 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The text of a facts file: one JSON object with a type and a version. */
+/** Reads and writes facts files. A facts file is a single JSON object with a type and a format version. */
 public final class FactsFile {
-    /** Format version; raised whenever this version could not read files of the one before. */
+    /** The format version. Increment it whenever the code can no longer read files in the previous format. */
     public static final int VERSION = 1;
 
     private static final String TYPE = "facts";
@@ -32,45 +32,45 @@ public final class FactsFile {
 
     private FactsFile() {}
 
-    /** Result of reading a file's text. */
+    /** The result of parsing a facts file. */
     public sealed interface Read {
         /**
-         * Facts.
+         * The facts from a valid file.
          *
-         * @param recordedAt when the facts were recorded
+         * @param recordedAt the time at which the facts were recorded
          */
         record Facts(Instant recordedAt, ClusterFacts facts) implements Read {}
 
-        /** The text is no facts file, or one of another version. */
+        /** The text is not a facts file, or has a different format version. */
         record Bad(Problem problem) implements Read {}
     }
 
-    /** The file; hosts are a list, because their order matters. */
+    /** The JSON structure of the file. Hosts are stored as a list because their order matters. */
     private record Document(
             String type, int version, Instant recordedAt, Map<String, List<String>> groups, List<HostFacts> hosts) {}
 
-    /** Type and version, read first, because they decide whether the rest can be read. */
+    /** The type and version, which are read first because they determine whether the rest of the file can be parsed. */
     private record Head(Optional<String> type, OptionalInt version) {}
 
-    /** Facts with every secret masked. */
-    public static ClusterFacts masked(ClusterFacts facts) {
-        return MaskedFacts.of(facts);
+    /** Returns the facts with all secrets masked. */
+    public static ClusterFacts maskSecrets(ClusterFacts facts) {
+        return FactsMasker.mask(facts);
     }
 
-    /** The text, which ends with a line end. Secrets are masked in it. */
+    /** Serializes the facts with secrets masked. The text ends with a newline. */
     public static String write(ClusterFacts facts, Instant recordedAt) {
-        return MAPPER.writeValueAsString(document(facts, recordedAt)) + "\n";
+        return MAPPER.writeValueAsString(toDocument(facts, recordedAt)) + "\n";
     }
 
-    /** The text as one line, without a line end. */
-    public static String line(ClusterFacts facts, Instant recordedAt) {
+    /** Serializes the facts as a single line without a trailing newline. */
+    public static String writeSingleLine(ClusterFacts facts, Instant recordedAt) {
         return MAPPER.writer()
                 .without(SerializationFeature.INDENT_OUTPUT)
-                .writeValueAsString(document(facts, recordedAt));
+                .writeValueAsString(toDocument(facts, recordedAt));
     }
 
-    private static Document document(ClusterFacts facts, Instant recordedAt) {
-        var masked = MaskedFacts.of(facts);
+    private static Document toDocument(ClusterFacts facts, Instant recordedAt) {
+        var masked = FactsMasker.mask(facts);
         return new Document(
                 TYPE,
                 VERSION,
@@ -80,9 +80,9 @@ public final class FactsFile {
     }
 
     /**
-     * Reads a text from {@link #write}, or from a text editor.
+     * Parses text that was produced by {@link #write} or edited by hand.
      *
-     * @param name of the file, for the problem
+     * @param name the file name to use in error messages
      */
     public static Read read(String name, String text) {
         try {
@@ -91,10 +91,11 @@ public final class FactsFile {
                     .build()
                     .readValue(text, Head.class);
             if (!head.type().equals(Optional.of(TYPE))) {
-                return bad(name, "is no facts file: its type is " + head.type().orElse("missing"));
+                return invalidFile(
+                        name, "is no facts file: its type is " + head.type().orElse("missing"));
             }
             if (!head.version().equals(OptionalInt.of(VERSION))) {
-                return bad(
+                return invalidFile(
                         name,
                         "has format version "
                                 + head.version().stream()
@@ -104,22 +105,23 @@ public final class FactsFile {
                                 + ", but this runbook reads version " + VERSION);
             }
             var document = MAPPER.readValue(text, Document.class);
-            return new Read.Facts(document.recordedAt(), new ClusterFacts(byName(document.hosts()), document.groups()));
+            return new Read.Facts(
+                    document.recordedAt(), new ClusterFacts(indexByName(document.hosts()), document.groups()));
         } catch (JacksonException e) {
-            return bad(name, "is no facts file: " + JsonErrors.describe(e));
+            return invalidFile(name, "is no facts file: " + JsonErrors.describe(e));
         }
     }
 
-    private static SequencedMap<String, HostFacts> byName(List<HostFacts> hosts) {
+    private static SequencedMap<String, HostFacts> indexByName(List<HostFacts> hosts) {
         var byName = new LinkedHashMap<String, HostFacts>();
         hosts.forEach(host -> byName.put(host.host(), host));
         return byName;
     }
 
-    private static Read bad(String name, String why) {
-        return new Read.Bad(Problem.ofCall(
+    private static Read invalidFile(String name, String reason) {
+        return new Read.Bad(Problem.onCommandLine(
                 "bad-facts",
-                name + " " + why,
+                name + " " + reason,
                 "record the facts again with `runbook facts -i INVENTORY -o " + name + "`"));
     }
 }

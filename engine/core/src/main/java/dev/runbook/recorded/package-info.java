@@ -1,7 +1,8 @@
 /**
- * Facts of real hosts in a file, without secrets, so that a machine without access to the hosts can plan and simulate.
+ * Stores the facts of real hosts in a file with secrets masked, so that plans can be built and simulated without access
+ * to the hosts. This package performs no disk I/O.
  *
- * <p>Knows {@code facts}, how member configuration is written, and JSON; touches no disk.
+ * <p>May depend on {@code facts}, the member configuration formats and JSON.
  */
 @NullMarked
 package dev.runbook.recorded;

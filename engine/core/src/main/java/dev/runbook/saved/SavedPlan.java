@@ -20,17 +20,19 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A plan that is applied at most once, because it contains its run's id and token.
+ * A plan saved for later use. It contains the ID and token of its run, so it can be applied at most once.
  *
- * @param plan with facts in which secrets are masked; its actions are complete
- * @param call the command line that made it; contains no secret
- * @param fingerprints of the hosts on which it is based; when one changes, the plan is stale
- * @param inventory hashes of the inventory's entries for its hosts
- * @param impact on current objects, in sentences; empty for a plan that restores no snapshot
+ * @param plan the plan, with secrets masked in its facts but with its actions unchanged
+ * @param call the command line that created the plan, which contains no secrets
+ * @param fingerprints the fingerprints of the hosts that the plan is based on. The plan becomes stale if any of them
+ *     changes.
+ * @param inventory the hashes of the inventory entries of the plan's hosts
+ * @param impact sentences that describe the impact on current objects, or an empty list if the plan restores no
+ *     snapshot
  */
 public record SavedPlan(
         Plan plan,
-        RunEvent.Call call,
+        RunEvent.Invocation call,
         SequencedMap<String, Fingerprint> fingerprints,
         SortedMap<String, String> inventory,
         List<String> impact) {
@@ -40,31 +42,35 @@ public record SavedPlan(
         fingerprints = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(fingerprints));
     }
 
-    /** Saves a plan that was just made. */
+    /** Creates a saved plan from a newly built plan. */
     public static SavedPlan of(
-            Plan plan, RunEvent.Call call, SortedMap<String, String> inventory, List<String> impact) {
-        var shown = new Plan(plan.run(), plan.runbook(), plan.steps(), FactsFile.masked(plan.facts()), plan.warnings());
-        return new SavedPlan(shown, call, Fingerprint.ofAll(plan.facts()), inventory, impact);
+            Plan plan, RunEvent.Invocation call, SortedMap<String, String> inventory, List<String> impact) {
+        var shown = new Plan(
+                plan.run(), plan.runbook(), plan.steps(), FactsFile.maskSecrets(plan.facts()), plan.warnings());
+        return new SavedPlan(shown, call, Fingerprint.forAllHosts(plan.facts()), inventory, impact);
     }
 
-    /** Problems of files on this machine that the plan sends or writes, and that changed since it was made. */
-    public List<Problem> changedFiles(LocalFiles files) {
-        return Stream.concat(changedSources(files).stream(), takenTargets(files))
+    /**
+     * Returns a problem for each file on the controller that the plan sends or writes and that has changed since
+     * planning.
+     */
+    public List<Problem> findChangedFiles(LocalFiles files) {
+        return Stream.concat(findChangedSources(files).stream(), findExistingTargets(files))
                 .toList();
     }
 
-    private Stream<Problem> takenTargets(LocalFiles files) {
-        return actions(TransferAction.StreamSnapshot.class)
+    private Stream<Problem> findExistingTargets(LocalFiles files) {
+        return actionsOfType(TransferAction.StreamSnapshot.class)
                 .map(TransferAction.StreamSnapshot::target)
                 .distinct()
                 .filter(files::exists)
-                .map(path -> Problem.ofCall(
+                .map(path -> Problem.onCommandLine(
                         "plan-is-stale",
                         path + " is there, and was not when the plan was made; a snapshot replaces no file",
                         "move that file away first, or make the plan again with another one"));
     }
 
-    private <A extends Action> Stream<A> actions(Class<A> type) {
+    private <A extends Action> Stream<A> actionsOfType(Class<A> type) {
         return plan.steps().stream()
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
@@ -72,31 +78,32 @@ public record SavedPlan(
                 .map(type::cast);
     }
 
-    private List<Problem> changedSources(LocalFiles files) {
-        return actions(TransferAction.SendFile.class)
+    private List<Problem> findChangedSources(LocalFiles files) {
+        return actionsOfType(TransferAction.SendFile.class)
                 .filter(TransferAction.SendFile::needsSource)
                 .filter(send -> files.read(send.source())
                         .filter(file -> file.sha256().equals(send.sha256()))
                         .isEmpty())
                 .map(TransferAction.SendFile::source)
                 .distinct()
-                .flatMap(path -> Stream.of(changed(path, files)))
+                .flatMap(path -> Stream.of(changedFileProblem(path, files)))
                 .toList();
     }
 
-    /** Problems of hosts of the plan whose inventory entries changed since it was made. */
-    public List<Problem> changedInventory(Map<String, String> now) {
+    /** Returns a problem for each host in the plan whose inventory entry has changed since planning. */
+    public List<Problem> findInventoryChanges(Map<String, String> currentHashes) {
         return plan.hosts().stream()
-                .filter(host -> !Optional.ofNullable(inventory.get(host)).equals(Optional.ofNullable(now.get(host))))
-                .map(host -> Problem.ofCall(
+                .filter(host ->
+                        !Optional.ofNullable(inventory.get(host)).equals(Optional.ofNullable(currentHashes.get(host))))
+                .map(host -> Problem.onCommandLine(
                         "plan-is-stale",
                         "the inventory's entry for " + host + " has changed since the plan was made",
                         "make the plan again, or give the plan's inventory with -i"))
                 .toList();
     }
 
-    private static Problem changed(Path path, LocalFiles files) {
-        return Problem.ofCall(
+    private static Problem changedFileProblem(Path path, LocalFiles files) {
+        return Problem.onCommandLine(
                 "plan-is-stale",
                 path + (files.read(path).isPresent() ? " has changed since the plan was made" : " does not exist"),
                 "restore the file, or make the plan again");

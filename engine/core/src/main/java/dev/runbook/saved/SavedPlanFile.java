@@ -10,8 +10,8 @@ import dev.runbook.facts.SurvivingData;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.json.JsonErrors;
 import dev.runbook.json.RecordMapper;
+import dev.runbook.model.OperatorPrompt;
 import dev.runbook.model.Problem;
-import dev.runbook.model.Question;
 import dev.runbook.plan.HostPlan;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.PlannedStep;
@@ -29,40 +29,42 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The text of a saved plan: one JSON object with a type, a version, and a checksum over the rest, which detects a truncated or
- * edited file. The checksum does not authenticate: like a runbook, the file is only as trustworthy as the users who may
- * write it.
+ * Reads and writes the file format of a saved plan: a JSON object with a type, a version, and a checksum of the
+ * content. The checksum detects truncated or edited files but does not authenticate them. Like a runbook, the file is
+ * only as trustworthy as the users who can write to it.
  */
 public final class SavedPlanFile {
-    /** Format version; raised whenever this version could not apply files of the one before. */
+    /**
+     * The file format version. Increment it whenever the current code can no longer apply files in the previous format.
+     */
     public static final int VERSION = 2;
 
     private static final String TYPE = "saved-plan";
-    private static final Pattern BEGIN = Pattern.compile("\\s*\\{\\s*\"type\"\\s*:\\s*\"" + TYPE + "\"");
+    private static final Pattern HEADER = Pattern.compile("\\s*\\{\\s*\"type\"\\s*:\\s*\"" + TYPE + "\"");
 
     private SavedPlanFile() {}
 
-    /** Made when it is used: every runbook is asked whether it is a saved plan. */
+    /** Creates the JSON mapper lazily, because every runbook file is first checked for being a saved plan. */
     private static final class Json {
         static final JsonMapper MAPPER =
                 RecordMapper.strict(List.of(LiveMember.class, MemberSource.class, SurvivingData.class));
     }
 
-    /** Result of reading a file's text. */
+    /** The result of parsing a saved plan file. */
     public sealed interface Read {
         record Good(SavedPlan saved) implements Read {}
 
-        /** The text is no saved plan, one of another version, or damaged. */
+        /** Indicates that the text is not a saved plan, has a different format version, or is corrupt. */
         record Bad(Problem problem) implements Read {}
     }
 
     private record Document(String type, int version, String sha256, Content plan) {}
 
-    /** The part that the checksum covers. Hosts are lists, because their order matters. */
+    /** The part of the file that the checksum covers. Hosts are stored as lists to preserve their order. */
     private record Content(
             RunIdentity run,
             String runbook,
-            RunEvent.Call call,
+            RunEvent.Invocation call,
             List<Step> steps,
             Map<String, List<String>> groups,
             List<Host> hosts,
@@ -76,7 +78,7 @@ public final class SavedPlanFile {
             String type,
             boolean commits,
             boolean rollsBack,
-            Optional<Question> question,
+            Optional<OperatorPrompt> question,
             Optional<Integer> barrier,
             List<OnHost> hosts) {}
 
@@ -84,60 +86,69 @@ public final class SavedPlanFile {
 
     private record Host(HostFacts facts, SortedMap<String, String> fingerprint) {}
 
-    /** Whether a text begins like a saved plan, complete or not; a runbook never does. */
+    /** Returns whether the text starts like a saved plan, even if it is truncated. A runbook never matches. */
     public static boolean isSavedPlan(String text) {
-        return BEGIN.matcher(text).lookingAt();
+        return HEADER.matcher(text).lookingAt();
     }
 
-    /** The text, which ends with a line end. It contains contents of files, so only its owner may read the file. */
+    /**
+     * Serializes a plan to newline-terminated JSON. The result includes file contents, so it must be stored in a file
+     * that only its owner can read.
+     */
     public static String write(SavedPlan saved) {
-        var content = content(saved);
+        var content = toContent(saved);
         var document = new Document(TYPE, VERSION, checksum(Json.MAPPER.valueToTree(content)), content);
         return Json.MAPPER.writeValueAsString(document) + "\n";
     }
 
     /**
-     * Reads a text from {@link #write}.
+     * Parses text produced by {@link #write}.
      *
-     * @param name of the file, for the problem
+     * @param name the file name to use in error messages
      */
     public static Read read(String name, String text) {
         try {
             var document = Json.MAPPER.readTree(text);
             var version = document.path("version");
             if (!document.path("type").asString("").equals(TYPE)) {
-                return bad(name, "is no saved plan");
+                return invalidPlan(name, "is no saved plan");
             }
             if (!version.isInt() || version.asInt() != VERSION) {
-                return otherVersion(name, version);
+                return versionMismatch(name, version);
             }
             if (!checksum(document.path("plan")).equals(document.path("sha256").asString(""))) {
-                return bad(name, "was edited after it was saved: its checksum does not match");
+                return invalidPlan(name, "was edited after it was saved: its checksum does not match");
             }
-            return new Read.Good(
-                    saved(Json.MAPPER.treeToValue(document, Document.class).plan()));
+            return new Read.Good(toSavedPlan(
+                    Json.MAPPER.treeToValue(document, Document.class).plan()));
         } catch (JacksonException e) {
-            return bad(name, "is truncated or damaged: " + JsonErrors.describe(e));
+            return invalidPlan(name, "is truncated or damaged: " + JsonErrors.describe(e));
         }
     }
 
-    private static Read otherVersion(String name, JsonNode version) {
+    private static Read versionMismatch(String name, JsonNode version) {
         var format = version.isMissingNode() ? "no format version" : "format " + version;
-        return bad(name, "was saved by another version of runbook (" + format + "; this one reads " + VERSION + ")");
+        return invalidPlan(
+                name, "was saved by another version of runbook (" + format + "; this one reads " + VERSION + ")");
     }
 
-    private static Read bad(String name, String why) {
-        return new Read.Bad(Problem.ofCall(
-                "bad-plan", name + " " + why, "make the plan again with `runbook plan RUNBOOK -i INVENTORY -o FILE`"));
+    private static Read invalidPlan(String name, String reason) {
+        return new Read.Bad(Problem.onCommandLine(
+                "bad-plan",
+                name + " " + reason,
+                "make the plan again with `runbook plan RUNBOOK -i INVENTORY -o FILE`"));
     }
 
-    /** SHA-256 of the content without white space, so that formatting makes no difference. */
+    /**
+     * Returns the SHA-256 checksum of the content without whitespace, so that reformatting does not change the
+     * checksum.
+     */
     private static String checksum(JsonNode content) {
         return FileFacts.sha256(
                 Json.MAPPER.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsString(content));
     }
 
-    private static Content content(SavedPlan saved) {
+    private static Content toContent(SavedPlan saved) {
         var plan = saved.plan();
         var hosts = new ArrayList<Host>();
         saved.fingerprints()
@@ -146,7 +157,7 @@ public final class SavedPlanFile {
                 plan.run(),
                 plan.runbook(),
                 saved.call(),
-                plan.steps().stream().map(SavedPlanFile::step).toList(),
+                plan.steps().stream().map(SavedPlanFile::convertStep).toList(),
                 plan.facts().groups(),
                 hosts,
                 saved.inventory(),
@@ -154,7 +165,7 @@ public final class SavedPlanFile {
                 Optional.of(saved.impact()).filter(impact -> !impact.isEmpty()));
     }
 
-    private static Step step(PlannedStep step) {
+    private static Step convertStep(PlannedStep step) {
         var hosts = new ArrayList<OnHost>();
         step.hosts().forEach((host, planned) -> hosts.add(new OnHost(host, planned)));
         return new Step(
@@ -168,7 +179,7 @@ public final class SavedPlanFile {
                 hosts);
     }
 
-    private static SavedPlan saved(Content content) {
+    private static SavedPlan toSavedPlan(Content content) {
         var facts = new LinkedHashMap<String, HostFacts>();
         var fingerprints = new LinkedHashMap<String, Fingerprint>();
         for (var host : content.hosts()) {
@@ -178,7 +189,7 @@ public final class SavedPlanFile {
         var plan = new Plan(
                 content.run(),
                 content.runbook(),
-                content.steps().stream().map(SavedPlanFile::step).toList(),
+                content.steps().stream().map(SavedPlanFile::convertStep).toList(),
                 new ClusterFacts(facts, content.groups()),
                 content.warnings());
         return new SavedPlan(
@@ -189,7 +200,7 @@ public final class SavedPlanFile {
                 content.impact().orElse(List.of()));
     }
 
-    private static PlannedStep step(Step step) {
+    private static PlannedStep convertStep(Step step) {
         var hosts = new LinkedHashMap<String, HostPlan>();
         step.hosts().forEach(onHost -> hosts.put(onHost.host(), onHost.plan()));
         return new PlannedStep(

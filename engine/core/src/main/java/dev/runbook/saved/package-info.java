@@ -1,7 +1,8 @@
 /**
- * A plan in a file, to be reviewed, approved and applied later, once.
+ * Saves a plan to a file so that it can be reviewed, approved and later applied once.
  *
- * <p>Knows {@code plan} and what it is made of, and JSON; touches no disk.
+ * <p>May depend on {@code plan}, the types that a plan consists of, and the JSON library. Does not access the file
+ * system.
  */
 @NullMarked
 package dev.runbook.saved;

@@ -14,16 +14,19 @@ import java.util.Optional;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** A CronJob with one container, made from a resource beside this class in which NAME stands for its name. */
+/**
+ * A single-container CronJob, built from a classpath template in which {@code NAME} is the placeholder for the job's
+ * name.
+ */
 record CronJob(String name, ObjectNode object) {
     static CronJob of(String template, String name) {
         return new CronJob(name, (ObjectNode)
-                YAMLMapper.shared().readTree(resource(template).replace("NAME", name)));
+                YAMLMapper.shared().readTree(readResource(template).replace("NAME", name)));
     }
 
-    CronJob at(String times, Optional<ZoneId> zone) throws InvalidSchedule {
+    CronJob withSchedule(String times, Optional<ZoneId> zone) throws InvalidScheduleException {
         object.withObject("/spec")
-                .put("schedule", CronSchedule.times(times))
+                .put("schedule", CronSchedule.validateExpression(times))
                 .put("timeZone", zone.map(Object::toString).orElse("Etc/UTC"));
         return this;
     }
@@ -40,18 +43,23 @@ record CronJob(String name, ObjectNode object) {
         return (ObjectNode) pod().withArray("containers").get(0);
     }
 
-    void run(String image, List<String> words, Duration limit) {
-        pod().put("activeDeadlineSeconds", limit.toSeconds());
+    void setCommand(String image, List<String> arguments, Duration timeout) {
+        pod().put("activeDeadlineSeconds", timeout.toSeconds());
         container().put("image", image);
-        words.forEach(container().withArray("command")::add);
+        arguments.forEach(container().withArray("command")::add);
     }
 
-    /** Kubernetes replaces $(NAME) in a command, and makes one of two dollar signs. */
-    static String literal(String word) {
-        return word.replace("$", "$$");
+    /**
+     * Escapes a command argument. Kubernetes expands {@code $(NAME)} in commands and reduces {@code $$} to a single
+     * dollar sign.
+     */
+    static String escapeArgument(String argument) {
+        return argument.replace("$", "$$");
     }
 
-    /** Adds a volume of one kind, such as {@code secret}, and returns its settings. */
+    /**
+     * Mounts a volume of the given kind, such as {@code secret}, and returns the node that holds the volume's settings.
+     */
     ObjectNode mount(String volume, String path, String kind) {
         container()
                 .withArray("volumeMounts")
@@ -63,23 +71,23 @@ record CronJob(String name, ObjectNode object) {
     }
 
     /**
-     * The file with the job and its ServiceAccount, by its name.
+     * Renders the CronJob and its ServiceAccount as one YAML file, keyed by file name.
      *
-     * @param head comments that say what the job needs
+     * @param header leading comments that list the job's prerequisites
      */
-    Map<String, String> file(String head) {
+    Map<String, String> renderFile(String header) {
         var account =
                 YAMLMapper.shared().createObjectNode().put("apiVersion", "v1").put("kind", "ServiceAccount");
         account.set("metadata", object.path("metadata"));
         account.put("automountServiceAccountToken", false);
-        return Map.of(name + ".yml", head + KubectlYaml.of(account) + "---\n" + KubectlYaml.of(object));
+        return Map.of(name + ".yml", header + KubectlYaml.of(account) + "---\n" + KubectlYaml.of(object));
     }
 
-    static String resource(String name) {
+    static String readResource(String name) {
         try (var stream = Objects.requireNonNull(CronJob.class.getResourceAsStream(name), name)) {
             return new String(stream.readAllBytes(), UTF_8);
-        } catch (IOException damaged) {
-            throw new UncheckedIOException("the jar of runbook is damaged: " + name, damaged);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the jar of runbook is damaged: " + name, e);
         }
     }
 }

@@ -7,47 +7,48 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** A file for /etc/cron.d. */
+/** Renders a schedule as a file for {@code /etc/cron.d}. */
 public final class CronSchedule {
-    /** cron refuses a longer command, and then ignores the whole file. */
-    private static final int LONGEST = 998;
+    /** The maximum command length in characters. If a command is longer, cron ignores the entire file. */
+    private static final int MAX_COMMAND_LENGTH = 998;
 
     private CronSchedule() {}
 
-    private static final Pattern TIMES =
+    private static final Pattern CRON_EXPRESSION =
             Pattern.compile("@(?:yearly|annually|monthly|weekly|daily|midnight|hourly)|[\\w*,/-]+(?: [\\w*,/-]+){4}");
 
-    /** Times in cron's notation, which Kubernetes has too. */
-    static String times(String text) throws InvalidSchedule {
-        if (!TIMES.matcher(text).matches()) {
-            throw new InvalidSchedule(
+    /** Checks that a schedule is in cron syntax, which Kubernetes also uses, and returns it unchanged. */
+    static String validateExpression(String text) throws InvalidScheduleException {
+        if (!CRON_EXPRESSION.matcher(text).matches()) {
+            throw new InvalidScheduleException(
                     "`" + text + "` is not in cron's notation: try five fields, as in `30 2 * * *`, or `@daily`");
         }
         return text;
     }
 
-    /** The file by its name. */
-    public static Map<String, String> render(ScheduledRun run) throws InvalidSchedule {
+    /** Returns the content of the cron file, keyed by file name. */
+    public static Map<String, String> render(ScheduledRun run) throws InvalidScheduleException {
         if (run.zone().isPresent()) {
-            throw new InvalidSchedule(
+            throw new InvalidScheduleException(
                     "cron knows the time zone of its machine only; leave the zone out, or use systemd");
         }
-        var words = new ArrayList<>(List.of(run.program()));
-        words.addAll(run.arguments(UnaryOperator.identity()));
-        words.addAll(ScheduledRun.login(ScheduledRun.FOLDER));
-        // cron turns a plain percent sign into a line break.
+        var arguments = new ArrayList<>(List.of(run.binary()));
+        arguments.addAll(run.buildArguments(UnaryOperator.identity()));
+        arguments.addAll(ScheduledRun.sshOptions(ScheduledRun.CONFIG_DIRECTORY));
+        // Escape percent signs, which cron would otherwise convert to newlines.
         var command =
                 "{ flock -n -E 75 %s/%s.lock timeout -k 300 %d %s || echo \"exit code $? (75: the run before still runs, 124: it took too long)\"; } 2>&1 | logger -t %s"
                         .formatted(
-                                ScheduledRun.STATE,
+                                ScheduledRun.STATE_DIRECTORY,
                                 run.name(),
-                                run.limit().toSeconds(),
-                                ShellQuote.words(words),
+                                run.timeout().toSeconds(),
+                                ShellQuote.quoteAll(arguments),
                                 run.name())
                         .replace("%", "\\%");
-        if (command.length() > LONGEST) {
-            throw new InvalidSchedule("cron runs no command of more than " + LONGEST + " characters, and this one has "
-                    + command.length() + ": write its values into a file, as -e @FILE, or use systemd");
+        if (command.length() > MAX_COMMAND_LENGTH) {
+            throw new InvalidScheduleException(
+                    "cron runs no command of more than " + MAX_COMMAND_LENGTH + " characters, and this one has "
+                            + command.length() + ": write its values into a file, as -e @FILE, or use systemd");
         }
         return Map.of(run.name(), """
             # Once:    useradd --system --home-dir /var/lib/runbook --create-home --shell /usr/sbin/nologin runbook
@@ -58,6 +59,7 @@ public final class CronSchedule {
             PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
             RUNBOOK_STATE=%s
             %s runbook %s
-            """.formatted(run.name(), ScheduledRun.STATE, times(run.times()), command));
+            """.formatted(
+                        run.name(), ScheduledRun.STATE_DIRECTORY, validateExpression(run.times()), command));
     }
 }

@@ -9,38 +9,38 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A runbook that is applied again and again.
+ * A runbook that is applied on a recurring schedule.
  *
- * @param name of units, files and objects: lowercase letters, digits and dashes
- * @param title the runbook's own name
- * @param program path of this program where it runs
- * @param runbook absolute path
- * @param inventories absolute paths, or hosts with a comma
- * @param values {@code NAME=VALUE}, or {@code @} with an absolute path
- * @param options further words of {@code apply}
- * @param times in the notation of what starts it
- * @param zone of the times; if empty, that of the machine
- * @param limit how long a run may take
+ * @param name the name for units, files and Kubernetes objects, consisting of lowercase letters, digits and dashes
+ * @param title the name declared in the runbook
+ * @param binary the path of the CLI on the machine that runs the schedule
+ * @param runbook the absolute path of the runbook
+ * @param inventories absolute paths or comma-separated host lists
+ * @param values input values, each either {@code NAME=VALUE} or {@code @} followed by an absolute path
+ * @param options additional arguments for {@code apply}
+ * @param times the schedule, in the syntax of the scheduler
+ * @param zone the time zone of the schedule, or empty for the machine's time zone
+ * @param timeout the maximum duration of a run
  */
 public record ScheduledRun(
         String name,
         String title,
-        String program,
+        String binary,
         String runbook,
         List<String> inventories,
         List<String> values,
         List<String> options,
         String times,
         Optional<ZoneId> zone,
-        Duration limit) {
-    /** Holds {@value #KEY} and {@value #KNOWN_HOSTS} on a machine. */
-    static final String FOLDER = "/etc/runbook";
+        Duration timeout) {
+    /** The directory that contains {@value #KEY} and {@value #KNOWN_HOSTS} on the machine that runs the schedule. */
+    static final String CONFIG_DIRECTORY = "/etc/runbook";
 
     static final String KEY = "ssh-key";
     static final String KNOWN_HOSTS = "known_hosts";
 
-    /** Home and state of the user {@code runbook}. */
-    static final String STATE = "/var/lib/runbook";
+    /** The home and state directory of the {@code runbook} user. */
+    static final String STATE_DIRECTORY = "/var/lib/runbook";
 
     public ScheduledRun {
         inventories = List.copyOf(inventories);
@@ -49,42 +49,43 @@ public record ScheduledRun(
     }
 
     /**
-     * The words after the program.
+     * Returns the command-line arguments, without the binary.
      *
-     * @param located gives the path of a local file where the run finds it
+     * @param pathMapper maps the path of a local file to the path at which the scheduled run finds the file
      */
-    List<String> arguments(UnaryOperator<String> located) throws InvalidSchedule {
-        var words = new ArrayList<>(List.of("apply", located.apply(runbook)));
+    List<String> buildArguments(UnaryOperator<String> pathMapper) throws InvalidScheduleException {
+        var arguments = new ArrayList<>(List.of("apply", pathMapper.apply(runbook)));
         for (var inventory : inventories) {
-            words.addAll(List.of("-i", isFile(inventory) ? located.apply(inventory) : inventory));
+            arguments.addAll(List.of("-i", isFile(inventory) ? pathMapper.apply(inventory) : inventory));
         }
         for (var value : values) {
-            words.addAll(List.of("-e", isValueFile(value) ? "@" + located.apply(value.substring(1)) : value));
+            arguments.addAll(List.of("-e", isValueFile(value) ? "@" + pathMapper.apply(value.substring(1)) : value));
         }
-        words.addAll(options);
-        words.add("--yes");
-        for (var word : words) {
-            if (word.chars().anyMatch(Character::isISOControl)) {
-                throw new InvalidSchedule(
+        arguments.addAll(options);
+        arguments.add("--yes");
+        for (var argument : arguments) {
+            if (argument.chars().anyMatch(Character::isISOControl)) {
+                throw new InvalidScheduleException(
                         "a schedule is one line, and this has a line break or another control character: "
-                                + word.replaceAll("\\p{Cntrl}", "?") + "; write values into a file, and give -e @FILE");
+                                + argument.replaceAll("\\p{Cntrl}", "?")
+                                + "; write values into a file, and give -e @FILE");
             }
         }
-        return words;
+        return arguments;
     }
 
-    /** Options that name the key and the known hosts in a folder. */
-    static List<String> login(String folder) {
-        return List.of("--private-key", folder + "/" + KEY, "--known-hosts", folder + "/" + KNOWN_HOSTS);
+    /** Returns the options that select the SSH key and the known hosts file in the given directory. */
+    static List<String> sshOptions(String directory) {
+        return List.of("--private-key", directory + "/" + KEY, "--known-hosts", directory + "/" + KNOWN_HOSTS);
     }
 
-    /** Runbook and inventories. */
+    /** Returns the paths of the runbook and the inventory files. */
     List<String> publicFiles() {
         return Stream.concat(Stream.of(runbook), inventories.stream().filter(ScheduledRun::isFile))
                 .toList();
     }
 
-    /** Files with values of inputs, which may be secret. */
+    /** Returns the paths of the files with input values, which may contain secrets. */
     List<String> valueFiles() {
         return values.stream()
                 .filter(ScheduledRun::isValueFile)
@@ -92,9 +93,9 @@ public record ScheduledRun(
                 .toList();
     }
 
-    /** Everything that a run reads on the machine that rendered it. */
+    /** Returns all files that a run reads on the machine where the schedule was rendered. */
     List<String> files() {
-        return Stream.of(List.of(program), publicFiles(), valueFiles())
+        return Stream.of(List.of(binary), publicFiles(), valueFiles())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -6,36 +6,36 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A service and its timer. */
+/** Renders a schedule as a systemd service and timer. */
 public final class SystemdSchedule {
-    /** Folders that ProtectHome and PrivateTmp hide. */
+    /** Matches paths in the directories that ProtectHome and PrivateTmp hide from the service. */
     private static final Pattern HIDDEN = Pattern.compile("/(?:home|root|run/user|tmp|var/tmp)/.*");
 
     private SystemdSchedule() {}
 
-    /** The units by file name. */
-    public static Map<String, String> render(ScheduledRun run) throws InvalidSchedule {
+    /** Returns the contents of the unit files, keyed by file name. */
+    public static Map<String, String> render(ScheduledRun run) throws InvalidScheduleException {
         for (var file : run.files()) {
             if (HIDDEN.matcher(file).matches()) {
-                throw new InvalidSchedule(
+                throw new InvalidScheduleException(
                         file + " cannot be read by the service, which sees no home folder and no /tmp:"
                                 + " move it to /etc/runbook or /opt, and render again from there");
             }
         }
-        return Map.of(run.name() + ".service", service(run), run.name() + ".timer", timer(run));
+        return Map.of(run.name() + ".service", renderService(run), run.name() + ".timer", renderTimer(run));
     }
 
     /**
-     * The JVM compiles at run time, so MemoryDenyWriteExecute must stay off. ProtectSystem is not strict, so that backups may
-     * go to any folder of the user.
+     * Renders the service unit. MemoryDenyWriteExecute must stay off because the JVM compiles code at run time.
+     * ProtectSystem is not set to strict so that backups can be written to any directory that the user owns.
      */
-    private static String service(ScheduledRun run) throws InvalidSchedule {
+    private static String renderService(ScheduledRun run) throws InvalidScheduleException {
         var command = Stream.of(
-                        Stream.of(run.program()),
-                        run.arguments(UnaryOperator.identity()).stream(),
-                        ScheduledRun.login("\0").stream())
+                        Stream.of(run.binary()),
+                        run.buildArguments(UnaryOperator.identity()).stream(),
+                        ScheduledRun.sshOptions("\0").stream())
                 .flatMap(words -> words)
-                .map(SystemdSchedule::word)
+                .map(SystemdSchedule::quoteArgument)
                 .collect(Collectors.joining(" "))
                 .replace("\0", "${CREDENTIALS_DIRECTORY}");
         return """
@@ -94,14 +94,14 @@ public final class SystemdSchedule {
                         run.name(),
                         run.title().replace("%", "%%"),
                         command,
-                        run.limit().toSeconds(),
-                        ScheduledRun.STATE,
-                        ScheduledRun.FOLDER,
+                        run.timeout().toSeconds(),
+                        ScheduledRun.STATE_DIRECTORY,
+                        ScheduledRun.CONFIG_DIRECTORY,
                         ScheduledRun.KEY,
                         ScheduledRun.KNOWN_HOSTS);
     }
 
-    private static String timer(ScheduledRun run) throws InvalidSchedule {
+    private static String renderTimer(ScheduledRun run) throws InvalidScheduleException {
         return """
             [Unit]
             Description=%s, on schedule
@@ -120,8 +120,8 @@ public final class SystemdSchedule {
                         run.zone().map(zone -> " " + zone.getId()).orElse(""));
     }
 
-    /** A word of {@code ExecStart=} that systemd reads as exactly this text. */
-    static String word(String text) {
+    /** Quotes an argument for {@code ExecStart=} so that systemd reads it literally. */
+    static String quoteArgument(String text) {
         var escaped = text.replace("\\", "\\\\")
                 .replace("\"", "\\\"")
                 .replace("%", "%%")

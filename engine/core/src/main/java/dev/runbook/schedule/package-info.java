@@ -1,7 +1,7 @@
 /**
- * Renders schedules that apply a runbook again and again: for systemd, cron and Kubernetes.
+ * Renders systemd, cron and Kubernetes schedules that apply a runbook periodically.
  *
- * <p>Pure: texts in, texts out. Knows the quoting of shells, and no runbook.
+ * <p>Only transforms text and has no side effects. May depend on shell quoting, but not on the runbook model.
  */
 @NullMarked
 package dev.runbook.schedule;

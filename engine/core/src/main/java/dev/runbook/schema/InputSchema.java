@@ -1,24 +1,25 @@
 package dev.runbook.schema;
 
-import dev.runbook.load.Vocabulary;
+import dev.runbook.load.RunbookKeywords;
 import dev.runbook.load.bind.Shape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The schema of an input's declaration: its type alone, or a mapping. */
+/** Builds the schema for an input declaration, which is either a type name or a mapping. */
 final class InputSchema {
     private InputSchema() {}
 
-    static Map<String, Object> of() {
+    static Map<String, Object> build() {
         return SchemaJson.object(
-                "anyOf", List.of(SchemaJson.object("enum", List.copyOf(Vocabulary.inputTypes())), declaration()));
+                "anyOf",
+                List.of(SchemaJson.object("enum", List.copyOf(RunbookKeywords.inputTypes())), declarationSchema()));
     }
 
-    private static Map<String, Object> declaration() {
+    private static Map<String, Object> declarationSchema() {
         List<Map<String, Object>> conditions = new ArrayList<>();
-        Vocabulary.inputTypes().forEach(type -> conditions.add(defaultOf(type)));
-        conditions.add(requiredHasNoDefault());
+        RunbookKeywords.inputTypes().forEach(type -> conditions.add(defaultValueConstraint(type)));
+        conditions.add(forbidDefaultWhenRequired());
         return SchemaJson.object(
                 "type",
                 "object",
@@ -26,20 +27,20 @@ final class InputSchema {
                 false,
                 "properties",
                 SchemaJson.object(
-                        "type", SchemaJson.object("enum", withNothing(), "default", "string"),
+                        "type", SchemaJson.object("enum", inputTypesOrNull(), "default", "string"),
                         "required",
-                                SchemaJson.described(
+                                SchemaJson.withDescription(
                                         "Whether the command line must give it; without a default it must.",
                                         SchemaJson.types("boolean", "null")),
-                        "default", SchemaJson.described("Its value when the command line gives none.", Map.of()),
+                        "default", SchemaJson.withDescription("Its value when the command line gives none.", Map.of()),
                         "description", SchemaJson.reference("text"),
                         "from",
-                                SchemaJson.described(
+                                SchemaJson.withDescription(
                                         "Of a path: runbook beside this one that writes the file when the command line"
                                                 + " names none. apply runs it first, with the file as its input `to`.",
                                         SchemaJson.types("string", "null")),
                         "choices",
-                                SchemaJson.described(
+                                SchemaJson.withDescription(
                                         "The only values that it may have.",
                                         SchemaJson.object(
                                                 "type",
@@ -50,23 +51,23 @@ final class InputSchema {
                 conditions);
     }
 
-    private static List<Object> withNothing() {
-        List<Object> types = new ArrayList<>(Vocabulary.inputTypes());
+    private static List<Object> inputTypesOrNull() {
+        List<Object> types = new ArrayList<>(RunbookKeywords.inputTypes());
         types.add(null);
         return types;
     }
 
-    private static Map<String, Object> defaultOf(String type) {
+    private static Map<String, Object> defaultValueConstraint(String type) {
         var named = SchemaJson.object(
                 "properties", SchemaJson.object("type", SchemaJson.object("const", type)), "required", List.of("type"));
         var isString = type.equals("string");
-        // An input without a type is a text.
+        // An input without a type is a string.
         var applies = isString
                 ? SchemaJson.object(
                         "properties",
                         SchemaJson.object("type", SchemaJson.object("enum", java.util.Arrays.asList(type, null))))
                 : named;
-        var plain = SchemaJson.anyOf(List.of(ShapeSchema.literal(shape(type)), SchemaJson.types("null")));
+        var plain = SchemaJson.anyOf(List.of(ShapeSchema.literal(shapeOfType(type)), SchemaJson.types("null")));
         return SchemaJson.object(
                 "if",
                 applies,
@@ -79,7 +80,7 @@ final class InputSchema {
                                         "allOf", List.of(plain, SchemaJson.object("not", SchemaJson.EXPRESSION))))));
     }
 
-    private static Shape shape(String type) {
+    private static Shape shapeOfType(String type) {
         return switch (type) {
             case "int" -> new Shape.IntegerShape(false);
             case "bool" -> new Shape.BooleanShape();
@@ -91,7 +92,7 @@ final class InputSchema {
         };
     }
 
-    private static Map<String, Object> requiredHasNoDefault() {
+    private static Map<String, Object> forbidDefaultWhenRequired() {
         return SchemaJson.object(
                 "if",
                 SchemaJson.object(

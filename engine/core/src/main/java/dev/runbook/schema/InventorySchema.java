@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The schema of an inventory in Ansible's YAML format, with the connection variables. */
+/** Builds the JSON Schema for an inventory in Ansible's YAML format, including the connection variables. */
 public final class InventorySchema {
-    private static final List<Object> FLAGS = flags();
+    private static final List<Object> BOOLEAN_SPELLINGS = booleanSpellings();
 
     private InventorySchema() {}
 
-    public static Map<String, Object> of() {
+    public static Map<String, Object> build() {
         return SchemaJson.object(
                 "$schema",
                 "https://json-schema.org/draft/2020-12/schema",
@@ -26,10 +26,10 @@ public final class InventorySchema {
                 "additionalProperties",
                 SchemaJson.reference("group"),
                 "$defs",
-                SchemaJson.object("group", group(), "hosts", hosts(), "vars", vars()));
+                SchemaJson.object("group", groupSchema(), "hosts", hostsSchema(), "vars", variablesSchema()));
     }
 
-    private static Map<String, Object> group() {
+    private static Map<String, Object> groupSchema() {
         return SchemaJson.object(
                 "type",
                 List.of("object", "null"),
@@ -45,11 +45,11 @@ public final class InventorySchema {
                                         "additionalProperties",
                                         SchemaJson.reference("group")),
                         "vars",
-                                SchemaJson.described(
+                                SchemaJson.withDescription(
                                         "Variables of every host in the group.", SchemaJson.reference("vars"))));
     }
 
-    private static Map<String, Object> hosts() {
+    private static Map<String, Object> hostsSchema() {
         return SchemaJson.object(
                 "description",
                 "Hosts by name, each with its variables; cp[1:3] expands to three.",
@@ -59,9 +59,9 @@ public final class InventorySchema {
                 SchemaJson.reference("vars"));
     }
 
-    private static Map<String, Object> vars() {
+    private static Map<String, Object> variablesSchema() {
         var text = SchemaJson.types("string", "number", "boolean", "null");
-        var flag = SchemaJson.object("enum", FLAGS);
+        var flag = SchemaJson.object("enum", BOOLEAN_SPELLINGS);
         var port = SchemaJson.object(
                 "anyOf",
                 List.of(
@@ -73,18 +73,20 @@ public final class InventorySchema {
                 List.of("object", "null"),
                 "properties",
                 SchemaJson.object(
-                        "ansible_host", SchemaJson.described("Its address; by default its name.", text),
-                        "ansible_port", SchemaJson.described("Its SSH port; by default 22.", port),
-                        "ansible_user", SchemaJson.described("The login user; by default the local user.", text),
-                        "ansible_password", SchemaJson.described("Password for a login without a key.", text),
+                        "ansible_host", SchemaJson.withDescription("Its address; by default its name.", text),
+                        "ansible_port", SchemaJson.withDescription("Its SSH port; by default 22.", port),
+                        "ansible_user", SchemaJson.withDescription("The login user; by default the local user.", text),
+                        "ansible_password", SchemaJson.withDescription("Password for a login without a key.", text),
                         "ansible_ssh_private_key_file",
-                                SchemaJson.described("Private key, a file on this machine.", text),
-                        "ansible_ssh_args", SchemaJson.described("Arguments of ssh, before the others.", text),
+                                SchemaJson.withDescription("Private key, a file on this machine.", text),
+                        "ansible_ssh_args", SchemaJson.withDescription("Arguments of ssh, before the others.", text),
                         "ansible_ssh_common_args",
-                                SchemaJson.described("Arguments of ssh: -J user@host, -p, -l, -i.", text),
-                        "ansible_ssh_extra_args", SchemaJson.described("Arguments of ssh, after the others.", text),
+                                SchemaJson.withDescription("Arguments of ssh: -J user@host, -p, -l, -i.", text),
+                        "ansible_ssh_extra_args",
+                                SchemaJson.withDescription("Arguments of ssh, after the others.", text),
                         "expect",
-                                SchemaJson.described("unreachable, if the host is down and runs do without it.", text),
+                                SchemaJson.withDescription(
+                                        "unreachable, if the host is down and runs do without it.", text),
                         "ansible_connection",
                                 SchemaJson.object(
                                         "enum",
@@ -99,15 +101,17 @@ public final class InventorySchema {
                                                 "ansible.builtin.local",
                                                 "simulated",
                                                 null)),
-                        "ansible_become", SchemaJson.described("Whether sudo is used.", flag),
+                        "ansible_become", SchemaJson.withDescription("Whether sudo is used.", flag),
                         "ansible_become_user",
-                                SchemaJson.described("The user that sudo runs as; by default root.", text),
-                        "ansible_become_password", SchemaJson.described("sudo's password.", text),
-                        "ansible_become_method", SchemaJson.described("Always sudo.", text)));
+                                SchemaJson.withDescription("The user that sudo runs as; by default root.", text),
+                        "ansible_become_password", SchemaJson.withDescription("sudo's password.", text),
+                        "ansible_become_method", SchemaJson.withDescription("Always sudo.", text)));
     }
 
-    /** Booleans as Ansible reads them, for editors with any version of YAML. */
-    private static List<Object> flags() {
+    /**
+     * Returns the boolean spellings that Ansible accepts, so that the schema works in editors with any YAML version.
+     */
+    private static List<Object> booleanSpellings() {
         List<Object> flags = new ArrayList<>(List.of(true, false, 0, 1));
         for (var word : List.of("yes", "no", "on", "off", "true", "false")) {
             flags.add(word);

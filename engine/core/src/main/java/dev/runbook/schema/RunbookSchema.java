@@ -1,6 +1,6 @@
 package dev.runbook.schema;
 
-import dev.runbook.load.Vocabulary;
+import dev.runbook.load.RunbookKeywords;
 import dev.runbook.load.bind.Shapes;
 import dev.runbook.step.StepCatalog;
 import dev.runbook.step.StepType;
@@ -8,23 +8,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The schema of a runbook: its keys, and a property for each step type with the fields of its parameters. */
+/** Builds the JSON Schema for a runbook, including one property per step type that describes the step's parameters. */
 public final class RunbookSchema {
     private RunbookSchema() {}
 
-    public static Map<String, Object> of(StepCatalog catalog) {
+    public static Map<String, Object> build(StepCatalog catalog) {
         Map<String, Object> definitions = new LinkedHashMap<>(ShapeSchema.definitions());
-        definitions.put("text", text());
+        definitions.put("text", plainTextSchema());
         definitions.put("inputText", SchemaJson.types("string", "number", "null"));
-        definitions.put("hosts", hosts());
-        definitions.put("allow", allow());
-        definitions.put("input", InputSchema.of());
-        definitions.put("step", step(catalog));
+        definitions.put("hosts", hostPatternSchema());
+        definitions.put("allow", allowListSchema());
+        definitions.put("input", InputSchema.build());
+        definitions.put("step", stepSchema(catalog));
         for (StepType<?> type : catalog.types()) {
             definitions.put(
                     "step-" + type.name(),
-                    SchemaJson.described(
-                            type.summary(), SchemaJson.anyOf(ShapeSchema.forms(Shapes.ofRecord(type.parameters())))));
+                    SchemaJson.withDescription(
+                            type.summary(),
+                            SchemaJson.anyOf(ShapeSchema.recordForms(Shapes.ofRecord(type.parameters())))));
         }
         return SchemaJson.object(
                 "$schema",
@@ -40,20 +41,20 @@ public final class RunbookSchema {
                 "additionalProperties",
                 false,
                 "properties",
-                properties(),
+                topLevelProperties(),
                 "$defs",
                 definitions);
     }
 
-    private static Map<String, Object> properties() {
+    private static Map<String, Object> topLevelProperties() {
         return SchemaJson.object(
                 "name",
-                        SchemaJson.described(
+                        SchemaJson.withDescription(
                                 "Its name in plans and messages; inputs can be used.",
                                 SchemaJson.reference("inputText")),
-                "description", SchemaJson.described("Purpose of the runbook.", SchemaJson.reference("text")),
+                "description", SchemaJson.withDescription("Purpose of the runbook.", SchemaJson.reference("text")),
                 "hosts",
-                        SchemaJson.described(
+                        SchemaJson.withDescription(
                                 "Hosts of every step without hosts of its own.", SchemaJson.reference("hosts")),
                 "strategy",
                         SchemaJson.object(
@@ -70,7 +71,7 @@ public final class RunbookSchema {
                                 "type",
                                 List.of("object", "null"),
                                 "propertyNames",
-                                SchemaJson.object("pattern", Vocabulary.nameRegex()),
+                                SchemaJson.object("pattern", RunbookKeywords.nameRegex()),
                                 "additionalProperties",
                                 SchemaJson.reference("input")),
                 "allow", SchemaJson.reference("allow"),
@@ -87,8 +88,8 @@ public final class RunbookSchema {
                                 SchemaJson.reference("step")));
     }
 
-    /** A text without expressions, which would be shown as text. */
-    private static Map<String, Object> text() {
+    /** Returns the schema for plain text. Expressions are rejected because they would not be evaluated. */
+    private static Map<String, Object> plainTextSchema() {
         return SchemaJson.object(
                 "type",
                 List.of("string", "number", "null"),
@@ -96,7 +97,7 @@ public final class RunbookSchema {
                 SchemaJson.object("type", "string", "pattern", "\\$\\{\\{"));
     }
 
-    private static Map<String, Object> hosts() {
+    private static Map<String, Object> hostPatternSchema() {
         var pattern = SchemaJson.types("string", "number");
         return SchemaJson.object(
                 "description",
@@ -108,7 +109,7 @@ public final class RunbookSchema {
                         SchemaJson.object("type", "array", "minItems", 1, "items", pattern)));
     }
 
-    private static Map<String, Object> allow() {
+    private static Map<String, Object> allowListSchema() {
         var text =
                 SchemaJson.object("type", List.of("string", "number"), "pattern", "\\S", "not", SchemaJson.EXPRESSION);
         return SchemaJson.object(
@@ -126,14 +127,14 @@ public final class RunbookSchema {
                         List.of("rule", "reason"),
                         "properties",
                         SchemaJson.object(
-                                "rule", SchemaJson.described("Its code or its name.", text),
-                                "reason", SchemaJson.described("Why it does not apply here.", text))));
+                                "rule", SchemaJson.withDescription("Its code or its name.", text),
+                                "reason", SchemaJson.withDescription("Why it does not apply here.", text))));
     }
 
-    private static Map<String, Object> step(StepCatalog catalog) {
+    private static Map<String, Object> stepSchema(StepCatalog catalog) {
         var properties = SchemaJson.object(
                 "name",
-                        SchemaJson.described(
+                        SchemaJson.withDescription(
                                 "Its name in plans and messages; inputs can be used.",
                                 SchemaJson.reference("inputText")),
                 "id",
@@ -143,18 +144,21 @@ public final class RunbookSchema {
                                 "type",
                                 List.of("string", "null"),
                                 "pattern",
-                                Vocabulary.nameRegex()),
-                "hosts", SchemaJson.described("A pattern, instead of the runbook's.", SchemaJson.reference("hosts")),
+                                RunbookKeywords.nameRegex()),
+                "hosts",
+                        SchemaJson.withDescription(
+                                "A pattern, instead of the runbook's.", SchemaJson.reference("hosts")),
                 "when",
-                        SchemaJson.described(
+                        SchemaJson.withDescription(
                                 "A condition in CEL; where it is false the step is skipped on that host.",
                                 SchemaJson.types("boolean", "string", "null")),
                 "timeout",
-                        SchemaJson.described(
+                        SchemaJson.withDescription(
                                 "Deadline of its waits and programs; inputs can be used.",
-                                SchemaJson.orNothing(SchemaJson.orExpression(SchemaJson.reference("duration")))),
+                                SchemaJson.orNull(SchemaJson.orExpression(SchemaJson.reference("duration")))),
                 "run_once",
-                        SchemaJson.described("Only on the first of its hosts.", SchemaJson.types("boolean", "null")),
+                        SchemaJson.withDescription(
+                                "Only on the first of its hosts.", SchemaJson.types("boolean", "null")),
                 "tags",
                         SchemaJson.object(
                                 "description",

@@ -5,14 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Parts of a JSON Schema, as plain maps in the order of output. */
+/** Builds JSON Schema fragments as plain maps that preserve insertion order. */
 final class SchemaJson {
-    /** A text that contains an expression, which is checked when the runbook is loaded. */
+    /**
+     * The schema for a string that contains an expression. The expression itself is checked when the runbook is loaded.
+     */
     static final Map<String, Object> EXPRESSION = Map.of("$ref", "#/$defs/expression");
 
     private SchemaJson() {}
 
-    /** An object from alternating names and values. */
+    /** Creates an object from alternating names and values. */
     static Map<String, Object> object(Object... pairs) {
         Map<String, Object> object = new LinkedHashMap<>();
         for (var index = 0; index < pairs.length; index += 2) {
@@ -33,22 +35,23 @@ final class SchemaJson {
         return schemas.size() == 1 ? schemas.getFirst() : object("anyOf", schemas);
     }
 
-    /** The schema, or null. */
-    static Map<String, Object> orNothing(Map<String, Object> schema) {
-        return schema.equals(Map.of()) ? schema : anyOf(flattened(schema, types("null")));
+    /** Returns a schema that also accepts null. */
+    static Map<String, Object> orNull(Map<String, Object> schema) {
+        return schema.equals(Map.of()) ? schema : anyOf(appendAlternative(schema, types("null")));
     }
 
-    /** The schema, or an expression. */
+    /** Returns a schema that also accepts an expression. */
     static Map<String, Object> orExpression(Map<String, Object> schema) {
-        return anyOf(flattened(schema, EXPRESSION));
+        return anyOf(appendAlternative(schema, EXPRESSION));
     }
 
-    private static List<Map<String, Object>> flattened(Map<String, Object> schema, Map<String, Object> more) {
+    private static List<Map<String, Object>> appendAlternative(
+            Map<String, Object> schema, Map<String, Object> additional) {
         if (schema.keySet().equals(java.util.Set.of("anyOf")) && schema.get("anyOf") instanceof List<?> alternatives) {
-            return Stream.concat(alternatives.stream().map(SchemaJson::asObject), Stream.of(more))
+            return Stream.concat(alternatives.stream().map(SchemaJson::asObject), Stream.of(additional))
                     .toList();
         }
-        return List.of(schema, more);
+        return List.of(schema, additional);
     }
 
     private static Map<String, Object> asObject(Object alternative) {
@@ -57,7 +60,7 @@ final class SchemaJson {
         return object;
     }
 
-    static Map<String, Object> described(String description, Map<String, Object> schema) {
+    static Map<String, Object> withDescription(String description, Map<String, Object> schema) {
         Map<String, Object> described = new LinkedHashMap<>();
         if (!description.isEmpty()) {
             described.put("description", description);

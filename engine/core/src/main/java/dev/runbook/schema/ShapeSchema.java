@@ -10,31 +10,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Schemas of parameters, from their shapes. They accept an expression where the loader does. */
+/** Derives JSON Schemas from parameter shapes. The schemas accept expressions wherever the loader does. */
 final class ShapeSchema {
     private ShapeSchema() {}
 
     static Map<String, Object> of(Shape shape) {
         return switch (shape) {
-            case Shape.OptionalShape(var inner) -> SchemaJson.orNothing(of(inner));
-            case Shape.RecordShape fields -> SchemaJson.orExpression(SchemaJson.anyOf(forms(fields)));
+            case Shape.OptionalShape(var inner) -> SchemaJson.orNull(of(inner));
+            case Shape.RecordShape fields -> SchemaJson.orExpression(SchemaJson.anyOf(recordForms(fields)));
             case Shape.StringShape(),
                     Shape.BooleanShape(),
                     Shape.DurationShape(),
                     Shape.PathShape(),
-                    Shape.SecretShape() -> expressible(shape);
-            case Shape.IntegerShape whole -> expressible(whole);
-            case Shape.EnumShape choice -> expressible(choice);
-            case Shape.ListShape many -> expressible(many);
-            case Shape.MapShape named -> expressible(named);
+                    Shape.SecretShape() -> literalOrExpression(shape);
+            case Shape.IntegerShape integer -> literalOrExpression(integer);
+            case Shape.EnumShape choice -> literalOrExpression(choice);
+            case Shape.ListShape list -> literalOrExpression(list);
+            case Shape.MapShape map -> literalOrExpression(map);
         };
     }
 
-    private static Map<String, Object> expressible(Shape shape) {
+    private static Map<String, Object> literalOrExpression(Shape shape) {
         return SchemaJson.orExpression(literal(shape));
     }
 
-    /** A value that is not itself an expression. */
+    /** Returns the schema for a literal value, as opposed to an expression. */
     static Map<String, Object> literal(Shape shape) {
         return switch (shape) {
             case Shape.StringShape() -> SchemaJson.types("string", "number");
@@ -50,18 +50,21 @@ final class ShapeSchema {
             case Shape.EnumShape(var names) -> SchemaJson.object("enum", List.copyOf(names.keySet()));
             case Shape.ListShape(var item) -> SchemaJson.object("type", "array", "items", of(item));
             case Shape.MapShape(var inner) -> SchemaJson.object("type", "object", "additionalProperties", of(inner));
-            case Shape.OptionalShape(var inner) -> SchemaJson.orNothing(literal(inner));
-            case Shape.RecordShape fields -> SchemaJson.anyOf(forms(fields));
+            case Shape.OptionalShape(var inner) -> SchemaJson.orNull(literal(inner));
+            case Shape.RecordShape fields -> SchemaJson.anyOf(recordForms(fields));
         };
     }
 
-    /** Schemas of the forms of a record: its fields, or the value of its only required field, or null. */
-    static List<Map<String, Object>> forms(Shape.RecordShape shape) {
+    /**
+     * Returns a schema for each way to write a record: as a mapping of fields, as the value of its only required field,
+     * or as null.
+     */
+    static List<Map<String, Object>> recordForms(Shape.RecordShape shape) {
         List<Map<String, Object>> forms = new ArrayList<>();
-        forms.add(fields(shape));
-        shape.shorthand()
+        forms.add(fieldsSchema(shape));
+        shape.shorthandField()
                 .map(Shape.Field::shape)
-                .filter(ShapeSchema::isWrittenPlain)
+                .filter(ShapeSchema::allowsShorthand)
                 .ifPresent(only -> forms.add(of(only)));
         if (shape.fields().stream().noneMatch(Shape.Field::isRequired)) {
             forms.add(SchemaJson.types("null"));
@@ -69,28 +72,31 @@ final class ShapeSchema {
         return forms;
     }
 
-    /** Whether the shorthand form is allowed: a mapping always gives the fields of the record itself. */
-    private static boolean isWrittenPlain(Shape shape) {
+    /**
+     * Returns whether a field of this shape can use the shorthand form. Mappings cannot, because a mapping is always
+     * read as the record's own fields.
+     */
+    private static boolean allowsShorthand(Shape shape) {
         return switch (shape) {
-            case Shape.MapShape named -> false;
+            case Shape.MapShape map -> false;
             case Shape.RecordShape fields -> false;
             case Shape.StringShape(),
                     Shape.BooleanShape(),
                     Shape.DurationShape(),
                     Shape.PathShape(),
                     Shape.SecretShape() -> true;
-            case Shape.IntegerShape whole -> true;
+            case Shape.IntegerShape integer -> true;
             case Shape.EnumShape choice -> true;
-            case Shape.OptionalShape maybe -> true;
-            case Shape.ListShape many -> true;
+            case Shape.OptionalShape optional -> true;
+            case Shape.ListShape list -> true;
         };
     }
 
-    private static Map<String, Object> fields(Shape.RecordShape shape) {
+    private static Map<String, Object> fieldsSchema(Shape.RecordShape shape) {
         Map<String, Object> properties = new LinkedHashMap<>();
         List<String> required = new ArrayList<>();
         for (var field : shape.fields()) {
-            properties.put(field.name(), field(field));
+            properties.put(field.name(), fieldSchema(field));
             if (field.isRequired()) {
                 required.add(field.name());
             }
@@ -102,21 +108,21 @@ final class ShapeSchema {
         return object;
     }
 
-    private static Map<String, Object> field(Shape.Field field) {
-        var schema = SchemaJson.described(
-                field.doc(), field.isRequired() ? of(field.shape()) : SchemaJson.orNothing(of(field.shape())));
-        field.fallback().ifPresent(text -> schema.put("default", value(text)));
+    private static Map<String, Object> fieldSchema(Shape.Field field) {
+        var schema = SchemaJson.withDescription(
+                field.doc(), field.isRequired() ? of(field.shape()) : SchemaJson.orNull(of(field.shape())));
+        field.defaultValue().ifPresent(text -> schema.put("default", parseDefaultValue(text)));
         return schema;
     }
 
-    private static Object value(String yaml) {
+    private static Object parseDefaultValue(String yaml) {
         return Objects.requireNonNull(YamlDocument.parse("default", yaml, Dialect.RUNBOOK)
                 .root()
                 .orElseThrow()
-                .plain());
+                .toJavaValue());
     }
 
-    /** Definitions that {@code $ref}s of these schemas refer to. */
+    /** Returns the shared definitions that these schemas reference with {@code $ref}. */
     static Map<String, Object> definitions() {
         return SchemaJson.object(
                 "expression",

@@ -1,8 +1,8 @@
 /**
- * JSON Schemas of runbooks and inventories, for editors and other tools; generated from the step types and the keys that the
- * loader reads.
+ * Generates JSON Schemas of runbooks and inventories for editors and other tools, based on the step types and the keys
+ * that the loader reads.
  *
- * <p>Knows {@code load}, {@code step}, {@code yaml} and {@code model}; touches nothing.
+ * <p>May depend on {@code load}, {@code step}, {@code yaml} and {@code model}. Performs no I/O.
  */
 @NullMarked
 package dev.runbook.schema;

@@ -16,13 +16,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A line of an allowed signers file: {@code PRINCIPALS [OPTIONS] TYPE KEY}.
+ * One line of an OpenSSH allowed signers file: {@code PRINCIPALS [OPTIONS] TYPE KEY}.
  *
- * @param authority whether the key only signs certificates
+ * @param certificateAuthority whether the key belongs to a certificate authority and only signs certificates
  */
 record AllowedSigner(
         PatternList principals,
-        boolean authority,
+        boolean certificateAuthority,
         PatternList namespaces,
         Instant validAfter,
         Instant validBefore,
@@ -33,9 +33,10 @@ record AllowedSigner(
             "(?:\"(?<quoted>[^\"]+)\"|(?<plain>[^\"\\s]+))\\s+(?:(?<options>OPTION(?:,OPTION)*)\\s+)?(?<key>KEY\\s.*)"
                     .replace("OPTION", OPTION.replaceAll("\\?<\\w+>", "?:"))
                     .replace("KEY", SshPublicKey.TYPE));
-    private static final Set<String> KNOWN = Set.of("cert-authority", "namespaces", "valid-after", "valid-before");
+    private static final Set<String> KNOWN_OPTIONS =
+            Set.of("cert-authority", "namespaces", "valid-after", "valid-before");
 
-    /** {@code YYYYMMDD[HHMM[SS]]}. */
+    /** The timestamp format {@code YYYYMMDD[HHMM[SS]]}. */
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
             .appendValue(ChronoField.YEAR, 4)
             .appendPattern("MMdd[HHmm[ss]]")
@@ -44,15 +45,15 @@ record AllowedSigner(
             .parseDefaulting(ChronoField.SECOND_OF_MINUTE, 0)
             .toFormatter(Locale.ROOT);
 
-    /** Empty for a line that OpenSSH would refuse, too. */
+    /** Parses a line. Returns empty for a line that OpenSSH would also reject. */
     static Optional<AllowedSigner> parse(String line) {
         var matcher = LINE.matcher(line);
         if (!matcher.matches()) {
             return Optional.empty();
         }
-        var options = options(Optional.ofNullable(matcher.group("options")).orElse(""));
+        var options = parseOptions(Optional.ofNullable(matcher.group("options")).orElse(""));
         var key = SshPublicKey.parse(matcher.group("key"));
-        if (key.isEmpty() || !KNOWN.containsAll(options.keySet())) {
+        if (key.isEmpty() || !KNOWN_OPTIONS.containsAll(options.keySet())) {
             return Optional.empty();
         }
         try {
@@ -60,15 +61,15 @@ record AllowedSigner(
                     new PatternList(Optional.ofNullable(matcher.group("quoted")).orElse(matcher.group("plain"))),
                     options.containsKey("cert-authority"),
                     new PatternList(options.getOrDefault("namespaces", "*")),
-                    time(options, "valid-after").orElse(Instant.MIN),
-                    time(options, "valid-before").orElse(Instant.MAX),
+                    parseTime(options, "valid-after").orElse(Instant.MIN),
+                    parseTime(options, "valid-before").orElse(Instant.MAX),
                     key.get()));
         } catch (DateTimeException e) {
             return Optional.empty();
         }
     }
 
-    private static Map<String, String> options(String text) {
+    private static Map<String, String> parseOptions(String text) {
         var options = new HashMap<String, String>();
         var option = ONE_OPTION.matcher(text);
         while (option.find()) {
@@ -78,8 +79,8 @@ record AllowedSigner(
         return options;
     }
 
-    /** In this machine's time zone unless it ends in {@code Z}. */
-    private static Optional<Instant> time(Map<String, String> options, String name) {
+    /** Parses a timestamp option. The timestamp is in the local time zone unless it ends with {@code Z}. */
+    private static Optional<Instant> parseTime(Map<String, String> options, String name) {
         return Optional.ofNullable(options.get(name)).map(text -> {
             var zone = text.endsWith("Z") ? ZoneOffset.UTC : ZoneId.systemDefault();
             return LocalDateTime.parse(text.replaceFirst("Z$", ""), TIME)
@@ -88,9 +89,11 @@ record AllowedSigner(
         });
     }
 
-    /** Why this line does not allow a signature by its key; empty if it does. */
-    Optional<String> objection(String namespace, Instant at) {
-        if (authority) {
+    /**
+     * Returns the reason why this entry does not allow a signature by its key, or empty if the signature is allowed.
+     */
+    Optional<String> findRejectionReason(String namespace, Instant at) {
+        if (certificateAuthority) {
             return Optional.of("is allowed only as an authority of certificates, which are not supported here");
         }
         if (!namespaces.matches(namespace)) {

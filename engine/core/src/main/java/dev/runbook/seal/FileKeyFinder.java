@@ -17,23 +17,23 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decrypts the key of an age file with the first identity that can, or says why none can.
+ * Decrypts the file key of an age file with the first matching identity, or reports why no identity matches.
  *
- * @param name of the file
+ * @param name the file name to use in error messages
  */
 record FileKeyFinder(String name, Identities identities) implements RecipientStanzaReader {
-    /** Carries a failure through the library, which passes only security exceptions on. */
-    static final class Refused extends GeneralSecurityException {
+    /** Wraps a failure so that it can pass through the age library, which propagates only security exceptions. */
+    static final class KeyLookupException extends GeneralSecurityException {
         private static final long serialVersionUID = 1;
 
-        private final SealFailure failure;
+        private final BackupCryptoException failure;
 
-        Refused(SealFailure failure) {
+        KeyLookupException(BackupCryptoException failure) {
             super(failure);
             this.failure = failure;
         }
 
-        SealFailure failure() {
+        BackupCryptoException failure() {
             return failure;
         }
     }
@@ -48,56 +48,60 @@ record FileKeyFinder(String name, Identities identities) implements RecipientSta
         try {
             boolean byPassphrase =
                     stanzas.size() == 1 && stanzas.getFirst().getType().equals(PassphraseStanza.TYPE);
-            return byPassphrase ? byPassphrase(stanzas.getFirst()) : byIdentity(stanzas);
-        } catch (SealFailure e) {
-            throw new Refused(e);
+            return byPassphrase ? unwrapWithPassphrase(stanzas.getFirst()) : unwrapWithIdentities(stanzas);
+        } catch (BackupCryptoException e) {
+            throw new KeyLookupException(e);
         }
     }
 
-    private FileKey byPassphrase(RecipientStanza stanza) throws GeneralSecurityException, SealFailure {
+    private FileKey unwrapWithPassphrase(RecipientStanza stanza)
+            throws GeneralSecurityException, BackupCryptoException {
         var passphrase = identities.passphrase();
         if (passphrase.isEmpty()) {
-            throw new SealFailure(
-                    SealFailure.Kind.LOCKED,
+            throw new BackupCryptoException(
+                    BackupCryptoException.Kind.LOCKED,
                     name + " is encrypted with a passphrase, and none was given",
                     "name a file that holds the passphrase");
         }
         try {
             return PassphraseStanza.unwrap(stanza, passphrase.get(), name);
         } catch (GeneralSecurityException e) {
-            throw new SealFailure(
-                    SealFailure.Kind.WRONG_KEY,
+            throw new BackupCryptoException(
+                    BackupCryptoException.Kind.WRONG_KEY,
                     name + " is encrypted with another passphrase than the given one, or its header is damaged",
                     "correct the passphrase");
         }
     }
 
-    private FileKey byIdentity(List<RecipientStanza> stanzas) throws GeneralSecurityException, SealFailure {
+    private FileKey unwrapWithIdentities(List<RecipientStanza> stanzas)
+            throws GeneralSecurityException, BackupCryptoException {
         for (var key : identities.keys()) {
-            var fileKey = fileKey(key, stanzas);
+            var fileKey = tryUnwrap(key, stanzas);
             if (fileKey.isPresent()) {
                 return fileKey.get();
             }
         }
-        var encrypted = name + " is encrypted to " + recipients(stanzas);
+        var encrypted = name + " is encrypted to " + describeRecipients(stanzas);
         if (identities.keys().isEmpty()) {
-            throw new SealFailure(
-                    SealFailure.Kind.LOCKED,
+            throw new BackupCryptoException(
+                    BackupCryptoException.Kind.LOCKED,
                     encrypted + ", and no identity was given",
                     "name the identity file of one of them, which `age-keygen` wrote");
         }
-        int given = identities.keys().size();
-        throw new SealFailure(
-                SealFailure.Kind.WRONG_KEY,
+        int identityCount = identities.keys().size();
+        throw new BackupCryptoException(
+                BackupCryptoException.Kind.WRONG_KEY,
                 encrypted + ", and "
-                        + (given == 1 ? "the given identity is not" : "none of the " + given + " given identities is")
+                        + (identityCount == 1
+                                ? "the given identity is not"
+                                : "none of the " + identityCount + " given identities is")
                         + " among them (or its header is damaged)",
                 "name the identity file of one of its recipients: `age-keygen -y FILE` prints the public key to"
                         + " compare");
     }
 
-    /** Empty for an identity that is no recipient's. */
-    private static Optional<FileKey> fileKey(Secret key, List<RecipientStanza> stanzas)
+    /** Decrypts the file key with one identity. Returns empty if the identity does not match any recipient. */
+    private static Optional<FileKey> tryUnwrap(Secret key, List<RecipientStanza> stanzas)
             throws GeneralSecurityException {
         var reader = X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(key.reveal());
         try {
@@ -107,8 +111,8 @@ record FileKeyFinder(String name, Identities identities) implements RecipientSta
         }
     }
 
-    /** By kind, because the header of an age file hides whose keys they are. */
-    private static String recipients(List<RecipientStanza> stanzas) {
+    /** Describes the recipients by key type, because the header of an age file does not reveal the keys themselves. */
+    private static String describeRecipients(List<RecipientStanza> stanzas) {
         var kinds = stanzas.stream()
                 .map(RecipientStanza::getType)
                 .filter(type -> !type.endsWith("-grease"))

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Supplier;
 
-/** Fails as soon as a stream yields more bytes than expected, so that a small compressed file cannot fill a disk or memory. */
+/**
+ * Fails as soon as a stream yields more bytes than expected, so that a small compressed file cannot fill a disk or
+ * memory.
+ */
 public final class LimitedInput extends InputStream {
     private final InputStream source;
     private final Supplier<? extends IOException> tooLong;

@@ -15,15 +15,17 @@ import java.security.SecureRandom;
 import java.util.List;
 import org.bouncycastle.crypto.generators.SCrypt;
 
-/** The entry in age's header that holds the file key encrypted with a passphrase: {@code -> scrypt SALT WORK-FACTOR}. */
+/**
+ * The stanza in an age header that holds the file key encrypted with a passphrase: {@code -> scrypt SALT WORK-FACTOR}.
+ */
 final class PassphraseStanza implements RecipientStanza {
     static final String TYPE = "scrypt";
 
-    /** As age writes it: about a second of work, and 256 MB of memory. */
+    /** The scrypt work factor that age uses. It takes about one second and 256 MB of memory. */
     private static final int WORK_FACTOR = 18;
 
-    /** As age reads at most, because a forged file could demand hours. */
-    private static final int HIGHEST_WORK_FACTOR = 22;
+    /** The highest work factor that age accepts. Without a limit, a forged file could demand hours of computation. */
+    private static final int MAX_WORK_FACTOR = 22;
 
     private static final int SALT_LENGTH = 16;
     private static final int KEY_LENGTH = 32;
@@ -43,43 +45,47 @@ final class PassphraseStanza implements RecipientStanza {
         new SecureRandom().nextBytes(salt);
         var encrypted = new FileKeyEncryptorFactory()
                 .newFileKeyEncryptor()
-                .getEncryptedFileKey(fileKey, key(passphrase, salt, WORK_FACTOR));
+                .getEncryptedFileKey(fileKey, deriveKey(passphrase, salt, WORK_FACTOR));
         return new PassphraseStanza(CanonicalBase64.getEncoder().encodeToString(salt), encrypted.getEncoded());
     }
 
-    /** @throws GeneralSecurityException for another passphrase, and for a stanza that is none of age's */
+    /**
+     * Decrypts the file key in a stanza.
+     *
+     * @throws GeneralSecurityException if the passphrase is wrong or the stanza is malformed
+     */
     static FileKey unwrap(RecipientStanza stanza, Secret passphrase, String name)
-            throws GeneralSecurityException, SealFailure {
+            throws GeneralSecurityException, BackupCryptoException {
         var arguments = stanza.getArguments();
         if (arguments.size() != 2 || !arguments.get(1).matches("[1-9]\\d?")) {
             throw new GeneralSecurityException("no salt and work factor");
         }
         var salt = CanonicalBase64.getDecoder().decode(arguments.get(0).getBytes(UTF_8));
         int workFactor = Integer.parseInt(arguments.get(1));
-        if (workFactor > HIGHEST_WORK_FACTOR) {
-            throw new SealFailure(
-                    SealFailure.Kind.UNSUPPORTED,
+        if (workFactor > MAX_WORK_FACTOR) {
+            throw new BackupCryptoException(
+                    BackupCryptoException.Kind.UNSUPPORTED,
                     name + " asks for a work factor of " + workFactor + ", and age itself reads at most "
-                            + HIGHEST_WORK_FACTOR,
+                            + MAX_WORK_FACTOR,
                     "check where the file is from, since age does not write such files");
         }
-        long megabytes = megabytes(workFactor);
+        long megabytes = requiredMegabytes(workFactor);
         if (megabytes * 2 > Runtime.getRuntime().maxMemory() >> 20) {
-            throw new SealFailure(
-                    SealFailure.Kind.UNSUPPORTED,
+            throw new BackupCryptoException(
+                    BackupCryptoException.Kind.UNSUPPORTED,
                     name + " needs " + megabytes + " MB of memory for its passphrase, more than the heap has",
                     "set RUNBOOK_JAVA_OPTIONS=-Xmx" + megabytes * 3 + "m, or decrypt it with `age -d` first");
         }
         return new FileKeyDecryptorFactory()
                 .newFileKeyDecryptor()
-                .getFileKey(new EncryptedFileKey(stanza.getBody()), key(passphrase, salt, workFactor));
+                .getFileKey(new EncryptedFileKey(stanza.getBody()), deriveKey(passphrase, salt, workFactor));
     }
 
-    private static long megabytes(int workFactor) {
+    private static long requiredMegabytes(int workFactor) {
         return ((128L * BLOCK_SIZE) << workFactor) >> 20;
     }
 
-    private static CipherKey key(Secret passphrase, byte[] salt, int workFactor) {
+    private static CipherKey deriveKey(Secret passphrase, byte[] salt, int workFactor) {
         var labelled = new byte[LABEL.length + salt.length];
         System.arraycopy(LABEL, 0, labelled, 0, LABEL.length);
         System.arraycopy(salt, 0, labelled, LABEL.length, salt.length);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Who can decrypt a sealed file: the holders of age identities, or of one passphrase. */
+/** The recipients who can decrypt a file: either the holders of age identities or anyone who knows a passphrase. */
 public final class Recipients {
     private final List<RecipientStanzaWriter> writers;
 
@@ -17,14 +17,15 @@ public final class Recipients {
     }
 
     /**
-     * The holders of age identities.
+     * Creates recipients from age public keys.
      *
-     * @param publicKeys as {@code age-keygen} prints them, {@code age1...}; none for no encryption
+     * @param publicKeys the keys as printed by {@code age-keygen} ({@code age1...}), or an empty list to disable
+     *     encryption
      */
-    public static Recipients of(List<String> publicKeys) throws SealFailure {
+    public static Recipients of(List<String> publicKeys) throws BackupCryptoException {
         var writers = new ArrayList<RecipientStanzaWriter>();
         for (var key : publicKeys) {
-            writers.add(writer(key.strip(), "recipient " + (writers.size() + 1)));
+            writers.add(createWriter(key.strip(), "recipient " + (writers.size() + 1)));
         }
         return new Recipients(writers);
     }
@@ -37,37 +38,37 @@ public final class Recipients {
         return writers;
     }
 
-    /** Messages repeat only what is surely no secret. */
-    private static RecipientStanzaWriter writer(String key, String which) throws SealFailure {
+    /** Parses a public key. Error messages quote the input only if it is certainly not a secret. */
+    private static RecipientStanzaWriter createWriter(String key, String label) throws BackupCryptoException {
         if (key.toUpperCase(Locale.ROOT).startsWith(Identities.SECRET_KEY)) {
-            throw invalid(
-                    which + " is a secret key, and must be the public key that belongs to it",
+            throw invalidKey(
+                    label + " is a secret key, and must be the public key that belongs to it",
                     "replace it with what `age-keygen -y FILE` prints for the identity file, and make a new identity"
                             + " if others could read the secret key here");
         }
         if (key.startsWith("ssh-")) {
-            throw invalid(
-                    which + " is an SSH key, and only age's own keys can be recipients",
+            throw invalidKey(
+                    label + " is an SSH key, and only age's own keys can be recipients",
                     "make one with `age-keygen -o FILE`, which prints its public key");
         }
         if (key.startsWith("age1pq1")) {
-            throw invalid(
-                    which + " is a post-quantum key of age, which is not supported",
+            throw invalidKey(
+                    label + " is a post-quantum key of age, which is not supported",
                     "make an X25519 key with `age-keygen -pq=false -o FILE`, since age 1.4 makes post-quantum ones by"
                             + " itself");
         }
         try {
             return X25519RecipientStanzaWriterFactory.newRecipientStanzaWriter(key);
         } catch (GeneralSecurityException | RuntimeException e) {
-            throw invalid(
+            throw invalidKey(
                     key.startsWith("age1")
-                            ? which + " is no valid X25519 key of age: " + key
-                            : which + " is no public key of age, which begins with age1",
+                            ? label + " is no valid X25519 key of age: " + key
+                            : label + " is no public key of age, which begins with age1",
                     "copy it again from the comment in the identity file, or from `age-keygen -y FILE`");
         }
     }
 
-    private static SealFailure invalid(String message, String next) {
-        return new SealFailure(SealFailure.Kind.INVALID_KEY, message, next);
+    private static BackupCryptoException invalidKey(String message, String hint) {
+        return new BackupCryptoException(BackupCryptoException.Kind.INVALID_KEY, message, hint);
     }
 }

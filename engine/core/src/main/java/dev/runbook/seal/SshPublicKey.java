@@ -8,17 +8,17 @@ import java.util.regex.Pattern;
 import net.schmizz.sshj.common.Buffer;
 
 /**
- * A public SSH key.
+ * An SSH public key.
  *
- * @param type such as {@code ssh-ed25519}
- * @param encoded the whole key in Base64, as {@code .pub} files have it
+ * @param type the key type, such as {@code ssh-ed25519}
+ * @param encoded the complete key in Base64, as stored in {@code .pub} files
  */
 record SshPublicKey(String type, String encoded) {
     static final String TYPE = "(?:ssh|ecdsa|sk)-\\S+";
 
     private static final Pattern LINE = Pattern.compile("(" + TYPE + ")\\s+([A-Za-z0-9+/]+=*)(?:\\s.*)?");
 
-    /** Empty for a text that is no key, with or without a comment. */
+    /** Parses a public key line, which may end with a comment. Returns empty if the line is not a valid key. */
     static Optional<SshPublicKey> parse(String line) {
         var matcher = LINE.matcher(line.strip());
         try {
@@ -40,7 +40,7 @@ record SshPublicKey(String type, String encoded) {
         return Base64.getDecoder().decode(encoded);
     }
 
-    /** As {@code ssh-keygen -l} prints it. */
+    /** Returns the fingerprint in the format that {@code ssh-keygen -l} prints. */
     String fingerprint() {
         try {
             var hash = MessageDigest.getInstance("SHA-256").digest(blob());

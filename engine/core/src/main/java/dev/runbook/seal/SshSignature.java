@@ -19,11 +19,11 @@ import net.schmizz.sshj.signature.SignatureECDSA;
 import net.schmizz.sshj.signature.SignatureRSA;
 
 /**
- * A signature as {@code ssh-keygen -Y sign} writes it, see OpenSSH's PROTOCOL.sshsig.
+ * A signature in the format of {@code ssh-keygen -Y sign}, as specified in OpenSSH's PROTOCOL.sshsig.
  *
- * @param namespace the purpose, so that a signature for one cannot serve another
- * @param hash of the message: {@code sha512} or {@code sha256}
- * @param signature by {@code key}, in Base64
+ * @param namespace the purpose of the signature, which prevents its reuse for another purpose
+ * @param hash the algorithm that hashes the message, {@code sha512} or {@code sha256}
+ * @param signature the Base64-encoded signature bytes
  */
 record SshSignature(SshPublicKey key, String namespace, String hash, String signature) {
     static {
@@ -37,7 +37,7 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
     private static final int LINE_LENGTH = 70;
     private static final Map<String, String> HASHES = Map.of("sha512", "SHA-512", "sha256", "SHA-256");
 
-    /** For each type of key the preferred one first. */
+    /** The supported signature algorithms, with the preferred algorithm for each key type listed first. */
     private static final List<Factory.Named<Signature>> ALGORITHMS = List.of(
             new SignatureEdDSA.Factory(),
             new SignatureECDSA.Factory256(),
@@ -46,14 +46,14 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
             new SignatureRSA.FactoryRSASHA512(),
             new SignatureRSA.FactoryRSASHA256());
 
-    static SshSignature sign(byte[] message, String namespace, KeyPair pair) throws SealFailure {
+    static SshSignature sign(byte[] message, String namespace, KeyPair pair) throws BackupCryptoException {
         try {
             var key = SshPublicKey.of(
                     new Buffer.PlainBuffer().putPublicKey(pair.getPublic()).getCompactData());
-            var algorithm = algorithms(key.type()).findFirst().orElseThrow(() -> unsupported(key));
+            var algorithm = algorithmsFor(key.type()).findFirst().orElseThrow(() -> unsupportedKeyType(key));
             var signer = algorithm.create();
             signer.initSign(pair.getPrivate());
-            signer.update(signed(namespace, "sha512", message));
+            signer.update(buildSignedData(namespace, "sha512", message));
             var signature = new Buffer.PlainBuffer()
                     .putString(algorithm.getName())
                     .putString(signer.encode(signer.sign()))
@@ -65,7 +65,7 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
         }
     }
 
-    /** Empty for a text that is no signature. */
+    /** Parses an ASCII-armored signature. Returns empty if the text is not a well-formed signature. */
     static Optional<SshSignature> parse(String armored) {
         var text = armored.strip();
         if (text.length() < BEGIN.length() + END.length() || !text.startsWith(BEGIN) || !text.endsWith(END)) {
@@ -92,15 +92,15 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
         }
     }
 
-    /** Whether the key made it for this message. */
-    boolean isOf(byte[] message) throws SealFailure {
+    /** Returns whether this is a valid signature of the message by this signature's key. */
+    boolean isValidFor(byte[] message) throws BackupCryptoException {
         var raw = Base64.getDecoder().decode(signature);
         try {
             var name = new Buffer.PlainBuffer(raw).readString();
-            if (algorithms(key.type()).findAny().isEmpty()) {
-                throw unsupported(key);
+            if (algorithmsFor(key.type()).findAny().isEmpty()) {
+                throw unsupportedKeyType(key);
             }
-            var algorithm = algorithms(key.type())
+            var algorithm = algorithmsFor(key.type())
                     .filter(known -> known.getName().equals(name))
                     .findFirst();
             if (algorithm.isEmpty()) {
@@ -108,15 +108,15 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
             }
             var verifier = algorithm.get().create();
             verifier.initVerify(new Buffer.PlainBuffer(key.blob()).readPublicKey());
-            verifier.update(signed(namespace, hash, message));
+            verifier.update(buildSignedData(namespace, hash, message));
             return verifier.verify(raw);
         } catch (Buffer.BufferException | RuntimeException e) {
-            // sshj throws all kinds of things for damaged keys and signatures.
+            // sshj throws many different exceptions for corrupt keys and signatures.
             return false;
         }
     }
 
-    String armored() {
+    String toArmoredText() {
         var blob = new Buffer.PlainBuffer()
                 .putRawBytes(MAGIC)
                 .putUInt32(VERSION)
@@ -130,7 +130,7 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
         return BEGIN + "\n" + lines + "\n" + END + "\n";
     }
 
-    private static byte[] signed(String namespace, String hash, byte[] message) {
+    private static byte[] buildSignedData(String namespace, String hash, byte[] message) {
         try {
             return new Buffer.PlainBuffer()
                     .putRawBytes(MAGIC)
@@ -144,17 +144,20 @@ record SshSignature(SshPublicKey key, String namespace, String hash, String sign
         }
     }
 
-    /** RSA keys have two, and their own name stands for the one with SHA-1, which is refused. */
-    private static Stream<Factory.Named<Signature>> algorithms(String keyType) {
+    /**
+     * Returns the signature algorithms for a key type. RSA keys have two. The algorithm that shares the name of the RSA
+     * key type uses SHA-1 and is rejected.
+     */
+    private static Stream<Factory.Named<Signature>> algorithmsFor(String keyType) {
         return ALGORITHMS.stream()
                 .filter(known -> keyType.equals("ssh-rsa")
                         ? known.getName().startsWith("rsa-sha2-")
                         : known.getName().equals(keyType));
     }
 
-    private static SealFailure unsupported(SshPublicKey key) {
-        return new SealFailure(
-                SealFailure.Kind.UNSUPPORTED,
+    private static BackupCryptoException unsupportedKeyType(SshPublicKey key) {
+        return new BackupCryptoException(
+                BackupCryptoException.Kind.UNSUPPORTED,
                 "signatures by keys of type " + key.type() + " are neither made nor checked here",
                 "sign with a key that `ssh-keygen -t ed25519` makes");
     }

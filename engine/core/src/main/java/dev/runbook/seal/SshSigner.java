@@ -15,7 +15,7 @@ import net.schmizz.sshj.userauth.keyprovider.BaseFileKeyProvider;
 import net.schmizz.sshj.userauth.keyprovider.PKCS8KeyFile;
 import net.schmizz.sshj.userauth.password.PasswordUtils;
 
-/** Signs with a private SSH key, as {@code ssh-keygen -Y sign} does. */
+/** Signs messages with an SSH private key, like {@code ssh-keygen -Y sign}. */
 public final class SshSigner {
     static {
         SshjAlgorithms.useJdk();
@@ -27,13 +27,13 @@ public final class SshSigner {
         this.pair = pair;
     }
 
-    /** Reads an ed25519, ecdsa or rsa key from its file. */
-    public static SshSigner read(Path file, Optional<Secret> passphrase) throws SealFailure {
+    /** Reads an Ed25519, ECDSA or RSA private key from a file. */
+    public static SshSigner read(Path file, Optional<Secret> passphrase) throws BackupCryptoException {
         String text;
         try {
             text = Files.readString(file);
         } catch (IOException e) {
-            throw invalid(
+            throw invalidKey(
                     "the signing key " + file + " cannot be read ("
                             + e.getClass().getSimpleName() + ")",
                     "correct its path, or give this user the right to read it");
@@ -51,26 +51,28 @@ public final class SshSigner {
             }
             return new SshSigner(pair);
         } catch (IOException | RuntimeException e) {
-            // sshj throws all kinds of things here, with messages about padding and ASN.1.
+            // sshj throws many different exceptions here, with unhelpful messages about padding and ASN.1.
             if (!(e instanceof KeyDecryptionFailedException) && !text.contains("ENCRYPTED")) {
-                throw invalid(
+                throw invalidKey(
                         file + " is no private SSH key that can sign",
                         "name a file that `ssh-keygen -t ed25519` made, not its .pub and no key in hardware");
             }
             throw passphrase.isPresent()
-                    ? invalid("the passphrase is not that of the signing key " + file, "correct the passphrase")
-                    : invalid(
+                    ? invalidKey("the passphrase is not that of the signing key " + file, "correct the passphrase")
+                    : invalidKey(
                             "the signing key " + file + " has a passphrase, and none was given",
                             "sign with a key of its own that has none: `ssh-keygen -t ed25519 -N '' -f FILE`");
         }
     }
 
-    /** The signature as text, which belongs into a file {@code .sig} beside the message. */
-    public String sign(byte[] message, String namespace) throws SealFailure {
-        return SshSignature.sign(message, namespace, pair).armored();
+    /**
+     * Signs a message and returns the ASCII-armored signature, to be stored in a {@code .sig} file next to the message.
+     */
+    public String sign(byte[] message, String namespace) throws BackupCryptoException {
+        return SshSignature.sign(message, namespace, pair).toArmoredText();
     }
 
-    private static SealFailure invalid(String message, String next) {
-        return new SealFailure(SealFailure.Kind.INVALID_KEY, message, next);
+    private static BackupCryptoException invalidKey(String message, String hint) {
+        return new BackupCryptoException(BackupCryptoException.Kind.INVALID_KEY, message, hint);
     }
 }

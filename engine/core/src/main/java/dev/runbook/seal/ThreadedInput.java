@@ -4,29 +4,32 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** An input whose source is read ahead by a thread of its own, as between two programs in a pipe. Closing it closes the source. */
+/**
+ * An input stream that reads ahead from its source on a background thread, like a pipe between two processes. Closing
+ * the stream closes the source.
+ */
 final class ThreadedInput extends InputStream {
-    private final Buffers buffers = new Buffers();
+    private final BufferExchange buffers = new BufferExchange();
     private final InputStream source;
-    private final SideThread reader;
-    private ByteBuffer current = Buffers.END;
+    private final StreamWorker reader;
+    private ByteBuffer current = BufferExchange.END;
 
     ThreadedInput(String name, InputStream source) {
         this.source = source;
-        this.reader = SideThread.start(name, buffers, this::readAhead);
+        this.reader = StreamWorker.start(name, buffers, this::readAhead);
     }
 
     private void readAhead() throws IOException {
         boolean more = true;
         while (more) {
-            var buffer = buffers.empty();
+            var buffer = buffers.takeEmpty();
             while (more && buffer.hasRemaining()) {
                 int read = source.read(buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.remaining());
                 more = read >= 0;
                 buffer.position(buffer.position() + Math.max(read, 0));
             }
             if (buffer.position() > 0) {
-                buffers.pass(buffer);
+                buffers.submit(buffer);
             }
         }
     }
@@ -41,9 +44,9 @@ final class ThreadedInput extends InputStream {
     public int read(byte[] target, int offset, int count) throws IOException {
         if (count > 0 && !current.hasRemaining()) {
             buffers.release(current);
-            current = buffers.take();
+            current = buffers.takeFilled();
             if (!current.hasRemaining()) {
-                // Throws what ended it early; so does every later read.
+                // If the background thread failed, this rethrows its exception, as does every later read.
                 reader.join();
                 return -1;
             }

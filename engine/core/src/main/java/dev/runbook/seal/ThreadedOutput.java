@@ -5,22 +5,23 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * An output whose target is written by a thread of its own, as between two programs in a pipe. A failure of the target shows in a
- * later write, and at the latest when this is closed, which waits for all that was written and closes the target.
+ * An output stream that writes to its target on a background thread, like a pipe between two processes. A failure of
+ * the target is thrown by a later write or, at the latest, on close. Closing the stream waits for all pending writes
+ * and closes the target.
  */
 final class ThreadedOutput extends OutputStream {
-    private final Buffers buffers = new Buffers();
-    private final SideThread writer;
-    private ByteBuffer current = Buffers.END;
+    private final BufferExchange buffers = new BufferExchange();
+    private final StreamWorker writer;
+    private ByteBuffer current = BufferExchange.END;
     private boolean closed;
 
     ThreadedOutput(String name, OutputStream target) {
-        this.writer = SideThread.start(name, buffers, () -> writeTo(target));
+        this.writer = StreamWorker.start(name, buffers, () -> writeTo(target));
     }
 
     private void writeTo(OutputStream target) throws IOException {
         try (target) {
-            for (var next = buffers.take(); next.hasRemaining(); next = buffers.take()) {
+            for (var next = buffers.takeFilled(); next.hasRemaining(); next = buffers.takeFilled()) {
                 target.write(next.array(), next.arrayOffset(), next.limit());
                 buffers.release(next);
             }
@@ -36,7 +37,7 @@ final class ThreadedOutput extends OutputStream {
     public void write(byte[] bytes, int offset, int count) throws IOException {
         for (int taken = 0; taken < count; ) {
             if (!current.hasRemaining()) {
-                next();
+                switchToEmptyBuffer();
             }
             int part = Math.min(count - taken, current.remaining());
             current.put(bytes, offset + taken, part);
@@ -44,21 +45,21 @@ final class ThreadedOutput extends OutputStream {
         }
     }
 
-    private void next() throws IOException {
-        passOn();
-        current = buffers.empty();
+    private void switchToEmptyBuffer() throws IOException {
+        submitCurrentBuffer();
+        current = buffers.takeEmpty();
         if (!current.hasRemaining()) {
-            // Closing it must not throw the same failure again.
+            // Mark the stream as closed so that closing it does not throw the same failure again.
             closed = true;
             writer.join();
             throw new IOException("written after the end");
         }
     }
 
-    private void passOn() {
+    private void submitCurrentBuffer() {
         if (current.position() > 0) {
-            buffers.pass(current);
-            current = Buffers.END;
+            buffers.submit(current);
+            current = BufferExchange.END;
         }
     }
 
@@ -66,8 +67,8 @@ final class ThreadedOutput extends OutputStream {
     public void close() throws IOException {
         if (!closed) {
             closed = true;
-            passOn();
-            buffers.pass(Buffers.END);
+            submitCurrentBuffer();
+            buffers.submit(BufferExchange.END);
             writer.join();
         }
     }

@@ -1,7 +1,7 @@
 /**
- * Compression, encryption and signatures of backups, in formats that zstd, age and ssh-keygen read and write.
+ * Compresses, encrypts and signs backups in formats that are compatible with zstd, age and ssh-keygen.
  *
- * <p>Works on streams; knows no store and no node.
+ * <p>Operates on streams and must not depend on stores or nodes.
  */
 @NullMarked
 package dev.runbook.seal;

@@ -4,7 +4,7 @@ import dev.runbook.facts.ApiServerFacts;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
-import dev.runbook.facts.Silence;
+import dev.runbook.facts.UnreachableReason;
 import dev.runbook.model.NodeState;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.MembershipAction;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The etcd members and API servers that serve at one point of a plan. Instances are immutable. */
+/** Tracks which etcd members and API servers are serving requests at one point in a plan. Instances are immutable. */
 public final class Availability {
     private static final String ETCD_GROUP = "etcd";
     private static final String CONTROL_PLANE_GROUP = "kube_control_plane";
@@ -46,7 +46,7 @@ public final class Availability {
             states.put(new Instance(name, CriticalService.API_SERVER), ServiceState.of(apiServerStatus(host, facts)));
             host.member()
                     .filter(member -> listed.isEmpty()
-                            || member.entryIn(listed)
+                            || member.findEntryIn(listed)
                                     .filter(peer -> !peer.learner())
                                     .isPresent())
                     .ifPresent(_ -> votingHosts.add(name));
@@ -57,12 +57,12 @@ public final class Availability {
         return new Availability(facts, states, votingHosts, voters);
     }
 
-    /** Returns the member list, preferably from a member that knows a leader. Empty if no member responded. */
+    /** Returns the member list, preferably from a member that has a leader, or an empty list if no member responded. */
     private static List<LiveMember.Peer> memberList(ClusterFacts facts) {
-        return facts.answers()
-                .filter(answer -> answer.leaderId().isPresent())
+        return facts.memberStatuses()
+                .filter(response -> response.leaderId().isPresent())
                 .findFirst()
-                .or(() -> facts.answers().findFirst())
+                .or(() -> facts.memberStatuses().findFirst())
                 .map(LiveMember.Answers::members)
                 .orElse(List.of());
     }
@@ -73,37 +73,41 @@ public final class Availability {
         }
         var member = host.member().get();
         return switch (member.live()) {
-            case LiveMember.Answers answer -> answer.leaderId().isPresent() ? Status.SERVING : Status.FAILED;
+            case LiveMember.Answers response -> response.leaderId().isPresent() ? Status.SERVING : Status.FAILED;
             case LiveMember.Silent silent ->
-                host.runs(member) && silent.kind() != Silence.NOTHING_LISTENS ? Status.UNKNOWN : Status.FAILED;
+                host.isMemberRunning(member) && silent.kind() != UnreachableReason.NOTHING_LISTENS
+                        ? Status.UNKNOWN
+                        : Status.FAILED;
         };
     }
 
-    /** A running API server counts as serving unless the leases in etcd show other API servers and not this one. */
+    /**
+     * A running API server is considered healthy unless etcd holds leases for other API servers but not for this one.
+     */
     private static Status apiServerStatus(HostFacts host, ClusterFacts facts) {
         var service = CriticalService.API_SERVER;
         if (!service.isConfiguredOn(host)) {
             return Status.STOPPED;
         }
-        if (!service.unit(host).map(host::unitActive).orElse(host.runsContainer(service.component()))) {
+        if (!service.unit(host).map(host::isUnitActive).orElse(host.runsContainer(service.component()))) {
             return Status.FAILED;
         }
         var leases = leases(facts);
-        boolean areLeasesUsable = facts.hosts().values().stream().anyMatch(other -> holdsAny(other, leases));
-        return !areLeasesUsable || holdsAny(host, leases) ? Status.SERVING : Status.UNKNOWN;
+        boolean areLeasesUsable = facts.hosts().values().stream().anyMatch(other -> holdsAnyLease(other, leases));
+        return !areLeasesUsable || holdsAnyLease(host, leases) ? Status.SERVING : Status.UNKNOWN;
     }
 
     private static List<String> leases(ClusterFacts facts) {
-        return facts.answers()
-                .filter(answer -> answer.leaderId().isPresent())
-                .flatMap(answer -> answer.apiServers().stream())
+        return facts.memberStatuses()
+                .filter(response -> response.leaderId().isPresent())
+                .flatMap(response -> response.apiServers().stream())
                 .distinct()
                 .toList();
     }
 
-    private static boolean holdsAny(HostFacts host, List<String> leases) {
+    private static boolean holdsAnyLease(HostFacts host, List<String> leases) {
         return ApiServerFacts.of(host)
-                .filter(server -> leases.stream().anyMatch(server::isAt))
+                .filter(server -> leases.stream().anyMatch(server::hasAddress))
                 .isPresent();
     }
 
@@ -113,8 +117,8 @@ public final class Availability {
                 .toList();
     }
 
-    /** Returns the same availability with facts that include the hosts that earlier steps have set up. */
-    public Availability with(ClusterFacts predicted) {
+    /** Returns a copy that uses the given facts, which include the hosts that earlier steps have set up. */
+    public Availability withFacts(ClusterFacts predicted) {
         return new Availability(predicted, states, votingHosts, voters);
     }
 
@@ -127,8 +131,8 @@ public final class Availability {
         return Impact.of(service, facts.of(host), state(host, service), node, actions);
     }
 
-    /** Returns the availability after a host has performed the actions. */
-    public Availability after(String host, NodeState node, List<Action> actions) {
+    /** Returns the availability after a host has executed the actions. */
+    public Availability afterActions(String host, NodeState node, List<Action> actions) {
         var nextStates = new HashMap<>(states);
         for (var service : CriticalService.values()) {
             nextStates.put(
@@ -142,7 +146,7 @@ public final class Availability {
                 nextVoters++;
             } else if (action instanceof MembershipAction.RemoveMember removal && isVoter(removal.id())) {
                 nextVoters--;
-                hostOf(removal.id()).ifPresent(nextVotingHosts::remove);
+                findHostOfMember(removal.id()).ifPresent(nextVotingHosts::remove);
             }
         }
         return new Availability(facts, nextStates, nextVotingHosts, nextVoters);
@@ -152,10 +156,10 @@ public final class Availability {
         return memberList(facts).stream().anyMatch(peer -> peer.id().equals(memberId) && !peer.learner());
     }
 
-    private Optional<String> hostOf(String memberId) {
+    private Optional<String> findHostOfMember(String memberId) {
         return facts.hosts().values().stream()
                 .filter(host -> host.member()
-                        .flatMap(member -> member.entryIn(memberList(facts)))
+                        .flatMap(member -> member.findEntryIn(memberList(facts)))
                         .filter(peer -> peer.id().equals(memberId))
                         .isPresent())
                 .map(HostFacts::host)
@@ -166,7 +170,7 @@ public final class Availability {
         return states.getOrDefault(new Instance(host, service), ServiceState.of(Status.STOPPED));
     }
 
-    /** Returns the hosts of the run that have a voting member or an API server, in the order of the inventory. */
+    /** Returns the hosts in the run that have a voting member or an API server, in inventory order. */
     public List<String> hosts(CriticalService service) {
         return facts.hosts().values().stream()
                 .filter(host -> switch (service) {
@@ -187,8 +191,8 @@ public final class Availability {
         };
     }
 
-    /** Returns the number of instances that must serve: the quorum of etcd, or one API server. */
-    public int required(CriticalService service) {
+    /** Returns the minimum number of healthy instances: a quorum for etcd, or one API server. */
+    public int requiredInstances(CriticalService service) {
         return switch (service) {
             case ETCD -> voters / 2 + 1;
             case API_SERVER -> 1;
@@ -197,20 +201,20 @@ public final class Availability {
 
     /** Returns whether a healthy cluster of this size stays available while one instance restarts. */
     public boolean isRedundant(CriticalService service) {
-        return size(service) > required(service);
+        return size(service) > requiredInstances(service);
     }
 
-    /** Returns the number of instances that are known to serve, without those on the given hosts. */
-    public int servingWithout(CriticalService service, Set<String> excluded) {
+    /** Returns the number of instances that are known to be healthy, excluding those on the given hosts. */
+    public int countServingExcept(CriticalService service, Set<String> excluded) {
         return count(service, host -> !excluded.contains(host) && isServing(host, service))
-                + (service == CriticalService.API_SERVER ? apiServersOutsideRun() : 0);
+                + (service == CriticalService.API_SERVER ? countApiServersOutsideRun() : 0);
     }
 
     /** Returns whether the service may be available to clients. A missing response is not evidence of an outage. */
     public boolean mayBeAvailable(CriticalService service) {
         int inRun = count(service, host -> state(host, service).mayServe());
         return switch (service) {
-            case ETCD -> inRun + membersOutsideRun() >= required(service);
+            case ETCD -> inRun + countMembersOutsideRun() >= requiredInstances(service);
             case API_SERVER -> inRun > 0 && (voters == 0 || mayBeAvailable(CriticalService.ETCD));
         };
     }
@@ -220,7 +224,7 @@ public final class Availability {
         var service = CriticalService.API_SERVER;
         return count(service, host -> state(host, service).status() == Status.STOPPED) > 0
                 && count(service, host -> state(host, service).mayServe()) == 0
-                && apiServersOutsideRun() == 0;
+                && countApiServersOutsideRun() == 0;
     }
 
     /** Returns whether the host's API server uses only the etcd member on the same host, as with kubeadm. */
@@ -244,15 +248,15 @@ public final class Availability {
     }
 
     /** Returns the number of voting members about which the run has no facts and that are not declared unreachable. */
-    public int membersOutsideRun() {
+    public int countMembersOutsideRun() {
         return Math.max(
                 0, voters - votingHosts.size() - facts.unreachableIn(ETCD_GROUP).size());
     }
 
     /** Counts the API servers on inventory hosts outside the run that hold a lease in etcd. */
-    private int apiServersOutsideRun() {
+    private int countApiServersOutsideRun() {
         long foreignLeases = leases(facts).stream()
-                .filter(lease -> facts.hosts().values().stream().noneMatch(host -> holdsAny(host, List.of(lease))))
+                .filter(lease -> facts.hosts().values().stream().noneMatch(host -> holdsAnyLease(host, List.of(lease))))
                 .count();
         long candidates = hostsWithoutFacts(facts, CONTROL_PLANE_GROUP).stream()
                 .filter(host -> !facts.unreachable().contains(host))

@@ -5,7 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Meaning of a parameter, or of a record that other programs read: one sentence with units and range, for references and schemas. */
+/**
+ * Documents a parameter or a record that other tools read. The value is one sentence, including units and range, and
+ * appears in the reference documentation and the schemas.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Doc {

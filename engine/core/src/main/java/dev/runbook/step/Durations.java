@@ -5,32 +5,35 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Durations with units: {@code 90s}, {@code 10m}, {@code 1h30m}, {@code 500ms}. */
+/** Parses and formats durations with units, such as {@code 90s}, {@code 10m}, {@code 1h30m} and {@code 500ms}. */
 public final class Durations {
     private static final Pattern FORMAT =
             Pattern.compile("(?:(\\d{1,6})d)?(?:(\\d{1,6})h)?(?:(\\d{1,6})m(?!s))?(?:(\\d{1,9})s)?(?:(\\d{1,9})ms)?");
 
     private Durations() {}
 
-    /** The format that {@link #parse} reads, as a regular expression over the whole text, portable to other tools. */
+    /**
+     * Returns an anchored regular expression for the format that {@link #parse} accepts. The expression is portable to
+     * other tools.
+     */
     public static String regex() {
         return "^(?=.)" + FORMAT.pattern() + "$";
     }
 
-    /** Empty when the text is no duration; a number needs its unit. */
+    /** Parses a duration. Returns empty if the text is not a valid duration, for example a number without a unit. */
     public static Optional<Duration> parse(String text) {
         var matcher = FORMAT.matcher(text);
         if (text.isEmpty() || !matcher.matches()) {
             return Optional.empty();
         }
-        return Optional.of(Duration.ofDays(part(matcher.group(1)))
-                .plusHours(part(matcher.group(2)))
-                .plusMinutes(part(matcher.group(3)))
-                .plusSeconds(part(matcher.group(4)))
-                .plusMillis(part(matcher.group(5))));
+        return Optional.of(Duration.ofDays(parseOrZero(matcher.group(1)))
+                .plusHours(parseOrZero(matcher.group(2)))
+                .plusMinutes(parseOrZero(matcher.group(3)))
+                .plusSeconds(parseOrZero(matcher.group(4)))
+                .plusMillis(parseOrZero(matcher.group(5))));
     }
 
-    /** The shortest form that {@link #parse} reads back, to the millisecond. */
+    /** Formats a duration with millisecond precision, in the shortest form that {@link #parse} accepts. */
     public static String format(Duration duration) {
         var text = new StringBuilder();
         append(text, duration.toHours(), "h");
@@ -46,7 +49,7 @@ public final class Durations {
         }
     }
 
-    private static long part(@Nullable String digits) {
+    private static long parseOrZero(@Nullable String digits) {
         return digits == null ? 0 : Long.parseLong(digits);
     }
 }

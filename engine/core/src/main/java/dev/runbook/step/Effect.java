@@ -1,48 +1,51 @@
 package dev.runbook.step;
 
 /**
- * A state of hosts that the order of a runbook's steps depends on. Step types declare in their {@link Effects} which effects
- * they need, set and clear; the rules on a runbook know nothing else of them.
+ * A host state that determines which step orders are valid. Step types declare in their {@link Effects} which effects
+ * they require, set and clear. The lint rules rely only on these declarations.
  */
 public enum Effect {
-    /** The host is checked before any change. */
-    CHECKED(Whose.MEMBERS),
-    /** A snapshot of the cluster's present data is kept. */
-    SNAPSHOT_KEPT(Whose.CLUSTER),
-    /** New data is prepared beside the old. */
-    NEW_DATA(Whose.MEMBERS),
-    /** The API server is stopped, and held stopped. */
-    API_STOPPED(Whose.API_SERVERS),
-    /** The member is stopped, and held stopped. */
-    MEMBER_STOPPED(Whose.MEMBERS),
-    /** The member starts on the new data next. */
-    SWITCHED(Whose.MEMBERS),
-    /** The running member is verified to be the predicted one. */
-    VERIFIED(Whose.MEMBERS),
-    /** The operator has been warned of the alarms that are raised before the run, so they do not fail a verification. */
-    ALARMS_ACCEPTED(Whose.CLUSTER),
-    /** The cluster is verified to have no alarm and to accept a write. */
-    WRITES_VERIFIED(Whose.CLUSTER),
-    /** From here on the run cannot roll back. */
-    COMMITTED(Whose.CLUSTER);
+    /** The host has been checked before any change. */
+    CHECKED(HostScope.MEMBERS),
+    /** A snapshot of the cluster's current data has been retained. */
+    SNAPSHOT_KEPT(HostScope.CLUSTER),
+    /** The new data has been prepared next to the old data. */
+    NEW_DATA(HostScope.MEMBERS),
+    /** The API server is stopped and prevented from restarting. */
+    API_STOPPED(HostScope.API_SERVERS),
+    /** The etcd member is stopped and prevented from restarting. */
+    MEMBER_STOPPED(HostScope.MEMBERS),
+    /** The member will use the new data when it next starts. */
+    SWITCHED(HostScope.MEMBERS),
+    /** The running member has been verified against the prediction. */
+    VERIFIED(HostScope.MEMBERS),
+    /**
+     * The operator has been warned about alarms that were active before the run, so these alarms do not fail
+     * verification.
+     */
+    ALARMS_ACCEPTED(HostScope.CLUSTER),
+    /** The cluster has been verified to have no alarms and to accept writes. */
+    WRITES_VERIFIED(HostScope.CLUSTER),
+    /** The run has been committed and can no longer be rolled back. */
+    COMMITTED(HostScope.CLUSTER);
 
-    /** The hosts that an effect concerns. */
-    public enum Whose {
-        /** Every host of the inventory's group {@code etcd}. */
+    /** The hosts that an effect applies to. */
+    public enum HostScope {
+        /** Every host in the inventory group {@code etcd}. */
         MEMBERS,
-        /** Every host of the inventory's group {@code kube_control_plane}. */
+        /** Every host in the inventory group {@code kube_control_plane}. */
         API_SERVERS,
-        /** The cluster as a whole: one step on one host is enough. */
+        /** The cluster as a whole, so one step on one host is sufficient. */
         CLUSTER
     }
 
-    private final Whose whose;
+    private final HostScope scope;
 
-    Effect(Whose whose) {
-        this.whose = whose;
+    Effect(HostScope scope) {
+        this.scope = scope;
     }
 
-    public Whose whose() {
-        return whose;
+    public HostScope scope() {
+        return scope;
     }
 }

@@ -9,69 +9,73 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The effects that a step needs, sets and clears: all that the rules on a runbook's order know of it.
+ * The effects that a step requires, sets and clears. The lint rules on step order rely only on this declaration.
  *
- * @param needs effects that must be set, or not set, on every host that they concern
- * @param sets effects that the step sets on its hosts
- * @param clears effects that the step clears on its hosts
- * @param claims data folders, cluster tokens and owners that its parameters name
+ * @param needs the effects that must be set, or unset, on every host that they apply to
+ * @param sets the effects that the step sets on its hosts
+ * @param clears the effects that the step clears on its hosts
+ * @param claims the data directories, cluster tokens and file owners that the step's parameters specify
  */
-public record Effects(Nature nature, List<Need> needs, Set<Effect> sets, Set<Effect> clears, List<Claim> claims) {
-    /** Whether a step changes hosts, and whether it can fail or be undone. */
+public record Effects(
+        Nature nature, List<Precondition> needs, Set<Effect> sets, Set<Effect> clears, List<Claim> claims) {
+    /** Classifies a step by whether it changes hosts, can fail, and can be undone. */
     public enum Nature {
-        /** It reads only, and no later step relies on the result. */
+        /** The step only reads, and no later step depends on the result. */
         OBSERVES,
-        /** It changes no host, and fails when a check fails. */
+        /** The step changes no host, but fails if a check fails. */
         CHECKS,
-        /** It changes hosts, and can be undone. */
+        /** The step changes hosts and can be undone. */
         CHANGES,
-        /** It changes hosts, and cannot be undone. */
+        /** The step changes hosts and cannot be undone. */
         IRREVERSIBLE
     }
 
     /**
-     * An effect that must be set, or not set, before the step begins on any host.
+     * An effect that must be set, or unset, before the step starts on any host.
      *
-     * @param holds false when the effect must not be set on any host
-     * @param here on the step's own hosts only, not on all that the effect concerns
-     * @param once only when this effect is set on any host
+     * @param holds false if the effect must not be set on any host
+     * @param onOwnHosts whether the requirement covers only the step's own hosts instead of all hosts that the effect
+     *     applies to
+     * @param onlyAfter if present, the requirement applies only when this other effect is set on some host
      */
-    public record Need(Effect effect, boolean holds, boolean here, Optional<Effect> once) {
-        public static Need of(Effect effect) {
-            return new Need(effect, true, false, Optional.empty());
+    public record Precondition(Effect effect, boolean holds, boolean onOwnHosts, Optional<Effect> onlyAfter) {
+        public static Precondition of(Effect effect) {
+            return new Precondition(effect, true, false, Optional.empty());
         }
 
-        public static Need not(Effect effect) {
-            return new Need(effect, false, false, Optional.empty());
+        public static Precondition not(Effect effect) {
+            return new Precondition(effect, false, false, Optional.empty());
         }
 
-        /** Needs the effect on the step's own hosts only. */
-        public static Need here(Effect effect) {
-            return new Need(effect, true, true, Optional.empty());
+        /** Requires the effect only on the step's own hosts. */
+        public static Precondition onOwnHosts(Effect effect) {
+            return new Precondition(effect, true, true, Optional.empty());
         }
 
-        /** Needs {@code effect} if {@code once} is set on any host by then. */
-        public static Need once(Effect once, Effect effect) {
-            return new Need(effect, true, false, Optional.of(once));
+        /** Requires the second effect only if the first effect is already set on some host. */
+        public static Precondition onlyAfter(Effect onlyAfter, Effect effect) {
+            return new Precondition(effect, true, false, Optional.of(onlyAfter));
         }
     }
 
-    /** A value in a step's parameters that may be wrong in any order of steps. */
+    /** A value in a step's parameters that the lint rules check regardless of step order. */
     public sealed interface Claim {
-        /** Path to the field that a message points at: names from the step's own down, an index for an item of a list. */
+        /**
+         * Returns the path of the field that a lint message points to, as keys and list indexes starting from the step.
+         */
         List<String> field();
 
         /**
-         * A folder that the step fills with a member's data, or points a member at.
+         * A directory that the step fills with a member's data or configures a member to use.
          *
-         * @param made whether the step itself fills it
+         * @param created whether the step itself fills the directory
          */
-        record DataFolder(List<String> field, String path, boolean made) implements Claim {}
+        record DataDirectoryClaim(List<String> field, String path, boolean created) implements Claim {}
 
         /**
          * The token of a new cluster.
          *
-         * @param fresh whether each run has a token of its own
+         * @param fresh whether every run uses a unique token
          */
         record Token(List<String> field, boolean fresh) implements Claim {}
 
@@ -93,29 +97,29 @@ public record Effects(Nature nature, List<Need> needs, Set<Effect> sets, Set<Eff
         return new Effects(nature, List.of(), Set.of(), Set.of(), List.of());
     }
 
-    public Effects needing(Need... more) {
-        return new Effects(nature, joined(needs, List.of(more)), sets, clears, claims);
+    public Effects withPreconditions(Precondition... additional) {
+        return new Effects(nature, union(needs, List.of(additional)), sets, clears, claims);
     }
 
-    public Effects setting(Effect... more) {
-        return new Effects(nature, needs, Set.copyOf(joined(sets, List.of(more))), clears, claims);
+    public Effects withSetEffects(Effect... additional) {
+        return new Effects(nature, needs, Set.copyOf(union(sets, List.of(additional))), clears, claims);
     }
 
-    public Effects clearing(Effect... more) {
-        return new Effects(nature, needs, sets, Set.copyOf(joined(clears, List.of(more))), claims);
+    public Effects withClearedEffects(Effect... additional) {
+        return new Effects(nature, needs, sets, Set.copyOf(union(clears, List.of(additional))), claims);
     }
 
-    public Effects claiming(Collection<? extends Claim> more) {
-        return new Effects(nature, needs, sets, clears, joined(claims, more));
+    public Effects withClaims(Collection<? extends Claim> additional) {
+        return new Effects(nature, needs, sets, clears, union(claims, additional));
     }
 
-    /** Every effect that the step sets or clears. */
-    public Set<Effect> touched() {
-        return Set.copyOf(joined(sets, clears));
+    /** Returns all effects that the step sets or clears. */
+    public Set<Effect> changedEffects() {
+        return Set.copyOf(union(sets, clears));
     }
 
-    private static <T> List<T> joined(Collection<? extends T> some, Collection<? extends T> more) {
+    private static <T> List<T> union(Collection<? extends T> existing, Collection<? extends T> additional) {
         return new ArrayList<>(new LinkedHashSet<T>(
-                Stream.<T>concat(some.stream(), more.stream()).toList()));
+                Stream.<T>concat(existing.stream(), additional.stream()).toList()));
     }
 }

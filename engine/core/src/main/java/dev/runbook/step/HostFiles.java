@@ -4,12 +4,15 @@ import dev.runbook.model.ArchivedPath;
 import java.util.List;
 import java.util.Map;
 
-/** What a plan knows about the archive of a host: names, attributes and manifests, but never the content of keys. */
+/**
+ * The contents of a host's file archive as seen by a plan: names, attributes and manifests, but never the contents of
+ * private keys.
+ */
 public sealed interface HostFiles {
     /**
-     * The archive is complete, and no path or link leads out of it.
+     * A complete archive in which no path or link points outside the archive.
      *
-     * @param manifests text of the files in manifest directories, by path
+     * @param manifests the contents of the files in manifest directories, by path
      */
     record Good(List<ArchivedPath> paths, Map<String, String> manifests) implements HostFiles {
         public Good {
@@ -19,9 +22,9 @@ public sealed interface HostFiles {
     }
 
     /**
-     * It cannot be used.
+     * An archive that cannot be used.
      *
-     * @param why one clause, without the archive's name
+     * @param reason the reason, as one clause that does not name the archive
      */
-    record Bad(String why) implements HostFiles {}
+    record Bad(String reason) implements HostFiles {}
 }

@@ -26,28 +26,28 @@ import java.util.List;
  * The effect of a host's actions on one {@link CriticalService}. It is derived from the actions alone, so it is known
  * for every step type.
  *
- * @param interrupts whether the actions stop or restart the service while it may be serving
- * @param leavesRestartToKubelet whether the kubelet restarts the service at a time of its own, so that a health check
- *     could still reach the old container
+ * @param interrupts whether the actions stop or restart the service while it may be serving requests
+ * @param leavesRestartToKubelet whether the kubelet restarts the service at an unpredictable time, so that a health
+ *     check could still reach the old container
  * @param awaitsHealth whether a health check follows the last interruption
  * @param after the state of the service after the last action
  */
 public record Impact(boolean interrupts, boolean leavesRestartToKubelet, boolean awaitsHealth, ServiceState after) {
     private static final String KUBELET = "kubelet.service";
 
-    /** Returns whether the service is interrupted and runs again after the last action. */
+    /** Returns whether the service is interrupted and is running again after the last action. */
     public boolean restarts() {
         return interrupts && after.mayServe();
     }
 
     static Impact of(
             CriticalService service, HostFacts host, ServiceState before, NodeState node, List<Action> actions) {
-        var trace = new Trace(service, host, before);
+        var trace = new ServiceSimulation(service, host, before);
         if (service.isConfiguredOn(host)) {
             var state = node;
             for (var action : actions) {
-                if (action.direction().forward()) {
-                    var next = action.after(state);
+                if (action.direction().includesForward()) {
+                    var next = action.predictState(state);
                     trace.apply(action, state, next);
                     state = next;
                 }
@@ -60,8 +60,10 @@ public record Impact(boolean interrupts, boolean leavesRestartToKubelet, boolean
                 new ServiceState(trace.status, trace.hasPendingEdit));
     }
 
-    /** Follows the service through the actions, as systemd, the kubelet and the container runtime would. */
-    private static final class Trace {
+    /**
+     * Simulates how systemd, the kubelet and the container runtime change the state of the service with each action.
+     */
+    private static final class ServiceSimulation {
         private final CriticalService service;
         private final HostFacts host;
         private Status status;
@@ -70,10 +72,13 @@ public record Impact(boolean interrupts, boolean leavesRestartToKubelet, boolean
         private boolean leavesRestartToKubelet;
         private boolean awaitsHealth;
 
-        /** A program is opaque. A step declares that its program restarts the service by checking that it can stop. */
+        /**
+         * The effect of an arbitrary command is unknown. A step declares that its command restarts the service by first
+         * probing whether the service can be stopped.
+         */
         private boolean isRestartDeclared;
 
-        Trace(CriticalService service, HostFacts host, ServiceState before) {
+        ServiceSimulation(CriticalService service, HostFacts host, ServiceState before) {
             this.service = service;
             this.host = host;
             this.status = before.status();
@@ -134,22 +139,23 @@ public record Impact(boolean interrupts, boolean leavesRestartToKubelet, boolean
                             || (probe instanceof Probe.MemberIs check
                                     && host.member()
                                             .filter(own -> check.access().equals(own.access())
-                                                    || check.access().equals(own.fromOthers()))
+                                                    || check.access().equals(own.remoteAccess()))
                                             .isPresent());
                 case API_SERVER ->
                     (probe instanceof Probe.HttpsOk request && request.path().equals("/readyz"))
-                            // The address of an API server inside K3s or a similar distribution is not known.
+                            // The address of an API server embedded in K3s or a similar distribution is unknown.
                             || (probe instanceof Probe.UnitActive(var unit)
                                     && isOwnUnit(unit)
                                     && !unit.equals(service.component() + ".service"));
             };
         }
 
-        /** Applies what the kubelet does after an action: it makes the container match the manifest. */
+        /** Simulates how the kubelet reconciles the container with its manifest after an action. */
         private void syncPod(String manifest, Action action, NodeState before, NodeState after) {
-            hasPendingEdit |= mayServe() && changes(manifest, action, before, after);
-            boolean isPresent = after.present(manifest);
-            // A kubelet that is not the usual unit cannot be seen or stopped, so it is assumed to run.
+            hasPendingEdit |= mayServe() && changesManifest(manifest, action, before, after);
+            boolean isPresent = after.exists(manifest);
+            // A kubelet that does not run as the standard systemd unit cannot be observed or stopped, so assume that it
+            // is running.
             boolean kubeletRuns = after.units().getOrDefault(KUBELET, true);
             if (!isPresent) {
                 stopIf(kubeletRuns || !mayServe());
@@ -164,20 +170,20 @@ public record Impact(boolean interrupts, boolean leavesRestartToKubelet, boolean
             }
         }
 
-        private boolean changes(String manifest, Action action, NodeState before, NodeState after) {
-            var target = host.place(manifest);
-            return !before.at(manifest).equals(after.at(manifest))
+        private boolean changesManifest(String manifest, Action action, NodeState before, NodeState after) {
+            var target = host.resolvePath(manifest);
+            return !before.stateOf(manifest).equals(after.stateOf(manifest))
                     || (action instanceof FileAction file
                             && ChangedPaths.of(file).stream()
                                     .map(this::resolve)
                                     .anyMatch(path -> path.equals(manifest) || path.equals(target)));
         }
 
-        /** Normalizes a path, and follows a symbolic link in its directory if the facts have one. */
+        /** Normalizes a path and resolves a symbolic link in its parent directory, if the facts record one. */
         private String resolve(String path) {
             var normal = Path.of(path).normalize();
             var directory = normal.getParent();
-            return directory == null ? path : host.place(directory.toString()) + "/" + normal.getFileName();
+            return directory == null ? path : host.resolvePath(directory.toString()) + "/" + normal.getFileName();
         }
 
         private boolean isRuntimeStopped(NodeState state) {

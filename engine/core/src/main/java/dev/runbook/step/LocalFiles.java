@@ -4,28 +4,31 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Files on this machine that a step sends, or would write; the same path gives the same answer within one plan. */
+/**
+ * Provides access to the files on the controller that a step sends or would write. Within one plan, the same path
+ * always gives the same result.
+ */
 @FunctionalInterface
 public interface LocalFiles {
-    /** Empty when there is no such file, or it cannot be read. */
+    /** Returns the size and hash of a file, or empty if the file does not exist or cannot be read. */
     Optional<LocalFile> read(Path path);
 
-    /** Whether anything has this path, readable or not. */
+    /** Returns whether anything exists at the path, even if it is unreadable. */
     default boolean exists(Path path) {
         return read(path).isPresent();
     }
 
-    /** Bytes that a new file of this path may have. */
-    default long freeAt(Path path) {
+    /** Returns the free space, in bytes, that is available for a new file at the path. */
+    default long freeBytesAt(Path path) {
         return Long.MAX_VALUE;
     }
 
     /**
-     * A file of a host in the backup that a snapshot is of; empty where there is none.
+     * Reads one of a host's files from the backup that the snapshot belongs to. Returns empty if there is no such file.
      *
-     * @throws IOException when the files of the backup cannot be fetched
+     * @throws IOException if the backup's files cannot be fetched
      */
-    default Optional<String> inBackup(Path snapshot, String host, String path) throws IOException {
+    default Optional<String> readFromBackup(Path snapshot, String host, String path) throws IOException {
         return Optional.empty();
     }
 
@@ -34,20 +37,20 @@ public interface LocalFiles {
      *
      * @param local the snapshot of a backup in a store, or the archive of one host on the controller
      */
-    default SignatureStatus signatureOf(Path local) {
+    default SignatureStatus checkSignature(Path local) {
         return new SignatureStatus.NotChecked();
     }
 
-    /** Paths in a tar archive of a host's files. */
-    default HostFiles hostFiles(Path archive) {
+    /** Lists the contents of a tar archive of a host's files. */
+    default HostFiles readHostArchive(Path archive) {
         return new HostFiles.Bad("archives are not read here");
     }
 
     /**
-     * Size and hash of a file.
+     * The size and hash of a file.
      *
-     * @param size in bytes
-     * @param sha256 in hex
+     * @param size the size in bytes
+     * @param sha256 the SHA-256 hash in hexadecimal
      */
     record LocalFile(long size, String sha256) {}
 }

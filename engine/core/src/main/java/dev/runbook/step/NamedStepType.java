@@ -1,9 +1,9 @@
 package dev.runbook.step;
 
 /**
- * Base of step types, which takes their name, parameters and summary in its constructor.
+ * A base class for step types that receives the name, parameter class and summary in its constructor.
  *
- * @param <P> as in {@link StepType}
+ * @param <P> the parameter record, as described in {@link StepType}
  */
 public abstract class NamedStepType<P extends Record> implements StepType<P> {
     private final String name;

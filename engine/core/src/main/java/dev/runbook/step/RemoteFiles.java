@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Files of other places, such as backups in a store, that a runbook may name where it takes a path. */
+/** Provides access to remote files, such as backups in a store, which a runbook may use wherever it accepts a path. */
 public interface RemoteFiles {
-    /** For an invocation that reads no file: every URL stands for a path that is never read. */
-    RemoteFiles UNREAD = new RemoteFiles() {
+    /**
+     * An implementation for commands that read no files. It maps every URL to a placeholder path that is never read.
+     */
+    RemoteFiles NO_FETCH = new RemoteFiles() {
         @Override
-        public Optional<Path> localOf(String text) {
+        public Optional<Path> localPathOf(String text) {
             return text.contains("://") ? Optional.of(Path.of("/", text)) : Optional.empty();
         }
 
@@ -23,34 +25,46 @@ public interface RemoteFiles {
         }
     };
 
-    /** Where the file lies on this machine once it is fetched; empty for what names no remote file. Fetches nothing. */
-    Optional<Path> localOf(String text);
+    /**
+     * Returns the path that a remote file will have on the controller, without fetching the file. Returns empty if the
+     * text does not refer to a remote file.
+     */
+    Optional<Path> localPathOf(String text);
 
-    /** The file without its compression, which may be a copy, once it is fetched. */
-    default Path plain(Path local) {
+    /** Returns the path of the uncompressed content of a fetched file, which may be a separate copy. */
+    default Path uncompressedPath(Path local) {
         return local;
     }
 
-    /** Where a fetched file came from, if hosts can fetch the same bytes there. */
-    default Optional<StoredFile> storedAt(Path local) {
+    /** Returns the origin of a fetched file, provided that hosts can download the same bytes from there. */
+    default Optional<StoredFile> findStoredFile(Path local) {
         return Optional.empty();
     }
 
-    /** Whether databases come to this machine. If not, a backup stays in its store, and a safety snapshot on its host. */
-    default boolean downloads() {
+    /**
+     * Returns whether databases are downloaded to the controller. If not, backups stay in their store and safety
+     * snapshots stay on their host.
+     */
+    default boolean downloadsDatabases() {
         return true;
     }
 
-    /** What its manifest says of a snapshot that stays in its store, once that is fetched. */
-    default Optional<SnapshotFacts> described(Path local) {
+    /** Returns the facts in the fetched manifest of a snapshot that stays in its store. */
+    default Optional<SnapshotFacts> factsFromManifest(Path local) {
         return Optional.empty();
     }
 
-    /** Fetches the file of such a path, once; what is wrong, if anything. Any other path needs nothing. */
+    /**
+     * Fetches the remote file for a local path, at most once, and returns the problem if that fails. Does nothing for
+     * paths of local files.
+     */
     Optional<Problem> fetch(Path local);
 
-    /** The tar archives of the hosts in the backup that a fetched snapshot is of, by host; none for any other file. */
-    default SortedMap<String, byte[]> archivesBeside(Path local) throws IOException {
+    /**
+     * Returns the tar archives of host files, by host, from the backup that a fetched snapshot belongs to. Returns an
+     * empty map for any other file.
+     */
+    default SortedMap<String, byte[]> readHostArchives(Path local) throws IOException {
         return new TreeMap<>();
     }
 
@@ -59,12 +73,15 @@ public interface RemoteFiles {
      *
      * @param local the snapshot of a backup in a store, or the archive of one host on the controller
      */
-    default SignatureStatus signatureOf(Path local) {
+    default SignatureStatus checkSignature(Path local) {
         return new SignatureStatus.NotChecked();
     }
 
-    /** Writes a file of another place beside the fetched ones: as private as they are, and removed with them. */
-    default Path writePrivately(String name, byte[] content) throws IOException {
+    /**
+     * Stores content from a remote source next to the fetched files. The new file has the same restrictive permissions
+     * and is deleted with them.
+     */
+    default Path writePrivateFile(String name, byte[] content) throws IOException {
         throw new IOException("this command fetches no files; try `runbook plan`");
     }
 }

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The certificates that a step wants renewed.
+ * A step's request to renew certificates.
  *
- * @param life validity period of a renewed certificate
- * @param within certificates that expire within this period are due
+ * @param validity the validity period of a renewed certificate
+ * @param renewalWindow certificates that expire within this period are due for renewal
  * @param keys CA keys on the controller, in addition to those on the hosts
  * @param sans DNS names and IP addresses to add to the API servers' certificates
  */
-public record Renewal(Duration life, Duration within, List<Path> keys, List<String> sans) {
+public record Renewal(Duration validity, Duration renewalWindow, List<Path> keys, List<String> sans) {
     private static final String LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern DNS_NAME = Pattern.compile("(?![0-9.]+$)(\\*\\.)?" + LABEL + "(\\." + LABEL + ")*");
 
@@ -26,9 +26,13 @@ public record Renewal(Duration life, Duration within, List<Path> keys, List<Stri
         sans = sans.stream().distinct().toList();
     }
 
-    /** Throws an IllegalArgumentException unless the text is an IP address or a DNS name in lower case. */
+    /**
+     * Validates a subject alternative name.
+     *
+     * @throws IllegalArgumentException if the text is neither an IP address nor a lowercase DNS name
+     */
     public static void requireValidSan(String san) {
-        if (ipAddress(san).isEmpty()
+        if (parseIpAddress(san).isEmpty()
                 && (san.length() > 253 || !DNS_NAME.matcher(san).matches())) {
             throw new IllegalArgumentException("sans: \"" + san
                     + "\" is neither an IP address nor a DNS name in lower case, such as api.example.com");
@@ -36,7 +40,7 @@ public record Renewal(Duration life, Duration within, List<Path> keys, List<Stri
     }
 
     /** Parses an IPv4 address in dotted-quad form or an IPv6 address. Never queries DNS. */
-    public static Optional<InetAddress> ipAddress(String text) {
+    public static Optional<InetAddress> parseIpAddress(String text) {
         if (!text.matches("((0|[1-9]\\d*)\\.){3}(0|[1-9]\\d*)|[0-9a-fA-F.]*:[0-9a-fA-F:.]+")) {
             return Optional.empty();
         }
@@ -53,21 +57,21 @@ public record Renewal(Duration life, Duration within, List<Path> keys, List<Stri
     }
 
     public boolean expiresSoon(CertificateFile certificate, Instant now) {
-        // A kubelet rotates these certificates itself, as long as it has a valid one.
+        // A kubelet rotates these certificates itself as long as its current certificate is valid.
         boolean rotated = certificate.path().matches(".*/kubelet-(client|server)-[0-9-]+\\.pem");
-        return !certificate.authority() && certificate.notAfter().isBefore(rotated ? now : now.plus(within));
+        return !certificate.authority() && certificate.notAfter().isBefore(rotated ? now : now.plus(renewalWindow));
     }
 
-    /** Returns the SANs that a certificate should get and does not have yet. */
+    /** Returns the requested SANs that a certificate does not have yet. */
     public List<String> missingSans(CertificateFile certificate) {
         if (!certificate.isApiServerCertificate()) {
             return List.of();
         }
-        var present = certificate.names().stream().map(Renewal::canonical).toList();
-        return sans.stream().filter(san -> !present.contains(canonical(san))).toList();
+        var present = certificate.names().stream().map(Renewal::canonicalize).toList();
+        return sans.stream().filter(san -> !present.contains(canonicalize(san))).toList();
     }
 
-    private static String canonical(String name) {
-        return ipAddress(name).map(InetAddress::getHostAddress).orElse(name);
+    private static String canonicalize(String name) {
+        return parseIpAddress(name).map(InetAddress::getHostAddress).orElse(name);
     }
 }

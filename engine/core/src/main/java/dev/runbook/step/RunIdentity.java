@@ -4,19 +4,23 @@ import java.nio.file.Path;
 import java.time.Instant;
 
 /**
- * Identity of a run, created once, when the run is planned.
+ * The identity of a run, which is created once when the run is planned.
  *
- * @param id letters, digits and dashes; begins with the date, so that folders sort
- * @param token fresh cluster token: a member of an older restore can never join
- * @param artifacts folder on this machine for the run's retained artifacts
+ * @param id the run ID, consisting of letters, digits and dashes. It starts with the date so that directories sort
+ *     chronologically.
+ * @param token a unique cluster token, which prevents members of an earlier restore from joining
+ * @param artifacts the directory on the controller for the run's retained artifacts
  */
 public record RunIdentity(String id, String token, Instant planned, Path artifacts) {
-    /** The run's own folder inside a folder of a node: holds retained artifacts on the same file system. */
-    public String folderIn(String parent) {
+    /**
+     * Returns the path of the run's subdirectory in a directory on a node. This keeps retained artifacts on the same
+     * file system as the originals.
+     */
+    public String directoryIn(String parent) {
         return (parent.equals("/") ? "" : parent) + "/runbook-" + id;
     }
 
-    /** Whether a text has the form of a run's ID. */
+    /** Returns whether the text has the format of a run ID. */
     public static boolean isId(String text) {
         return text.matches("\\d{8}-[0-9a-z-]+");
     }

@@ -6,14 +6,14 @@ package dev.runbook.step;
  * @param hasPendingEdit whether a static pod's manifest has changed while no kubelet was running to apply the change
  */
 public record ServiceState(Status status, boolean hasPendingEdit) {
-    /** Whether the service counts towards the availability of the control plane. */
+    /** Indicates whether the service counts towards the availability of the control plane. */
     public enum Status {
         SERVING,
-        /** The process runs, but the facts do not show that it serves. It may serve all the same. */
+        /** The process is running, but the facts do not show whether it serves requests. */
         UNKNOWN,
-        /** The service did not serve when the facts were gathered. */
+        /** The service was not serving requests when the facts were gathered. */
         FAILED,
-        /** A step has stopped the service, or the host does not have it. */
+        /** A step has stopped the service, or the service is not configured on the host. */
         STOPPED
     }
 
@@ -25,7 +25,7 @@ public record ServiceState(Status status, boolean hasPendingEdit) {
         return status == Status.SERVING;
     }
 
-    /** Returns whether clients could notice a stop of the service. */
+    /** Returns whether the service may be serving requests, in which case clients could notice if it stops. */
     public boolean mayServe() {
         return status == Status.SERVING || status == Status.UNKNOWN;
     }

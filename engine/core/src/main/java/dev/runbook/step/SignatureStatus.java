@@ -5,9 +5,9 @@ public sealed interface SignatureStatus {
     /** An allowed signer signed the files. */
     record Valid() implements SignatureStatus {}
 
-    /** The operator named no allowed signers. */
+    /** The operator did not configure any allowed signers. */
     record NotChecked() implements SignatureStatus {}
 
-    /** The operator named allowed signers, and the signature is missing, is wrong, or was made with another key. */
+    /** The operator configured allowed signers, but the signature is missing, invalid, or made with another key. */
     record Invalid(String reason, String hint) implements SignatureStatus {}
 }

@@ -5,18 +5,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Facts of a snapshot file on this machine.
+ * Facts about a snapshot file on the controller.
  *
- * @param size in bytes
- * @param sha256 of the whole file, in hex
- * @param trailer whether the file ends with its own SHA-256; a copied member/snap/db does not
- * @param clusterVersion as stored, {@code 3.5.0}; empty where the server never wrote it
- * @param peerUrls of the members that the members bucket has; their names are missing there for those that joined later
- * @param alarms that would be active in the restored cluster
- * @param usedBytes of the pages in use, which etcd compares with its quota; less than the size by what is free in the file
- * @param storageVersion as stored by etcd 3.6 and later, {@code 3.6.0}
- * @param keys that are not deleted
- * @param leftovers of earlier operations
+ * @param size the file size in bytes
+ * @param sha256 the hexadecimal SHA-256 hash of the entire file
+ * @param trailer whether the file ends with its own SHA-256 hash, which a copy of member/snap/db does not
+ * @param clusterVersion the stored cluster version, such as {@code 3.5.0}, or empty if the server never wrote one
+ * @param peerUrls the peer URLs in the members bucket, which lacks the names of members that joined later
+ * @param alarms the alarms that would be active in the restored cluster
+ * @param usedBytes the size of the pages in use, which etcd compares with its quota. This is the file size minus the
+ *     free space in the file.
+ * @param storageVersion the storage version that etcd 3.6 and later record, such as {@code 3.6.0}
+ * @param keys the number of keys that are not deleted
+ * @param leftovers the state left behind by earlier operations
  */
 public record SnapshotFacts(
         Path path,
@@ -37,12 +38,12 @@ public record SnapshotFacts(
     }
 
     /**
-     * What an earlier operation left in the snapshot.
+     * The state that earlier operations left in the snapshot.
      *
-     * @param downgradeTo target of a downgrade that is under way
-     * @param authEnabled whether clients of the restored cluster must log in
-     * @param learners peer URLs of learners
-     * @param zombies peer URLs of members that were removed and are listed all the same (etcd-io/etcd#20967)
+     * @param downgradeTo the target version of a downgrade in progress
+     * @param authEnabled whether clients of the restored cluster must authenticate
+     * @param learners the peer URLs of learners
+     * @param zombies the peer URLs of members that were removed but are still listed (etcd-io/etcd#20967)
      */
     public record Leftovers(
             Optional<String> downgradeTo, boolean authEnabled, List<String> learners, List<String> zombies) {

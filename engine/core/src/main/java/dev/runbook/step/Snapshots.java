@@ -1,6 +1,6 @@
 package dev.runbook.step;
 
-import dev.runbook.etcd.objects.SpaceUse;
+import dev.runbook.etcd.objects.SpaceUsage;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Secret;
 import dev.runbook.model.StoredFile;
@@ -10,62 +10,72 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reads snapshot files on this machine; the same path gives the same answer within one plan. */
+/** Reads snapshot files on the controller. Within one plan, the same path always gives the same result. */
 public interface Snapshots {
-    /** The file's facts, or the reason why it cannot be restored. */
+    /** Returns the facts about a snapshot file, or the reason why the file cannot be restored. */
     Read read(Path path);
 
     /**
-     * Predicts HashKV and revision of every member that is restored from a file.
+     * Predicts the HashKV and revision of every member that is restored from a file.
      *
-     * @param bump revisions added with --mark-compacted; empty for none
+     * @param bump the number of revisions to add with {@code --mark-compacted}, or empty to add none
      */
     Prediction predict(Path path, OptionalLong bump);
 
-    /** Of the backups that were asked for so far, those that stay in their store: only the manifest is read, as over a slow link. */
-    List<Path> unread();
-
-    /** Bytes of the largest good file that was read so far; 0 for none. */
-    long largest();
-
-    /** Where a good file was fetched from, if others can fetch the same there; empty for what is on this machine alone. */
-    Optional<StoredFile> stored(Path path);
-
-    /** When the youngest object of a good file was created: about when it was saved. Empty when no object tells. */
-    Optional<Instant> youngest(Path path);
-
     /**
-     * Keys with which API servers encrypted objects of a good file, and that a configuration does not have, a line each.
-     *
-     * @param configuration text of an EncryptionConfiguration; empty for none
+     * Returns the backups requested so far that stay in their store. Only their manifests are read, which is useful on
+     * slow connections.
      */
-    List<String> keysMissing(Path path, Optional<Secret> configuration);
+    List<Path> remoteOnlyBackups();
 
-    /** What fills the database of a good file. */
-    Filling filling(Path path);
+    /** Returns the size in bytes of the largest valid snapshot read so far, or 0 if there is none. */
+    long largestSize();
 
     /**
-     * What fills a database.
+     * Returns the location that a valid snapshot was fetched from, provided that hosts can fetch it from there too.
+     * Returns empty if the file exists only on the controller.
+     */
+    Optional<StoredFile> findStoredFile(Path path);
+
+    /**
+     * Returns the creation time of the newest object in a valid snapshot, which approximates when the snapshot was
+     * taken. Returns empty if no object has a creation time.
+     */
+    Optional<Instant> newestObjectTime(Path path);
+
+    /**
+     * Returns one line for each encryption key that objects in a valid snapshot use and that the configuration lacks.
      *
-     * @param presentBytes of the keys and values that a compaction leaves
-     * @param largest resources by namespace, a line each
+     * @param configuration the text of an EncryptionConfiguration, or empty if there is none
+     */
+    List<String> findMissingEncryptionKeys(Path path, Optional<Secret> configuration);
+
+    /** Returns what uses the space in the database of a valid snapshot. */
+    SpaceUsageSummary filling(Path path);
+
+    /**
+     * A summary of what uses the space in a database.
+     *
+     * @param liveBytes the size of the keys and values that remain after a compaction
+     * @param largest one line for each of the largest resources, by namespace
      * @param heaviest the resource and namespace whose current objects take the most space
      */
-    record Filling(long presentBytes, List<String> largest, Optional<SpaceUse> heaviest) {}
+    record SpaceUsageSummary(long liveBytes, List<String> largest, Optional<SpaceUsage> heaviest) {}
 
-    /** Result of reading a file. */
+    /** The result of reading a snapshot file. */
     sealed interface Read {
-        /** It can be restored. */
+        /** The snapshot is valid and can be restored. */
         record Good(SnapshotFacts facts) implements Read {}
 
-        /** It is missing, damaged or no snapshot. */
+        /** The file is missing, corrupt or not a snapshot. */
         record Bad(Problem problem) implements Read {}
     }
 
     /**
-     * Predicted state of the restored store.
+     * The predicted state of the restored key-value store.
      *
-     * @param hash HashKV at {@code revision}, unsigned 32 bits; empty for a backup that stays in its store
+     * @param hash the HashKV at {@code revision} as an unsigned 32-bit value, or empty for a backup that stays in its
+     *     store
      */
     record Prediction(long revision, OptionalLong hash) {}
 }

@@ -7,35 +7,38 @@ import dev.runbook.model.NodeState;
 import java.time.Duration;
 import java.util.List;
 
-/** Input to a step type's plan: this host, the other hosts, the run, and the state predicted after the earlier steps. */
+/**
+ * The input for planning a step on one host: the host, the other hosts, the run, and the state predicted after the
+ * earlier steps.
+ */
 public interface StepContext {
-    /** Bytes a second, of a busy disk. */
-    int SLOWEST_DISK = 10_000_000;
+    /** The assumed throughput of a busy disk, in bytes per second. */
+    int SLOW_DISK_BYTES_PER_SECOND = 10_000_000;
 
-    /** The host that is planned for. */
+    /** Returns the name of the host that the step is being planned for. */
     String host();
 
-    /** The hosts that this step runs on, in the order of the inventory. */
+    /** Returns the hosts that this step runs on, in inventory order. */
     List<String> stepHosts();
 
-    /** This host's facts from the survey. */
+    /** Returns the facts gathered from this host. */
     default HostFacts facts() {
         return cluster().of(host());
     }
 
     ClusterFacts cluster();
 
-    /** Hosts that get a control plane in this plan. */
+    /** Returns the hosts on which this plan sets up a control plane. */
     NewSite site();
 
-    /** This host's state, predicted after the earlier steps. */
+    /** Returns the predicted state of this host after the earlier steps. */
     default NodeState state() {
         return stateOf(host());
     }
 
     NodeState stateOf(String host);
 
-    /** Returns the members and API servers that are predicted to serve when this step begins. */
+    /** Returns the members and API servers that are predicted to be serving requests when this step starts. */
     Availability availability();
 
     RunIdentity run();
@@ -44,27 +47,35 @@ public interface StepContext {
 
     LocalFiles files();
 
-    /** Whether a later step of the runbook has this effect on this host, whatever the facts. */
-    boolean later(Effect effect);
+    /** Returns whether a later step of the runbook has this effect on this host, regardless of the facts. */
+    boolean hasLaterEffect(Effect effect);
 
-    /** Returns whether an earlier step of the plan has set this effect on any host, and no step has cleared it since. */
-    boolean earlier(Effect effect);
+    /**
+     * Returns whether an earlier step of the plan has set this effect on any host, and no step has cleared it since.
+     */
+    boolean hasEarlierEffect(Effect effect);
 
-    /** The step's own {@code timeout}, or the type's default. */
-    Duration timeoutOr(Duration usual);
+    /** Returns the step's {@code timeout} if the runbook sets one, and otherwise the given default. */
+    Duration timeoutOr(Duration defaultTimeout);
 
-    /** The same for work that reads or writes a database of this size, for which the type's default is too short on a slow disk. */
-    default Duration timeoutOr(Duration usual, long databaseBytes) {
-        return timeoutOr(usual.plusSeconds(databaseBytes / SLOWEST_DISK));
+    /**
+     * Returns the step's timeout for work that reads or writes a database of the given size. The default is extended to
+     * allow for a slow disk.
+     */
+    default Duration timeoutOr(Duration defaultTimeout, long databaseBytes) {
+        return timeoutOr(defaultTimeout.plusSeconds(databaseBytes / SLOW_DISK_BYTES_PER_SECOND));
     }
 
-    /** Bytes of the largest database that a member has, or that this plan restores. */
-    default long largestData() {
-        return Math.max(cluster().largestDatabase(), snapshots().largest());
+    /** Returns the size in bytes of the largest database that a member has or that this plan restores. */
+    default long largestDatabaseBytes() {
+        return Math.max(cluster().largestDatabaseBytes(), snapshots().largestSize());
     }
 
-    /** The same for what waits until members have read their databases: the present ones, or what this plan restores into them. */
-    default Duration membersTimeoutOr(Duration usual) {
-        return timeoutOr(usual, largestData());
+    /**
+     * Returns the step's timeout for waiting until members have read their current or restored databases. The default
+     * is extended according to the largest database.
+     */
+    default Duration membersTimeoutOr(Duration defaultTimeout) {
+        return timeoutOr(defaultTimeout, largestDatabaseBytes());
     }
 }

@@ -1,23 +1,24 @@
 package dev.runbook.step;
 
+import dev.runbook.model.OperatorPrompt;
 import dev.runbook.model.Problem;
-import dev.runbook.model.Question;
 import dev.runbook.model.action.Action;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Plan of a step on one host. */
+/** The result of planning a step on one host. */
 public sealed interface StepPlan {
     /**
-     * The step can run.
+     * The plan of a step that can run.
      *
-     * @param actions in order; when empty, {@code notes} say why the step does nothing here
-     * @param outputs values by the names that the type declares: String, Long, Boolean or List of String
-     * @param notes lines for the plan beside those of the actions
-     * @param diffs of files that will change
-     * @param commits whether the run can no longer roll back once this step is done on every host
-     * @param question that the operator must answer with yes before the step begins, once for all hosts
+     * @param actions the actions in execution order. If there are none, the notes explain why.
+     * @param outputs the values of the outputs that the step type declares, each a String, Long, Boolean or List of
+     *     String
+     * @param notes additional lines to show in the plan next to the actions
+     * @param diffs the diffs of the files that will change
+     * @param commits whether the run can no longer be rolled back once this step has finished on every host
+     * @param question a prompt that the operator must confirm, once for all hosts, before the step starts
      */
     record Planned(
             List<Action> actions,
@@ -26,9 +27,9 @@ public sealed interface StepPlan {
             List<FileDiff> diffs,
             List<Problem> warnings,
             boolean commits,
-            Optional<Question> question)
+            Optional<OperatorPrompt> question)
             implements StepPlan {
-        /** A plan without a question. */
+        /** Creates a plan that needs no confirmation. */
         public Planned(
                 List<Action> actions,
                 Map<String, Object> outputs,
@@ -55,12 +56,12 @@ public sealed interface StepPlan {
             return new Planned(actions, Map.of(), notes, List.of(), List.of(), false);
         }
 
-        public static Planned nothing(String note) {
+        public static Planned noOp(String note) {
             return new Planned(List.of(), Map.of(), List.of(note), List.of(), List.of(), false);
         }
     }
 
-    /** The step cannot run here, so no step of the run may begin. */
+    /** Indicates that the step cannot run on this host, which prevents the entire run from starting. */
     record Refused(List<Problem> problems) implements StepPlan {
         public Refused {
             problems = List.copyOf(problems);
@@ -71,6 +72,6 @@ public sealed interface StepPlan {
         }
     }
 
-    /** A file before and after the step, secrets masked. */
+    /** The content of a file before and after the step, with secrets masked. */
     record FileDiff(String path, String before, String after) {}
 }

@@ -7,54 +7,66 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One type of step, such as {@code stop-apiserver}. It is pure: the same parameters and facts give the same plan.
+ * A type of step, such as {@code stop-apiserver}. Planning is a pure function: the same parameters and facts always
+ * give the same plan.
  *
- * @param <P> its parameters: a record whose components are the fields in YAML, {@code skipHashCheck} being written
- *     {@code skip_hash_check}. A component is required unless it is an {@code Optional}, a {@code List}, a {@code Map}
- *     or carries {@link Default}. Types: String, boolean, int, long, Duration, Path (a file on this machine), Secret,
- *     enums (written in kebab case), records of such, and Optional, List and Map&lt;String, ...&gt; of these. Values are
- *     checked in the compact constructor: an IllegalArgumentException's message becomes a problem at the record, that of an
- *     {@link dev.runbook.model.InvalidText} at the wrong part of the text.
+ * @param <P> the parameter record. Its components are the YAML fields, so {@code skipHashCheck} is written
+ *     {@code skip_hash_check}. A component is required unless it is an {@code Optional}, a {@code List} or a
+ *     {@code Map}, or is annotated with {@link Default}. The supported types are String, boolean, int, long, Duration,
+ *     Path (a file on the controller), Secret, enums (written in kebab case), records of these types, and Optional,
+ *     List and Map with String keys of these types. Validate values in the compact constructor. The message of an
+ *     IllegalArgumentException is reported at the position of the record, and the message of an
+ *     {@link dev.runbook.model.InvalidTextException} at the invalid part of the text.
  */
 public interface StepType<P extends Record> {
-    /** As written in YAML, in kebab case. */
+    /** Returns the name of the step type as written in YAML, in kebab case. */
     String name();
 
-    /** One sentence on what it does, for the reference and for did-you-mean. */
+    /** Returns a one-sentence description for the reference documentation and for "did you mean" suggestions. */
     String summary();
 
     Class<P> parameters();
 
     /**
-     * Returns the facts that the plan of this step depends on. A step that can interrupt an etcd member or an API
-     * server needs {@link NeededFacts#CONTROL_PLANE}, because the planner cannot protect a service that it does not know.
+     * Returns the level of facts that planning this step requires. A step that can interrupt an etcd member or an API
+     * server needs {@link FactLevel#CONTROL_PLANE}, because the planner cannot protect a service that it does not
+     * know about.
      *
-     * @param parameters as far as the runbook alone determines them
+     * @param parameters the parameters as far as they can be resolved from the runbook alone
      */
-    default NeededFacts facts(WrittenParameter parameters) {
-        return NeededFacts.CONTROL_PLANE;
+    default FactLevel requiredFacts(WrittenParameter parameters) {
+        return FactLevel.CONTROL_PLANE;
     }
 
-    /** Values that later steps may refer to as {@code steps.<id>.<name>}; all are known when the plan is made. */
+    /**
+     * Returns the outputs that later steps can reference as {@code steps.<id>.<name>}. All outputs are known at
+     * planning time.
+     */
     default List<Output> outputs() {
         return List.of();
     }
 
-    /** Whether it only reads: after its refusal the later steps are planned too, so that their problems are reported at once. */
+    /**
+     * Returns whether the step only reads. If such a step is rejected, later steps are still planned so that all
+     * problems are reported together.
+     */
     default boolean isReadOnly() {
         return false;
     }
 
-    /** Whether a run in which the step ran on no host lacks what it is for: a snapshot, restored data, a proof. */
+    /**
+     * Returns whether the step must run on at least one host for the run to achieve its purpose, such as taking a
+     * snapshot, restoring data or verifying the cluster.
+     */
     default boolean mustRun() {
         return false;
     }
 
     /**
-     * Returns whether the step always runs on one host at a time, the etcd leader last. The planner does the same for any
-     * step whose actions restart a serving member or API server.
+     * Returns whether the step always runs on one host at a time, with the etcd leader last. The planner also does this
+     * for any step whose actions restart a healthy member or API server.
      */
-    default boolean inTurn() {
+    default boolean isRolling() {
         return false;
     }
 
@@ -64,45 +76,47 @@ public interface StepType<P extends Record> {
     }
 
     /**
-     * Whether it touches nothing that runs, so that neighbouring steps of this kind need not wait for each other's hosts: one host saves
-     * a snapshot while the others get their new data.
+     * Returns whether the step leaves running services untouched, so that consecutive steps of this kind need not wait
+     * for each other's hosts. For example, one host can save a snapshot while the others receive their new data.
      */
-    default boolean preparesOnly() {
+    default boolean isPreparationOnly() {
         return false;
     }
 
     /**
-     * Whether the step does its work as well when some of its hosts cannot be reached: then, in a runbook that changes nothing,
-     * it runs on the others, and the operator is warned.
+     * Returns whether the step still works if some of its hosts are unreachable. If so, a read-only runbook runs the
+     * step on the remaining hosts and warns the operator.
      *
-     * @param parameters as far as the runbook alone determines them
+     * @param parameters the parameters as far as they can be resolved from the runbook alone
      */
     default boolean toleratesAbsentHosts(WrittenParameter parameters) {
         return false;
     }
 
     /**
-     * Effects that the step needs, sets and clears, for the rules on a runbook's order. A type that stops, switches or
-     * verifies a part of the control plane declares it here.
+     * Returns the effects that the step requires, sets and clears, for use by the lint rules on step order. A step type
+     * that stops, switches or verifies part of the control plane must declare that here.
      *
-     * @param parameters as far as the runbook alone determines them
+     * @param parameters the parameters as far as they can be resolved from the runbook alone
      */
     default Effects effects(WrittenParameter parameters) {
         return Effects.of(isReadOnly() ? Effects.Nature.OBSERVES : Effects.Nature.CHANGES);
     }
 
-    /** What is wrong with the files of this machine that the step needs; asked before any host is. */
-    default List<Problem> fileProblems(P parameters, Snapshots snapshots, LocalFiles files) {
+    /**
+     * Returns the problems with the files on the controller that the step needs. Called before any host is contacted.
+     */
+    default List<Problem> checkLocalFiles(P parameters, Snapshots snapshots, LocalFiles files) {
         return List.of();
     }
 
-    /** Copies of members' data that the plan needs facts of, as {@code host:/folder}. */
-    default List<String> memberData(P parameters) {
+    /** Returns the copies of member data to gather facts about, each in the form {@code host:/directory}. */
+    default List<String> requiredMemberData(P parameters) {
         return List.of();
     }
 
-    /** A folder of this host that the plan needs facts of; with {@code *} at its end, the last of such names. */
-    default Optional<String> folder(P parameters, HostFacts host) {
+    /** Returns a directory on this host to gather facts about. A trailing {@code *} selects the last matching name. */
+    default Optional<String> requiredDirectory(P parameters, HostFacts host) {
         return Optional.empty();
     }
 
@@ -116,16 +130,19 @@ public interface StepType<P extends Record> {
         return false;
     }
 
-    /** Certificates that the plan needs renewed. */
+    /** Returns the step's request to renew certificates, if any. */
     default Optional<Renewal> renewal(P parameters) {
         return Optional.empty();
     }
 
-    /** What the survey has to know where the step gives its host a control plane; later steps are planned as if it had been there. */
-    default Optional<WantedHost> wantedHost(P parameters) {
+    /**
+     * Returns the settings that fact gathering needs if the step sets up a control plane on its host. Later steps are
+     * planned as if that control plane already existed.
+     */
+    default Optional<NewHostSpec> newHostSpec(P parameters) {
         return Optional.empty();
     }
 
-    /** Plans the step on one host. Called once per host, in the order of the inventory. */
+    /** Plans the step on one host. Called once per host, in inventory order. */
     StepPlan plan(P parameters, StepContext context);
 }

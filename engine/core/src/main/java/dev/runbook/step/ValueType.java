@@ -1,15 +1,18 @@
 package dev.runbook.step;
 
-/** The types that an input or an output can have, and that an expression is checked against. */
+/** The types of inputs and outputs, which are also used to type-check expressions. */
 public enum ValueType {
     STRING,
     INT,
     BOOL,
-    /** Written as {@code 90s}, {@code 10m}, {@code 1h30m}; text in expressions. */
+    /** A duration such as {@code 90s}, {@code 10m} or {@code 1h30m}. Expressions treat it as a string. */
     DURATION,
-    /** A file on this machine; text in expressions. A relative one counts from the current folder. */
+    /**
+     * The path of a file on the controller, which may be relative to the working directory. Expressions treat it as a
+     * string.
+     */
     PATH,
-    /** Text that is masked wherever it would be shown; may not be compared or joined in expressions. */
+    /** A string that is masked in all output. Expressions cannot compare or concatenate it. */
     SECRET,
     STRING_LIST
 }

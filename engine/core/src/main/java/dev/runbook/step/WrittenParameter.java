@@ -5,21 +5,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A step's parameter as the runbook has it, defaults included, as far as it is known without any host's facts. */
+/**
+ * A step parameter as written in the runbook, including defaults, resolved as far as possible without facts from any
+ * host.
+ */
 public sealed interface WrittenParameter {
     /**
-     * A value that is the same on every host.
+     * A constant value that is the same on every host.
      *
-     * @param value a String, Boolean, Integer, Long, Duration, Path, Secret or a constant of an enum
-     * @param isDefault whether the runbook leaves the field out
+     * @param value a String, Boolean, Integer, Long, Duration, Path, Secret or enum constant
+     * @param isDefault whether the runbook omits the field
      */
     record Known(Object value, boolean isDefault) implements WrittenParameter {}
 
     /**
-     * An expression over values of a host, an earlier step or the command line.
+     * An expression that depends on a host, an earlier step or the command line.
      *
-     * @param source as written in the runbook, braces included
-     * @param references the qualified names that it uses, such as {@code steps.restored.token}
+     * @param source the expression as written in the runbook, including the braces
+     * @param references the qualified names that the expression uses, such as {@code steps.restored.token}
      */
     record Computed(String source, Set<String> references) implements WrittenParameter {
         public Computed {
@@ -27,50 +30,50 @@ public sealed interface WrittenParameter {
         }
     }
 
-    /** A list. */
-    record Many(List<WrittenParameter> items) implements WrittenParameter {
-        public Many {
+    /** A list of parameter values. */
+    record ListValue(List<WrittenParameter> items) implements WrittenParameter {
+        public ListValue {
             items = List.copyOf(items);
         }
     }
 
-    /** A mapping, or a record with its fields as YAML writes them. */
-    record Named(Map<String, WrittenParameter> fields) implements WrittenParameter {
-        public Named {
+    /** A mapping, or a record whose fields are keyed by their YAML names. */
+    record MappingValue(Map<String, WrittenParameter> fields) implements WrittenParameter {
+        public MappingValue {
             fields = Map.copyOf(fields);
         }
     }
 
-    /** An optional field that is left out. */
+    /** An optional field that the runbook omits. */
     record Absent() implements WrittenParameter {}
 
-    /** The value of a field of a record or mapping. */
+    /** Returns the value of a field of a record or mapping. */
     default WrittenParameter field(String name) {
-        return this instanceof Named(var fields) ? fields.getOrDefault(name, new Absent()) : new Absent();
+        return this instanceof MappingValue(var fields) ? fields.getOrDefault(name, new Absent()) : new Absent();
     }
 
-    /** The items of a list; none for anything else. */
+    /** Returns the items of a list, or an empty list for any other kind of value. */
     default List<WrittenParameter> items() {
-        return this instanceof Many(var items) ? items : List.of();
+        return this instanceof ListValue(var items) ? items : List.of();
     }
 
-    /** Whether the value is known and equals this one. */
-    default boolean is(Object expected) {
+    /** Returns whether the value is a constant that equals the expected value. */
+    default boolean hasValue(Object expected) {
         return this instanceof Known(var value, var isDefault) && value.equals(expected);
     }
 
-    /** The text of a known value, or of an expression as it was written. */
+    /** Returns a constant value as a string, or the source text of an expression. */
     default Optional<String> text() {
         return switch (this) {
             case Known(var value, var isDefault) -> Optional.of(value.toString());
             case Computed(var source, var references) -> Optional.of(source);
-            case Many many -> Optional.empty();
-            case Named named -> Optional.empty();
+            case ListValue list -> Optional.empty();
+            case MappingValue mapping -> Optional.empty();
             case Absent() -> Optional.empty();
         };
     }
 
-    /** Whether the value depends on the run or an output of a step, so that it differs from run to run. */
+    /** Returns whether the value depends on the run or on a step's output, and therefore differs between runs. */
     default boolean dependsOnRun() {
         return this instanceof Computed(var source, var references)
                 && references.stream().anyMatch(name -> name.startsWith("run.") || name.startsWith("steps."));

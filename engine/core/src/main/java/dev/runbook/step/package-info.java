@@ -1,7 +1,7 @@
 /**
- * The contract of a step type: from typed parameters and facts to actions, without any access to nodes.
+ * Defines the contract of a step type, which turns typed parameters and facts into actions without accessing nodes.
  *
- * <p>Knows {@code model}, {@code facts} and {@code etcd}; nothing of YAML, nodes or the engine.
+ * <p>May depend on {@code model}, {@code facts} and {@code etcd}, but not on YAML, nodes or the engine.
  */
 @NullMarked
 package dev.runbook.step;

@@ -2,7 +2,7 @@ package dev.runbook.steps;
 
 import dev.runbook.step.StepCatalog;
 import dev.runbook.steps.addmember.AddMember;
-import dev.runbook.steps.aftercare.Aftercare;
+import dev.runbook.steps.aftercare.PostRestoreCheckStep;
 import dev.runbook.steps.backuppki.BackupPki;
 import dev.runbook.steps.command.Command;
 import dev.runbook.steps.commit.Commit;
@@ -47,7 +47,10 @@ import dev.runbook.steps.verifykubelets.VerifyKubelets;
 import dev.runbook.steps.waitfor.WaitFor;
 import java.util.List;
 
-/** All step types, in the order of the reference: a new one is one line here. */
+/**
+ * The registry of all step types, in the order of the reference documentation. Register a new step type by adding it to
+ * this list.
+ */
 public final class StepTypes {
     public static final StepCatalog ALL = new StepCatalog(List.of(
             new Preflight(),
@@ -84,7 +87,7 @@ public final class StepTypes {
             new Verify(),
             new Commit(),
             new StartApiserver(),
-            new Aftercare(),
+            new PostRestoreCheckStep(),
             new RestartKubelet(),
             new Service(),
             new Command(),

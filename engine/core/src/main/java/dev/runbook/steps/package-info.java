@@ -1,7 +1,7 @@
 /**
- * The step types that come with runbook: one folder a type, and the one list that names them.
+ * The built-in step types, each in its own subpackage, and the registry that lists them.
  *
- * <p>Knows {@code step} and what that knows.
+ * <p>May depend on {@code step} and its dependencies.
  */
 @NullMarked
 package dev.runbook.steps;

@@ -3,34 +3,35 @@ package dev.runbook.store;
 import java.util.regex.Pattern;
 
 /**
- * Names of objects: letters, digits, {@code . _ -}, with {@code /} between folders. No part begins with a dot, so that a
- * name from a manifest cannot leave its store, and unfinished uploads have names of their own.
+ * Validates object names, which consist of letters, digits and {@code . _ -}, with {@code /} between directories. No
+ * path segment may begin with a dot. This keeps a name from a manifest inside its store, and reserves such names for
+ * unfinished uploads.
  */
 public final class ObjectName {
-    private static final Pattern PART = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,199}");
-    private static final Pattern WHOLE = Pattern.compile(PART + "(/" + PART + ")*");
-    private static final Pattern BEGINNING = Pattern.compile("(" + PART + "/)*(" + PART + ")?");
+    private static final Pattern SEGMENT = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,199}");
+    private static final Pattern FULL_NAME = Pattern.compile(SEGMENT + "(/" + SEGMENT + ")*");
+    private static final Pattern PREFIX = Pattern.compile("(" + SEGMENT + "/)*(" + SEGMENT + ")?");
 
     private ObjectName() {}
 
     public static boolean isValid(String name) {
-        return WHOLE.matcher(name).matches();
+        return FULL_NAME.matcher(name).matches();
     }
 
-    /** Returns the name. */
-    public static String check(String name) throws StoreFailure {
-        return check(name, WHOLE);
+    /** Validates an object name and returns it. */
+    public static String check(String name) throws StoreException {
+        return check(name, FULL_NAME);
     }
 
-    /** Returns the beginning of a name, which may be empty or end with a slash. */
-    public static String checkPrefix(String prefix) throws StoreFailure {
-        return check(prefix, BEGINNING);
+    /** Validates a name prefix and returns it. The prefix may be empty or end with a slash. */
+    public static String checkPrefix(String prefix) throws StoreException {
+        return check(prefix, PREFIX);
     }
 
-    private static String check(String name, Pattern pattern) throws StoreFailure {
+    private static String check(String name, Pattern pattern) throws StoreException {
         if (!pattern.matcher(name).matches()) {
-            throw new StoreFailure(
-                    StoreFailure.Kind.INVALID,
+            throw new StoreException(
+                    StoreException.Kind.INVALID,
                     "\"" + name + "\" is no name of an object in a store",
                     "use letters, digits, dots, underscores and hyphens, with slashes between folders");
         }

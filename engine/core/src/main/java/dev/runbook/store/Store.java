@@ -5,31 +5,44 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A place that holds whole objects by name. An object is there whole or not at all, and none is ever replaced. Several
- * threads may use one store. Every call ends by a deadline of the store's own.
+ * Stores immutable objects by name. An object is either complete or absent, and is never replaced. Implementations are
+ * thread-safe, and every call has a timeout that the store defines.
  *
- * <p>Names are relative, see {@link ObjectName}. Whatever else lies in the place is no object: it is neither listed nor touched.
+ * <p>Names are relative, as described in {@link ObjectName}. Files with other names in the same location are not
+ * objects, and are neither listed nor changed.
  */
 public interface Store extends AutoCloseable {
-    /** Its URL as messages show it, without secrets. */
+    /** Returns the store's URL without secrets, for use in messages. */
     String url();
 
-    /** The objects whose names begin with a prefix, in the order of their names; folders are not listed. */
-    List<StoredObject> list(String prefix) throws StoreFailure;
+    /** Returns the objects whose names begin with the prefix, sorted by name. Directories are not listed. */
+    List<StoredObject> list(String prefix) throws StoreException;
 
-    /** An object's bytes. The caller closes the stream; its reads throw {@link StoreFailure}, too. */
-    InputStream read(String name) throws StoreFailure;
+    /**
+     * Opens an object for reading. The caller must close the stream. Reads from the stream may also throw
+     * {@link StoreException}.
+     */
+    InputStream read(String name) throws StoreException;
 
-    /** An address at which other machines can read an object without credentials; empty where the store has none. */
-    default Optional<SignedAddress> address(String name) throws StoreFailure {
+    /**
+     * Returns a URL from which other machines can read an object without credentials, or empty if the store does not
+     * support such URLs.
+     */
+    default Optional<PresignedUrl> presign(String name) throws StoreException {
         return Optional.empty();
     }
 
-    /** Begins a new object, which has its name only once it is {@linkplain Upload#publish() published}. */
-    Upload create(String name) throws StoreFailure;
+    /**
+     * Starts the upload of a new object. The object becomes visible only when it is {@linkplain Upload#publish()
+     * published}.
+     */
+    Upload create(String name) throws StoreException;
 
-    /** Removes an object; success where it is not there. Refused for an object that the store's own rules retain. */
-    void delete(String name) throws StoreFailure;
+    /**
+     * Deletes an object. Succeeds if the object does not exist, and fails if the store's retention rules protect the
+     * object.
+     */
+    void delete(String name) throws StoreException;
 
     @Override
     void close();

@@ -1,12 +1,15 @@
 package dev.runbook.store;
 
-/** Opens the store of a URL: {@code s3://bucket/prefix}, {@code sftp://user@host/folder}, or a folder's absolute path. */
+/**
+ * Opens a store by URL: {@code s3://bucket/prefix}, {@code sftp://user@host/directory}, or the absolute path of a
+ * directory.
+ */
 @FunctionalInterface
 public interface StoreOpener {
     /**
-     * Checks the URL alone: an S3 bucket that is not there fails at the first call.
+     * Opens a store and validates only its URL. A missing S3 bucket is not detected until the first call.
      *
-     * @throws StoreFailure with {@link StoreFailure.Kind#INVALID}
+     * @throws StoreException with {@link StoreException.Kind#INVALID} if the URL is invalid
      */
-    Store open(String url) throws StoreFailure;
+    Store open(String url) throws StoreException;
 }

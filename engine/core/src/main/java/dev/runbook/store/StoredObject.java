@@ -3,8 +3,8 @@ package dev.runbook.store;
 import java.time.Instant;
 
 /**
- * An object of a store.
+ * The metadata of an object in a store.
  *
- * @param size in bytes
+ * @param size the size in bytes
  */
 public record StoredObject(String name, long size, Instant modified) {}

@@ -2,17 +2,21 @@ package dev.runbook.store;
 
 import java.io.OutputStream;
 
-/** A new object on its way. Closed without being published, it leaves nothing under its name. */
+/** An upload of a new object. If the upload is closed before it is published, no object is created. */
 public interface Upload extends AutoCloseable {
-    /** Takes the object's bytes; its writes throw {@link StoreFailure}. Closing it publishes nothing. */
-    OutputStream bytes();
+    /**
+     * Returns the stream that receives the object's content. Writes may throw {@link StoreException}. Closing the
+     * stream does not publish the object.
+     */
+    OutputStream outputStream();
 
     /**
-     * Gives the object its name, whole and durable.
+     * Makes the complete object durable and visible under its name.
      *
-     * @throws StoreFailure with {@link StoreFailure.Kind#ALREADY_THERE} when another object has the name by then
+     * @throws StoreException with {@link StoreException.Kind#ALREADY_THERE} if another object has been published under
+     *     the name in the meantime
      */
-    void publish() throws StoreFailure;
+    void publish() throws StoreException;
 
     @Override
     void close();

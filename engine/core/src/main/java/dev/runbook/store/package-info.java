@@ -1,7 +1,8 @@
 /**
- * Places that hold backups as whole objects: a folder, an S3 bucket, another host. One folder a kind.
+ * Stores that hold backups as immutable objects: a local directory, an S3 bucket, or another host. Each type of store
+ * has its own subpackage.
  *
- * <p>Knows no node, no plan, and not what an object holds.
+ * <p>Must not depend on nodes, plans, or the content of objects.
  */
 @NullMarked
 package dev.runbook.store;

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SortedMap;
 
-/** Fetches the files of hosts from backups. */
+/** Fetches the archived host files from backups. */
 @FunctionalInterface
 public interface BackupArchives {
-    /** Tar archives by host, of the backup that a fetched snapshot is of; none for any other file. */
-    SortedMap<String, byte[]> beside(Path snapshot) throws IOException;
+    /**
+     * Returns the tar archives, by host, of the backup that a fetched snapshot belongs to. Returns an empty map for any
+     * other file.
+     */
+    SortedMap<String, byte[]> archivesOf(Path snapshot) throws IOException;
 }

@@ -1,9 +1,9 @@
 package dev.runbook.survey;
 
-import dev.runbook.model.Answer;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Query;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.model.QueryResult;
+import dev.runbook.node.NodeUnreachableException;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * A Kubernetes distribution that starts etcd in a way of its own, and restores it with a tool of its own. Each has a small file
- * in {@code distributions}.
+ * A Kubernetes distribution that starts and restores etcd with its own tools. Each distribution is described by a
+ * properties file in {@code distributions}.
  *
- * @param signs paths, of which a host of its control plane has at least one
- * @param restore what to do there; SNAPSHOT stands for the path of an etcd snapshot that it takes
- * @param backup what saves a backup there
+ * @param markerPaths the paths that identify the distribution, at least one of which exists on each control-plane host
+ * @param restore the restore instructions, in which SNAPSHOT stands for the path of an etcd snapshot
+ * @param backup the backup instructions
  */
-record Distribution(String name, List<String> signs, String restore, String backup) {
+record Distribution(String name, List<String> markerPaths, String restore, String backup) {
     private static final List<Distribution> ALL = List.of(
                     "k3s",
                     "k3s-sql",
@@ -58,21 +58,23 @@ record Distribution(String name, List<String> signs, String restore, String back
         return Objects.requireNonNull(properties.getProperty(key), key);
     }
 
-    /** The one whose signs a host has, on which no member was found. */
-    static Optional<Problem> on(QueryingNode host) throws NodeUnreachable {
+    /**
+     * Detects the distribution on a host where no member was found, and returns a problem that names the distribution.
+     */
+    static Optional<Problem> detect(QueryingNode host) throws NodeUnreachableException {
         host.query(ALL.stream()
-                .flatMap(each -> each.signs().stream())
+                .flatMap(each -> each.markerPaths().stream())
                 .<Query>map(Query.Stat::new)
                 .toList());
         return ALL.stream()
-                .filter(each -> each.signs().stream()
-                        .anyMatch(path -> host.answer(new Query.Stat(path)) instanceof Answer.PathInfo))
+                .filter(each -> each.markerPaths().stream()
+                        .anyMatch(path -> host.result(new Query.Stat(path)) instanceof QueryResult.PathInfo))
                 .findFirst()
                 .map(each -> each.problem(host.node().name()));
     }
 
     private Problem problem(String host) {
-        return Problem.on(
+        return Problem.onHost(
                 host,
                 "other-distribution",
                 "this is a host of " + name + ", which runs and restores its etcd itself, so runbook does not",

@@ -1,10 +1,10 @@
 package dev.runbook.survey;
 
 import dev.runbook.facts.UnitFacts;
-import dev.runbook.model.Answer;
 import dev.runbook.model.PathGlob;
 import dev.runbook.model.Query;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.model.QueryResult;
+import dev.runbook.node.NodeUnreachableException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,13 +19,17 @@ record EnvironmentFilePatterns(QueryingNode host) {
     private static final String PROPERTY = "EnvironmentFiles";
     private static final Pattern ENTRY = Pattern.compile("(/.*)( \\(ignore_errors=(?:yes|no)\\))");
 
-    /** Returns the unit with every pattern replaced by its files. A pattern without a match stays, as a missing file. */
-    UnitFacts expand(UnitFacts unit) throws NodeUnreachable {
+    /**
+     * Returns the unit with every pattern replaced by the matching files. A pattern without a match is kept and treated
+     * as a missing file.
+     */
+    UnitFacts expand(UnitFacts unit) throws NodeUnreachableException {
         var entries = new ArrayList<String>();
         for (var line : unit.properties().getOrDefault(PROPERTY, "").lines().toList()) {
             var entry = ENTRY.matcher(line);
-            var files =
-                    entry.matches() && PathGlob.isPattern(entry.group(1)) ? files(entry.group(1)) : List.<String>of();
+            var files = entry.matches() && PathGlob.isPattern(entry.group(1))
+                    ? findFiles(entry.group(1))
+                    : List.<String>of();
             if (files.isEmpty()) {
                 entries.add(line);
             }
@@ -36,29 +40,31 @@ record EnvironmentFilePatterns(QueryingNode host) {
         return new UnitFacts(unit.unit(), properties, unit.dropInFolderExists());
     }
 
-    private List<String> files(String pattern) throws NodeUnreachable {
+    private List<String> findFiles(String pattern) throws NodeUnreachableException {
         var files = new ArrayList<String>();
         for (var path : PathGlob.expand("/", pattern, this::list)) {
-            if (kind(path).equals(Optional.of(Answer.Kind.FILE))) {
+            if (fileType(path).equals(Optional.of(QueryResult.Kind.FILE))) {
                 files.add(path);
             }
         }
         return files;
     }
 
-    private List<String> list(String directory) throws NodeUnreachable {
-        if (!kind(directory).equals(Optional.of(Answer.Kind.FOLDER))) {
+    private List<String> list(String directory) throws NodeUnreachableException {
+        if (!fileType(directory).equals(Optional.of(QueryResult.Kind.FOLDER))) {
             return List.of();
         }
         var query = new Query.ListFolder(directory);
         host.query(List.of(query));
-        return host.answer(query, Answer.Names.class).map(Answer.Names::names).orElse(List.of());
+        return host.result(query, QueryResult.Names.class)
+                .map(QueryResult.Names::names)
+                .orElse(List.of());
     }
 
-    /** Follows symbolic links. */
-    private Optional<Answer.Kind> kind(String path) throws NodeUnreachable {
+    /** Returns the file type of a path, following symbolic links. */
+    private Optional<QueryResult.Kind> fileType(String path) throws NodeUnreachableException {
         host.query(List.of(new Query.Stat(path), new Query.Place(path)));
-        return host.answer(new Query.Stat(host.place(path)), Answer.PathInfo.class)
-                .map(Answer.PathInfo::kind);
+        return host.result(new Query.Stat(host.resolvedPath(path)), QueryResult.PathInfo.class)
+                .map(QueryResult.PathInfo::kind);
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.survey;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.client.KeyEntry;
 import dev.runbook.etcd.objects.KeyChange;
 import dev.runbook.etcd.objects.MirrorPods;
@@ -9,9 +9,9 @@ import dev.runbook.etcd.snapshot.StoreView;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.LiveMember;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,21 +22,21 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Compares a snapshot with a running cluster. Reads keys only, page by page, with serializable reads from one member,
- * preferably a follower; API servers are not involved.
+ * Compares a snapshot with a running cluster. Reads only the keys, in pages, with serializable reads from one member,
+ * preferably a follower. API servers are not involved.
  */
 public final class LiveDiff {
-    private static final int MOST_NODES = 20_000;
+    private static final int MAX_NODES = 20_000;
 
     private LiveDiff() {}
 
-    /** Result of the comparison. */
+    /** The result of comparing a snapshot with the cluster. */
     public sealed interface Result {
         /**
-         * All keys are compared.
+         * The result when all keys were compared.
          *
-         * @param revision of the cluster at which its keys were read
-         * @param mirrorPods keys of the objects of static pods that a restore deletes
+         * @param revision the cluster revision at which the keys were read
+         * @param mirrorPods the keys of the mirror pods that a restore would delete
          */
         record Compared(String host, long revision, Set<String> mirrorPods) implements Result {
             public Compared {
@@ -44,60 +44,64 @@ public final class LiveDiff {
             }
         }
 
-        /** No member answers, so the cluster's present keys are unknown. */
-        record NoMemberAnswers() implements Result {}
+        /** The result when no member is reachable, so the cluster's current keys are unknown. */
+        record NoReachableMember() implements Result {}
 
-        /** The connection to the member was lost, so the changes shown so far are incomplete. */
-        record Lost(String host, String reason) implements Result {}
+        /** The result when the connection to the member was lost, so the changes reported so far are incomplete. */
+        record ConnectionLost(String host, String reason) implements Result {}
     }
 
-    /** A host whose member answers. */
-    private record Answering(String host, LiveMember.Answers answers) {
-        private boolean leader() {
-            return answers.leaderId().equals(Optional.of(answers.memberId()));
+    /** A host whose member is reachable. */
+    private record ReachableMember(String host, LiveMember.Answers status) {
+        private boolean isLeader() {
+            return status.leaderId().equals(Optional.of(status.memberId()));
         }
     }
 
     /**
-     * Compares the keys.
+     * Compares the snapshot's keys with the cluster's keys.
      *
-     * @param read counts the keys of the cluster as they come
-     * @throws BadSnapshot when the snapshot turns out to be damaged
+     * @param keysRead counts the cluster's keys as they are read
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
     public static Result compare(
-            NodeSet fleet, ClusterFacts facts, StoreView snapshot, LongAdder read, Consumer<KeyChange> changes)
-            throws BadSnapshot {
-        return compare(fleet, facts, snapshot, read, changes, StoreDiff::end);
+            NodeSet fleet, ClusterFacts facts, StoreView snapshot, LongAdder keysRead, Consumer<KeyChange> changes)
+            throws InvalidSnapshotException {
+        return compare(fleet, facts, snapshot, keysRead, changes, StoreDiff::finish);
     }
 
-    /** The same for who only counts, in a fraction of the time where a restore brings back millions of keys. */
+    /**
+     * Compares the keys without sorting the changes, for callers that only count them. This is much faster when a
+     * restore brings back millions of keys.
+     */
     public static Result count(
-            NodeSet fleet, ClusterFacts facts, StoreView snapshot, LongAdder read, Consumer<KeyChange> changes)
-            throws BadSnapshot {
-        return compare(fleet, facts, snapshot, read, changes, StoreDiff::endUnsorted);
+            NodeSet fleet, ClusterFacts facts, StoreView snapshot, LongAdder keysRead, Consumer<KeyChange> changes)
+            throws InvalidSnapshotException {
+        return compare(fleet, facts, snapshot, keysRead, changes, StoreDiff::finishUnsorted);
     }
 
-    private interface Ending {
-        void of(StoreDiff diff) throws BadSnapshot;
+    private interface DiffFinisher {
+        void finish(StoreDiff diff) throws InvalidSnapshotException;
     }
 
     private static Result compare(
             NodeSet fleet,
             ClusterFacts facts,
             StoreView snapshot,
-            LongAdder read,
+            LongAdder keysRead,
             Consumer<KeyChange> changes,
-            Ending ending)
-            throws BadSnapshot {
+            DiffFinisher finisher)
+            throws InvalidSnapshotException {
         var newest = facts.hosts().entrySet().stream()
                 .flatMap(entry -> entry.getValue().member().stream()
                         .map(member -> member.live())
                         .filter(LiveMember.Answers.class::isInstance)
-                        .map(live -> new Answering(entry.getKey(), (LiveMember.Answers) live)))
-                .max(Comparator.comparingLong((Answering one) -> one.answers().revision())
-                        .thenComparing(one -> !one.leader()));
+                        .map(live -> new ReachableMember(entry.getKey(), (LiveMember.Answers) live)))
+                .max(Comparator.comparingLong(
+                                (ReachableMember one) -> one.status().revision())
+                        .thenComparing(one -> !one.isLeader()));
         if (newest.isEmpty()) {
-            return new Result.NoMemberAnswers();
+            return new Result.NoReachableMember();
         }
         var host = newest.get().host();
         var access = facts.of(host).member().orElseThrow().access();
@@ -110,27 +114,28 @@ public final class LiveDiff {
         });
         try (var reader = fleet.node(host).openMember(access)) {
             long revision = reader.visitKeys(0, "", key -> {
-                read.increment();
+                keysRead.increment();
                 accept(diff, key);
             });
-            ending.of(diff);
-            return new Result.Compared(host, revision, mirrorPods(reader, pods));
-        } catch (MemberUnreachable | NodeUnreachable e) {
-            return new Result.Lost(host, String.valueOf(e.getMessage()));
-        } catch (Damage damage) {
-            throw damage.bad;
+            finisher.finish(diff);
+            return new Result.Compared(host, revision, findMirrorPods(reader, pods));
+        } catch (MemberUnreachableException | NodeUnreachableException e) {
+            return new Result.ConnectionLost(host, String.valueOf(e.getMessage()));
+        } catch (UncheckedSnapshotException wrapper) {
+            throw wrapper.corruption;
         }
     }
 
-    private static Set<String> mirrorPods(MemberReader reader, List<String> pods) throws MemberUnreachable {
+    private static Set<String> findMirrorPods(MemberReader reader, List<String> pods)
+            throws MemberUnreachableException {
         var found = new HashSet<String>();
         if (!pods.isEmpty()) {
-            var prefix = MirrorPods.nodesBeside(pods.getFirst());
-            var nodes = reader.keys(prefix, MOST_NODES).stream()
+            var prefix = MirrorPods.nodeKeyPrefixFor(pods.getFirst());
+            var nodes = reader.keys(prefix, MAX_NODES).stream()
                     .map(key -> key.substring(prefix.length()))
                     .toList();
-            for (var pod : MirrorPods.candidates(pods, nodes)) {
-                if (reader.value(pod).filter(MirrorPods::isOne).isPresent()) {
+            for (var pod : MirrorPods.findCandidates(pods, nodes)) {
+                if (reader.value(pod).filter(MirrorPods::isMirrorPod).isPresent()) {
                     found.add(pod);
                 }
             }
@@ -140,23 +145,23 @@ public final class LiveDiff {
 
     private static void accept(StoreDiff diff, KeyEntry key) {
         try {
-            diff.current(
+            diff.acceptCurrentKey(
                     key.key().toByteArray(),
                     new StoreDiff.History(key.createRevision(), key.modRevision(), key.version()));
-        } catch (BadSnapshot bad) {
-            throw new Damage(bad);
+        } catch (InvalidSnapshotException corruption) {
+            throw new UncheckedSnapshotException(corruption);
         }
     }
 
-    /** Carries a checked exception through the client's callback. */
-    private static final class Damage extends RuntimeException {
+    /** Carries a checked exception through the etcd client's callback. */
+    private static final class UncheckedSnapshotException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final transient BadSnapshot bad;
+        private final transient InvalidSnapshotException corruption;
 
-        private Damage(BadSnapshot bad) {
-            super(bad);
-            this.bad = bad;
+        private UncheckedSnapshotException(InvalidSnapshotException corruption) {
+            super(corruption);
+            this.corruption = corruption;
         }
     }
 }

@@ -23,14 +23,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Reads size and hash of files on this machine, each once, in constant memory. */
+/** Reads the size and hash of files on the controller. Each file is read once, in constant memory. */
 public final class LocalFileReader implements LocalFiles {
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
     private final Map<Path, SortedMap<String, byte[]>> backups = new HashMap<>();
     private final RemoteFiles remote;
 
     public LocalFileReader() {
-        this(RemoteFiles.UNREAD);
+        this(RemoteFiles.NO_FETCH);
     }
 
     public LocalFileReader(RemoteFiles remote) {
@@ -38,15 +38,15 @@ public final class LocalFileReader implements LocalFiles {
     }
 
     @Override
-    public SignatureStatus signatureOf(Path local) {
-        return remote.signatureOf(local);
+    public SignatureStatus checkSignature(Path local) {
+        return remote.checkSignature(local);
     }
 
     @Override
-    public synchronized Optional<String> inBackup(Path snapshot, String host, String path) throws IOException {
+    public synchronized Optional<String> readFromBackup(Path snapshot, String host, String path) throws IOException {
         var tars = backups.get(snapshot);
         if (tars == null) {
-            tars = remote.archivesBeside(snapshot);
+            tars = remote.readHostArchives(snapshot);
             backups.put(snapshot, tars);
         }
         var tar = tars.get(host);
@@ -66,21 +66,21 @@ public final class LocalFileReader implements LocalFiles {
     }
 
     @Override
-    public long freeAt(Path path) {
-        var folder = path.toAbsolutePath().getParent();
-        while (folder != null && !Files.exists(folder)) {
-            folder = folder.getParent();
+    public long freeBytesAt(Path path) {
+        var directory = path.toAbsolutePath().getParent();
+        while (directory != null && !Files.exists(directory)) {
+            directory = directory.getParent();
         }
         try {
-            return folder == null ? 0 : Files.getFileStore(folder).getUsableSpace();
+            return directory == null ? 0 : Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
-            // Then the writing tells what is wrong there.
+            // Assume there is enough space. The write itself will report any problem with the directory.
             return Long.MAX_VALUE;
         }
     }
 
     @Override
-    public HostFiles hostFiles(Path archive) {
+    public HostFiles readHostArchive(Path archive) {
         try {
             var read = HostArchive.read(archive);
             var manifests = new TreeMap<String, String>();

@@ -2,11 +2,11 @@ package dev.runbook.survey;
 
 import dev.runbook.facts.FileFacts;
 import dev.runbook.facts.PathFacts;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import dev.runbook.node.Node;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,13 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A node with its answers so far; each query is sent once, many in one round trip. */
+/**
+ * Sends queries to a node and caches the results. Each query is sent only once, and queries are batched into one round
+ * trip.
+ */
 final class QueryingNode {
     private static final Duration DEADLINE = Duration.ofSeconds(30);
-    private static final int LARGEST_FILE = 256 * 1024;
+    private static final int MAX_FILE_BYTES = 256 * 1024;
 
     private final Node node;
-    private final Map<Query, Answer> answers = new HashMap<>();
+    private final Map<Query, QueryResult> results = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
 
     QueryingNode(Node node) {
@@ -32,36 +35,36 @@ final class QueryingNode {
         return node;
     }
 
-    void query(List<Query> queries) throws NodeUnreachable {
+    void query(List<Query> queries) throws NodeUnreachableException {
         var fresh = queries.stream()
                 .distinct()
-                .filter(query -> !answers.containsKey(query))
+                .filter(query -> !results.containsKey(query))
                 .toList();
         if (fresh.isEmpty()) {
             return;
         }
         var received = node.ask(fresh, DEADLINE);
         for (int index = 0; index < fresh.size(); index++) {
-            answers.put(fresh.get(index), received.get(index));
-            if (received.get(index) instanceof Answer.Refused(var why)) {
-                problems.add(Problem.on(node.name(), "unreadable", why, remedy(fresh.get(index))));
+            results.put(fresh.get(index), received.get(index));
+            if (received.get(index) instanceof QueryResult.Refused(var reason)) {
+                problems.add(Problem.onHost(node.name(), "unreadable", reason, hintFor(fresh.get(index))));
             }
         }
-        // A link has attributes of its own, which say nothing of what it leads to.
+        // Also query the targets of symbolic links, because a link's own attributes say nothing about its target.
         query(fresh.stream()
                 .filter(Query.Place.class::isInstance)
                 .map(query -> ((Query.Place) query).path())
-                .filter(path -> !place(path).equals(path))
-                .map(path -> (Query) new Query.Stat(place(path)))
+                .filter(path -> !resolvedPath(path).equals(path))
+                .map(path -> (Query) new Query.Stat(resolvedPath(path)))
                 .toList());
     }
 
-    /** Asks for something large, which is not kept. */
-    Answer once(Query query) throws NodeUnreachable {
+    /** Sends a query without caching its result, which suits large results. */
+    QueryResult queryUncached(Query query) throws NodeUnreachableException {
         return node.ask(List.of(query), DEADLINE).getFirst();
     }
 
-    private static String remedy(Query query) {
+    private static String hintFor(Query query) {
         return query instanceof Query.RunningContainers
                 ? "`crictl ps` must answer there for the login, or the become user; a runtime that does not run:"
                         + " `systemctl start containerd`, or CRI-O's unit, unless it is stopped to keep an old member"
@@ -69,21 +72,21 @@ final class QueryingNode {
                 : "give the login, or the become user, permission to read it on this host";
     }
 
-    Answer answer(Query query) {
-        return Optional.ofNullable(answers.get(query)).orElse(new Answer.Missing());
+    QueryResult result(Query query) {
+        return Optional.ofNullable(results.get(query)).orElse(new QueryResult.Missing());
     }
 
-    <A extends Answer> Optional<A> answer(Query query, Class<A> type) {
-        return Optional.of(answer(query)).filter(type::isInstance).map(type::cast);
+    <A extends QueryResult> Optional<A> result(Query query, Class<A> type) {
+        return Optional.of(result(query)).filter(type::isInstance).map(type::cast);
     }
 
     /** Returns the binaries that {@link Query.FindTool} queried by absolute path, keyed by that path. */
-    Map<String, Answer.Tool> toolsByPath() {
-        var tools = new HashMap<String, Answer.Tool>();
-        answers.forEach((query, answer) -> {
+    Map<String, QueryResult.Tool> toolsByPath() {
+        var tools = new HashMap<String, QueryResult.Tool>();
+        results.forEach((query, answer) -> {
             if (query instanceof Query.FindTool(var path, var _)
                     && path.startsWith("/")
-                    && answer instanceof Answer.Tool tool) {
+                    && answer instanceof QueryResult.Tool tool) {
                 tools.put(path, tool);
             }
         });
@@ -92,36 +95,36 @@ final class QueryingNode {
 
     static List<Query> fileQueries(String path) {
         return List.of(
-                text(path),
+                textQuery(path),
                 new Query.Stat(path),
                 new Query.Place(path),
                 new Query.Place(path.substring(0, Math.max(1, path.lastIndexOf('/')))));
     }
 
-    static Query text(String path) {
-        return new Query.ReadText(path, LARGEST_FILE);
+    static Query textQuery(String path) {
+        return new Query.ReadText(path, MAX_FILE_BYTES);
     }
 
-    /** A file that {@link #fileQueries} queried. */
+    /** Returns a file that was queried with {@link #fileQueries}. */
     Optional<FileFacts> file(String path) {
-        return answer(text(path), Answer.Text.class)
-                .flatMap(text -> answer(new Query.Stat(place(path)), Answer.PathInfo.class)
+        return result(textQuery(path), QueryResult.Text.class)
+                .flatMap(text -> result(new Query.Stat(resolvedPath(path)), QueryResult.PathInfo.class)
                         .map(info -> new FileFacts(path, text.text(), info.attributes())));
     }
 
-    /** Where a path leads that {@link Query.Place} queried. */
-    String place(String path) {
-        return answer(new Query.Place(path), Answer.Place.class)
-                .map(Answer.Place::path)
+    /** Returns the resolved target of a path that was queried with {@link Query.Place}. */
+    String resolvedPath(String path) {
+        return result(new Query.Place(path), QueryResult.Place.class)
+                .map(QueryResult.Place::path)
                 .orElse(path);
     }
 
-    /** Of all paths that {@link Query.Place} queried, those that are links, or fixed. */
+    /** Returns the paths queried with {@link Query.Place} that are symbolic links or cannot be modified. */
     List<PathFacts> paths() {
-        return answers.entrySet().stream()
-                .filter(entry -> entry.getValue() instanceof Answer.Place)
+        return results.entrySet().stream()
+                .filter(entry -> entry.getValue() instanceof QueryResult.Place)
                 .map(entry -> {
-                    var place = (Answer.Place) entry.getValue();
+                    var place = (QueryResult.Place) entry.getValue();
                     return new PathFacts(((Query.Place) entry.getKey()).path(), place.path(), place.fixed());
                 })
                 .filter(found ->
@@ -130,19 +133,22 @@ final class QueryingNode {
                 .toList();
     }
 
-    /** Those of these files that can be read; what cannot, such as a folder, is no problem. */
-    List<FileFacts> readable(List<String> paths) throws NodeUnreachable {
+    /**
+     * Returns the given files that can be read. Unreadable paths, such as directories, are skipped without reporting a
+     * problem.
+     */
+    List<FileFacts> readAvailableFiles(List<String> paths) throws NodeUnreachableException {
         var queries = paths.stream().flatMap(path -> fileQueries(path).stream()).toList();
         if (queries.isEmpty()) {
             return List.of();
         }
         var received = node.ask(queries, DEADLINE);
         for (int index = 0; index < queries.size(); index++) {
-            answers.put(queries.get(index), received.get(index));
+            results.put(queries.get(index), received.get(index));
         }
         query(paths.stream()
-                .filter(path -> !place(path).equals(path))
-                .map(path -> (Query) new Query.Stat(place(path)))
+                .filter(path -> !resolvedPath(path).equals(path))
+                .map(path -> (Query) new Query.Stat(resolvedPath(path)))
                 .toList());
         return paths.stream().flatMap(path -> file(path).stream()).toList();
     }

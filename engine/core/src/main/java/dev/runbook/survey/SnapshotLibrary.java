@@ -2,11 +2,11 @@ package dev.runbook.survey;
 
 import dev.runbook.etcd.atrest.EncryptedObjects;
 import dev.runbook.etcd.atrest.EncryptionConfiguration;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.Trailer;
 import dev.runbook.etcd.identity.Member;
 import dev.runbook.etcd.objects.SnapshotAge;
-import dev.runbook.etcd.objects.SpaceUse;
+import dev.runbook.etcd.objects.SpaceUsage;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.snapshot.SnapshotSummary;
 import dev.runbook.etcd.snapshot.StoreView;
@@ -26,167 +26,172 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** Reads snapshot files on this machine, each once; they stay open until the process ends. */
+/** Reads snapshot files on the controller. Each file is read once and stays open until the process exits. */
 public final class SnapshotLibrary implements Snapshots {
     private sealed interface Entry {
-        record Good(SnapshotFacts facts, StoreView keys) implements Entry {}
+        record Loaded(SnapshotFacts facts, StoreView keys) implements Entry {}
 
-        /** It stays in its store. */
-        record Described(SnapshotFacts facts) implements Entry {}
+        /** A snapshot that was not downloaded and is known only from its manifest in the store. */
+        record NotDownloaded(SnapshotFacts facts) implements Entry {}
 
-        record Bad(Problem problem) implements Entry {}
+        record Invalid(Problem problem) implements Entry {}
     }
 
-    /** By their paths as they are on this machine, decompressed. */
+    /** The snapshots, keyed by the local path of the decompressed file. */
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
     private final Map<Path, Optional<Problem>> missing = new ConcurrentHashMap<>();
-    private final Map<Path, Filling> fillings = new ConcurrentHashMap<>();
+    private final Map<Path, SpaceUsageSummary> fillings = new ConcurrentHashMap<>();
     private final RemoteFiles remote;
 
     public SnapshotLibrary() {
-        this(RemoteFiles.UNREAD);
+        this(RemoteFiles.NO_FETCH);
     }
 
-    /** For files that may be elsewhere, or compressed. */
+    /** Creates a library for snapshot files that may be remote or compressed. */
     public SnapshotLibrary(RemoteFiles remote) {
         this.remote = remote;
     }
 
     @Override
-    public Optional<StoredFile> stored(Path path) {
-        return remote.storedAt(path);
+    public Optional<StoredFile> findStoredFile(Path path) {
+        return remote.findStoredFile(path);
     }
 
     @Override
-    public List<Path> unread() {
+    public List<Path> remoteOnlyBackups() {
         return entries.keySet().stream()
-                .filter(path -> entries.get(path) instanceof Entry.Described)
+                .filter(path -> entries.get(path) instanceof Entry.NotDownloaded)
                 .toList();
     }
 
     @Override
     public Read read(Path path) {
         return switch (entry(path)) {
-            case Entry.Good good -> new Read.Good(good.facts());
-            case Entry.Described described -> new Read.Good(described.facts());
-            case Entry.Bad bad -> new Read.Bad(bad.problem());
+            case Entry.Loaded good -> new Read.Good(good.facts());
+            case Entry.NotDownloaded described -> new Read.Good(described.facts());
+            case Entry.Invalid bad -> new Read.Bad(bad.problem());
         };
     }
 
     private Entry entry(Path path) {
         return missing.computeIfAbsent(path, remote::fetch)
-                .<Entry>map(Entry.Bad::new)
-                .orElseGet(() -> entries.computeIfAbsent(remote.plain(path), this::load));
+                .<Entry>map(Entry.Invalid::new)
+                .orElseGet(() -> entries.computeIfAbsent(remote.uncompressedPath(path), this::load));
     }
 
     @Override
     public Prediction predict(Path path, OptionalLong bump) {
         return switch (entry(path)) {
-            case Entry.Good good -> {
-                var prediction = good.keys().restored().predict(bump);
+            case Entry.Loaded good -> {
+                var prediction = good.keys().restoredStore().predict(bump);
                 yield new Prediction(prediction.revision(), OptionalLong.of(prediction.hash()));
             }
-            // A manifest has the last write, to which a bump is added; a compaction can only have raised the revision.
-            case Entry.Described(var facts) -> new Prediction(facts.revision() + bump.orElse(0), OptionalLong.empty());
-            case Entry.Bad bad ->
+            // The manifest records the revision of the last write, to which the bump is added. A compaction can only
+            // have raised the revision.
+            case Entry.NotDownloaded(var facts) ->
+                new Prediction(facts.revision() + bump.orElse(0), OptionalLong.empty());
+            case Entry.Invalid bad ->
                 throw new IllegalStateException(
                         "no prediction for a bad snapshot: " + bad.problem().summary());
         };
     }
 
     @Override
-    public long largest() {
+    public long largestSize() {
         return entries.values().stream()
                 .mapToLong(entry -> switch (entry) {
-                    case Entry.Good good -> good.facts().size();
-                    case Entry.Described described -> described.facts().size();
-                    case Entry.Bad _ -> 0;
+                    case Entry.Loaded good -> good.facts().size();
+                    case Entry.NotDownloaded described -> described.facts().size();
+                    case Entry.Invalid _ -> 0;
                 })
                 .max()
                 .orElse(0);
     }
 
     /**
-     * The keys of a good file.
+     * Returns the keys of a valid snapshot.
      *
-     * @throws BadSnapshot when the file cannot be read
+     * @throws InvalidSnapshotException if the file cannot be read
      */
-    public StoreView keys(Path path) throws BadSnapshot {
+    public StoreView keys(Path path) throws InvalidSnapshotException {
         return switch (entry(path)) {
-            case Entry.Good good -> good.keys();
-            case Entry.Described _ ->
-                throw new BadSnapshot(path, new BadSnapshot.Unreadable("--no-download leaves it in its store"));
-            case Entry.Bad bad ->
-                throw new BadSnapshot(
-                        path, new BadSnapshot.Unreadable(bad.problem().summary()));
+            case Entry.Loaded good -> good.keys();
+            case Entry.NotDownloaded _ ->
+                throw new InvalidSnapshotException(
+                        path, new InvalidSnapshotException.Unreadable("--no-download leaves it in its store"));
+            case Entry.Invalid bad ->
+                throw new InvalidSnapshotException(
+                        path,
+                        new InvalidSnapshotException.Unreadable(bad.problem().summary()));
         };
     }
 
     @Override
-    public Optional<Instant> youngest(Path path) {
+    public Optional<Instant> newestObjectTime(Path path) {
         try {
-            return SnapshotAge.youngest(keys(path));
-        } catch (BadSnapshot unreadable) {
-            // Said by read(), which comes first.
+            return SnapshotAge.newestCreationTime(keys(path));
+        } catch (InvalidSnapshotException unreadable) {
+            // The error is reported by read(), which is called first.
             return Optional.empty();
         }
     }
 
     @Override
-    public List<String> keysMissing(Path path, Optional<Secret> configuration) {
+    public List<String> findMissingEncryptionKeys(Path path, Optional<Secret> configuration) {
         try {
-            return EncryptedObjects.in(keys(path))
-                    .keysMissing(configuration.map(text -> EncryptionConfiguration.parse(text.reveal())));
-        } catch (BadSnapshot unreadable) {
-            // Said by read(), which comes first, or by the restore of what stays in its store.
+            return EncryptedObjects.collectFrom(keys(path))
+                    .findMissingKeys(configuration.map(text -> EncryptionConfiguration.parse(text.reveal())));
+        } catch (InvalidSnapshotException unreadable) {
+            // The error is reported by read(), which is called first, or by the restore if the snapshot was not
+            // downloaded.
             return List.of();
         }
     }
 
     @Override
-    public Filling filling(Path path) {
+    public SpaceUsageSummary filling(Path path) {
         return fillings.computeIfAbsent(path, this::sumUp);
     }
 
-    private Filling sumUp(Path path) {
-        if (entry(path) instanceof Entry.Described) {
-            return new Filling(0, List.of(), Optional.empty());
+    private SpaceUsageSummary sumUp(Path path) {
+        if (entry(path) instanceof Entry.NotDownloaded) {
+            return new SpaceUsageSummary(0, List.of(), Optional.empty());
         }
         try {
-            var uses = SpaceUse.of(keys(path));
-            return new Filling(
-                    uses.stream().mapToLong(SpaceUse::presentBytes).sum(),
-                    uses.stream().limit(5).map(SpaceUse::describe).toList(),
-                    uses.stream().max(Comparator.comparingLong(SpaceUse::presentBytes)));
-        } catch (BadSnapshot e) {
+            var uses = SpaceUsage.of(keys(path));
+            return new SpaceUsageSummary(
+                    uses.stream().mapToLong(SpaceUsage::currentBytes).sum(),
+                    uses.stream().limit(5).map(SpaceUsage::describe).toList(),
+                    uses.stream().max(Comparator.comparingLong(SpaceUsage::currentBytes)));
+        } catch (InvalidSnapshotException e) {
             throw new IllegalStateException("the file was read whole before", e);
         }
     }
 
     private Entry load(Path path) {
-        var described = remote.described(path);
+        var described = remote.factsFromManifest(path);
         if (described.isPresent()) {
-            return new Entry.Described(described.get());
+            return new Entry.NotDownloaded(described.get());
         }
         try {
             var contents = SnapshotFile.open(path).read();
             var summary = contents.summary();
             if (summary.storage().trailer() instanceof Trailer.Mismatch mismatch) {
-                return new Entry.Bad(Problem.ofCall(
+                return new Entry.Invalid(Problem.onCommandLine(
                         "snapshot-hash-mismatch",
                         path + " does not match the SHA-256 at its end (" + mismatch.stored()
                                 + "), so it was changed after it was saved",
                         "use another copy of the snapshot"));
             }
-            return new Entry.Good(facts(path, summary), contents.keys());
-        } catch (BadSnapshot e) {
-            return new Entry.Bad(Problem.ofCall(
+            return new Entry.Loaded(toFacts(path, summary), contents.keys());
+        } catch (InvalidSnapshotException e) {
+            return new Entry.Invalid(Problem.onCommandLine(
                     "bad-snapshot", String.valueOf(e.getMessage()), "give a file that `etcdctl snapshot save` wrote"));
         }
     }
 
-    private static SnapshotFacts facts(Path path, SnapshotSummary summary) {
+    private static SnapshotFacts toFacts(Path path, SnapshotSummary summary) {
         return new SnapshotFacts(
                 path,
                 summary.storage().fileSize(),
@@ -202,7 +207,7 @@ public final class SnapshotLibrary implements Snapshots {
                         .toList(),
                 summary.status().totalSize(),
                 summary.storageVersion(),
-                // A bump's record counts as a key with the name "".
+                // A revision bump is stored as a key with an empty name, which must not be counted.
                 summary.status().liveKeys() - (summary.revisions().lastBump().isPresent() ? 1 : 0),
                 new SnapshotFacts.Leftovers(
                         summary.leftovers().downgradeTo(),
@@ -212,9 +217,9 @@ public final class SnapshotLibrary implements Snapshots {
                                 summary, member -> summary.leftovers().removed().contains(member.id()))));
     }
 
-    private static List<String> peerUrls(SnapshotSummary summary, Predicate<Member> wanted) {
+    private static List<String> peerUrls(SnapshotSummary summary, Predicate<Member> filter) {
         return summary.members().stream()
-                .filter(wanted)
+                .filter(filter)
                 .flatMap(member -> member.peerUrls().stream())
                 .toList();
     }

@@ -1,7 +1,7 @@
 /**
- * Reads hosts and snapshot files, and fills {@code facts}. Changes nothing.
+ * Gathers {@code facts} from hosts and snapshot files, without changing anything or making decisions.
  *
- * <p>Knows {@code node}, {@code facts}, {@code etcd} and {@code step}'s view of snapshots; decides nothing.
+ * <p>May depend on {@code node}, {@code facts}, {@code etcd} and the snapshot interfaces of {@code step}.
  */
 @NullMarked
 package dev.runbook.survey;

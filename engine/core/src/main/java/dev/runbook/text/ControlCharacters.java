@@ -6,17 +6,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Escapes the characters with which untrusted text could erase, overwrite, reorder or forge lines of output. The escapes are valid
- * in JSON strings and in double-quoted YAML strings, so escaping a line of JSON does not change its meaning.
+ * Escapes the characters with which untrusted text could erase, overwrite, reorder or forge lines of output. The
+ * escapes are valid in JSON strings and in double-quoted YAML strings, so escaping a line of JSON does not change its
+ * meaning.
  */
 public final class ControlCharacters {
-    /** Control characters except tab, the line and paragraph separators, and the controls for bidirectional text. */
+    /**
+     * Matches control characters other than tab, the line and paragraph separators, and the bidirectional text
+     * controls.
+     */
     private static final String UNSAFE =
             "[\\x00-\\x08\\x0a-\\x1f\\x7f-\\x9f\\u061c\\u200e\\u200f\\u2028-\\u202e\\u2066-\\u2069]";
 
     private static final Pattern IN_PLAIN_TEXT = Pattern.compile(UNSAFE);
 
-    /** Spares the sequences of {@link Style} and {@link ProblemText}. None of them hides text or moves the cursor. */
+    /**
+     * Allows the colour sequences of {@link Style} and {@link ProblemText}, none of which hides text or moves the
+     * cursor.
+     */
     private static final Pattern IN_COLOURED_TEXT = Pattern.compile("(?!\\e\\[([012]|(1;)?3[1236])m)" + UNSAFE);
 
     private ControlCharacters() {}

@@ -15,12 +15,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A plan on one screen, for a tired person: what changes, said once for all hosts. Left out are folders that the run makes for itself, waits
- * beside changes, flags of a restore and the unchanged lines of edited files; {@link PlanText} has them all.
+ * Renders a one-screen summary of a plan, in which each change is shown once for all hosts. The summary omits the run's
+ * own directories, waits that accompany changes, restore flags, and unchanged lines of edited files. {@link PlanText}
+ * shows the full plan.
  */
 public final class PlanOverview {
-    /** In lines. The overview only names a longer new file. */
-    private static final int LONGEST_NEW_FILE = 20;
+    /** The maximum number of lines shown for a new file. A longer file is only named. */
+    private static final int MAX_NEW_FILE_LINES = 20;
 
     private final Style style;
 
@@ -28,7 +29,7 @@ public final class PlanOverview {
         this.style = style;
     }
 
-    public List<String> steps(Plan plan) {
+    public List<String> renderSteps(Plan plan) {
         var lines = new ArrayList<>(List.of(""));
         for (var step : plan.steps()) {
             lines.add(style.bold("%2d. %s".formatted(step.index() + 1, step.name())));
@@ -37,7 +38,7 @@ public final class PlanOverview {
             } else if (step.hosts().isEmpty()) {
                 lines.add("      " + style.dim("runs on no host"));
             } else {
-                lines.addAll(said(step, plan.run().id()));
+                lines.addAll(renderMergedLines(step, plan.run().id()));
             }
         }
         lines.add("");
@@ -46,21 +47,22 @@ public final class PlanOverview {
         return lines;
     }
 
-    private List<String> said(PlannedStep step, String run) {
-        var said = new ArrayList<SharedLine>();
+    private List<String> renderMergedLines(PlannedStep step, String run) {
+        var merged = new ArrayList<SharedLine>();
         step.hosts().forEach((host, planned) -> {
-            for (var line : lines(planned)) {
-                var shown = line.replace(run, SharedLine.DIFFERENT);
-                said.stream()
-                        .filter(other -> other.isSaidBy(shown, host))
+            for (var line : renderHostLines(planned)) {
+                var shown = line.replace(run, SharedLine.PLACEHOLDER);
+                merged.stream()
+                        .filter(other -> other.isIdenticalTo(shown, host))
                         .findFirst()
-                        .or(() -> said.stream()
-                                .filter(other -> other.isLike(shown, host))
+                        .or(() -> merged.stream()
+                                .filter(other -> other.isSimilarTo(shown, host))
                                 .findFirst())
-                        .ifPresentOrElse(other -> other.add(shown, host), () -> said.add(new SharedLine(shown, host)));
+                        .ifPresentOrElse(
+                                other -> other.add(shown, host), () -> merged.add(new SharedLine(shown, host)));
             }
         });
-        return said.stream()
+        return merged.stream()
                 .map(line -> "      "
                         + (line.hosts().size() == step.hosts().size()
                                 ? ""
@@ -69,13 +71,13 @@ public final class PlanOverview {
                 .toList();
     }
 
-    private List<String> lines(HostPlan planned) {
+    private List<String> renderHostLines(HostPlan planned) {
         var forward = planned.actions().stream()
-                .filter(action -> action.direction().forward())
+                .filter(action -> action.direction().includesForward())
                 .toList();
-        var changes = forward.stream().filter(action -> !isBeside(action)).toList();
+        var changes = forward.stream().filter(action -> !isAuxiliary(action)).toList();
         return Stream.of(
-                        (changes.isEmpty() ? forward : changes).stream().map(PlanOverview::line),
+                        (changes.isEmpty() ? forward : changes).stream().map(PlanOverview::renderAction),
                         planned.diffs().stream().flatMap(PlanOverview::changedLines),
                         planned.notes().stream())
                 .flatMap(lines -> lines)
@@ -84,24 +86,24 @@ public final class PlanOverview {
 
     private static Stream<String> changedLines(StepPlan.FileDiff diff) {
         long length = diff.after().lines().count();
-        if (diff.before().isEmpty() && length > LONGEST_NEW_FILE) {
+        if (diff.before().isEmpty() && length > MAX_NEW_FILE_LINES) {
             return Stream.of("  + " + diff.path() + " (" + length + " lines, shown with --details)");
         }
-        return UnifiedDiff.of(diff).stream()
+        return UnifiedDiff.render(diff).stream()
                 .filter(line -> line.startsWith("+") || line.startsWith("-"))
                 .filter(line -> !line.startsWith("+++") && !line.startsWith("---"))
                 .map(line -> "  " + line.charAt(0) + " " + line.substring(1).strip());
     }
 
-    private static String line(Action action) {
+    private static String renderAction(Action action) {
         return switch (action) {
             case RunProgram program -> action.describe() + PlanText.undoNote(program.effect());
             case Action _ -> action.describe();
         };
     }
 
-    /** Whether it only serves the changes beside it. */
-    private static boolean isBeside(Action action) {
+    /** Returns whether the action only supports other changes and can be omitted from the overview. */
+    private static boolean isAuxiliary(Action action) {
         return switch (action) {
             case Await _,
                     FileAction.MakeFolder _,

@@ -14,7 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** Text of a plan: every step, every host, every action with its exact flags. */
+/** Renders a plan in full: every step, every host, and every action with its exact flags. */
 public final class PlanText {
     private final Style style;
 
@@ -22,13 +22,13 @@ public final class PlanText {
         this.style = style;
     }
 
-    /** What is planned, and where. */
+    /** Returns the title line, which names the run, the runbook and the hosts. */
     public String title(Plan plan) {
         return style.bold("Plan of run " + plan.run().id()) + ": " + plan.runbook() + " on "
                 + String.join(", ", plan.hosts());
     }
 
-    public List<String> steps(Plan plan) {
+    public List<String> renderSteps(Plan plan) {
         var lines = new ArrayList<String>();
         for (var step : plan.steps()) {
             lines.add("");
@@ -40,7 +40,7 @@ public final class PlanText {
             if (step.hosts().isEmpty()) {
                 lines.add("    " + style.yellow("runs on no host"));
             }
-            grouped(step).forEach((text, hosts) -> {
+            groupHostsByLines(step).forEach((text, hosts) -> {
                 lines.add("    " + style.cyan(String.join(", ", hosts)));
                 lines.addAll(text);
             });
@@ -48,8 +48,8 @@ public final class PlanText {
         return lines;
     }
 
-    /** Hosts with the same lines for a step are shown once. */
-    private SequencedMap<List<String>, List<String>> grouped(PlannedStep step) {
+    /** Groups the hosts that have identical lines for a step, so that those lines are shown once. */
+    private SequencedMap<List<String>, List<String>> groupHostsByLines(PlannedStep step) {
         var groups = new LinkedHashMap<List<String>, List<String>>();
         step.hosts()
                 .forEach((host, planned) -> groups.computeIfAbsent(hostLines(planned), _ -> new ArrayList<>())
@@ -72,11 +72,11 @@ public final class PlanText {
 
     private List<String> actionLines(Action action) {
         return switch (action) {
-            case Action any when !any.direction().forward() -> List.of();
+            case Action any when !any.direction().includesForward() -> List.of();
             case EtcdDataAction.RestoreData restore -> restoreLines(restore);
             case RunProgram program ->
-                List.of(mark(action) + action.describe() + style.dim(undoNote(program.effect())));
-            case Action _ -> List.of(mark(action) + action.describe());
+                List.of(actionMarker(action) + action.describe() + style.dim(undoNote(program.effect())));
+            case Action _ -> List.of(actionMarker(action) + action.describe());
         };
     }
 
@@ -88,11 +88,11 @@ public final class PlanText {
         };
     }
 
-    /** The whole command, a flag a line. */
+    /** Renders the complete restore command with one flag per line. */
     private List<String> restoreLines(EtcdDataAction.RestoreData restore) {
         var lines = new ArrayList<String>();
-        lines.add(mark(restore) + restore.describe());
-        var command = new StringBuilder(String.join(" ", restore.tool().shown()));
+        lines.add(actionMarker(restore) + restore.describe());
+        var command = new StringBuilder(String.join(" ", restore.tool().displayCommand()));
         for (var argument : restore.arguments(restore.dataDir())) {
             command.append(argument.startsWith("--") ? " \\\n    " : " ").append(argument);
         }
@@ -100,12 +100,12 @@ public final class PlanText {
         return lines;
     }
 
-    private String mark(Action action) {
+    private String actionMarker(Action action) {
         return "      " + (action.mutates() ? style.green("+") : style.dim("?")) + " ";
     }
 
     private List<String> diffLines(FileDiff diff) {
-        return UnifiedDiff.of(diff).stream()
+        return UnifiedDiff.render(diff).stream()
                 .map(line -> "          "
                         + switch (line.isEmpty() ? ' ' : line.charAt(0)) {
                             case '+' -> style.green(line);

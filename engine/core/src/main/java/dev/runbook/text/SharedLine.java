@@ -4,30 +4,30 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A line that several hosts have in common, but for words such as their own addresses. */
+/** A line of output that several hosts share, apart from host-specific words such as addresses. */
 final class SharedLine {
-    static final String DIFFERENT = "…";
+    static final String PLACEHOLDER = "…";
 
     private final List<String> hosts = new ArrayList<>();
     private String[] words;
 
     SharedLine(String line, String host) {
-        words = words(line);
+        words = splitWords(line);
         hosts.add(host);
     }
 
-    private static String[] words(String line) {
+    private static String[] splitWords(String line) {
         return line.split("(?<=[ ,=])", -1);
     }
 
-    /** Whether other hosts say just this. */
-    boolean isSaidBy(String line, String host) {
+    /** Returns whether another host's line is identical to this line. */
+    boolean isIdenticalTo(String line, String host) {
         return !hosts.contains(host) && line.equals(text());
     }
 
-    /** Whether other hosts say this with a few other words. */
-    boolean isLike(String line, String host) {
-        var other = words(line);
+    /** Returns whether another host's line differs from this line in at most half of its words. */
+    boolean isSimilarTo(String line, String host) {
+        var other = splitWords(line);
         if (hosts.contains(host) || other.length != words.length || !other[0].equals(words[0])) {
             return false;
         }
@@ -40,11 +40,11 @@ final class SharedLine {
 
     void add(String line, String host) {
         hosts.add(host);
-        var other = words(line);
+        var other = splitWords(line);
         for (int index = 0; index < words.length; index++) {
             if (!words[index].equals(other[index])) {
                 var end = words[index].substring(words[index].length() - 1);
-                words[index] = DIFFERENT + (" ,=".contains(end) ? end : "");
+                words[index] = PLACEHOLDER + (" ,=".contains(end) ? end : "");
             }
         }
     }
@@ -54,6 +54,6 @@ final class SharedLine {
     }
 
     String text() {
-        return String.join("", Arrays.asList(words)).replaceAll("…([,=]…)+", DIFFERENT);
+        return String.join("", Arrays.asList(words)).replaceAll("…([,=]…)+", PLACEHOLDER);
     }
 }

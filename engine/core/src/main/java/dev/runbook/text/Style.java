@@ -1,6 +1,6 @@
 package dev.runbook.text;
 
-/** Colours on a terminal, plain text in a pipe. */
+/** The output style: coloured for a terminal, or plain for a pipe. */
 public enum Style {
     COLOUR,
     PLAIN;

@@ -1,4 +1,4 @@
-/** Problems and plans as text, for the terminal and for the reports. Pure functions of records. */
+/** Renders problems and plans as text for the terminal and for reports. Rendering has no side effects. */
 @NullMarked
 package dev.runbook.text;
 

@@ -1,11 +1,14 @@
 package dev.runbook.undelete;
 
-import dev.runbook.etcd.objects.ObjectExtraction;
+import dev.runbook.etcd.objects.ObjectExtractor;
 import dev.runbook.etcd.objects.ObjectTree;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/** An object as an API server shows it. {@link #toString} names it, and shows no value. */
+/**
+ * A Kubernetes object as an API server returns it. {@link #toString} returns only the object's type and name, never its
+ * content.
+ */
 public record ApiObject(ObjectNode fields) {
     static final String DEFINITION = "CustomResourceDefinition";
 
@@ -29,7 +32,10 @@ public record ApiObject(ObjectNode fields) {
         return text("/metadata/uid");
     }
 
-    /** Kind and group, such as {@code Deployment.apps}, and {@code Secret} for the group without a name. */
+    /**
+     * Returns the kind and group, such as {@code Deployment.apps}, or only the kind for the core group, such as
+     * {@code Secret}.
+     */
     String type() {
         var version = text("/apiVersion");
         return kind() + (version.contains("/") ? "." + version.substring(0, version.indexOf('/')) : "");
@@ -39,36 +45,42 @@ public record ApiObject(ObjectNode fields) {
         return type().equals(DEFINITION + ".apiextensions.k8s.io");
     }
 
-    /** Whether other objects exist only with it. */
-    boolean hasOthers() {
+    /**
+     * Returns whether the object is a Namespace or CustomResourceDefinition, without which other objects cannot exist.
+     */
+    boolean isNamespaceOrDefinition() {
         return isDefinition() || type().equals("Namespace");
     }
 
-    /** Of a definition: the type of its objects. */
-    String defined() {
+    /** Returns the type of the objects that this CustomResourceDefinition defines. */
+    String definedType() {
         return text("/spec/names/kind") + "." + text("/spec/group");
     }
 
-    /** As Kubernetes makes it in every new namespace. */
+    /**
+     * Returns whether this is an unmodified default ServiceAccount, which Kubernetes creates in every new namespace.
+     */
     boolean isEmptyDefaultAccount() {
-        return type().equals("ServiceAccount") && name().equals("default") && fresh().equals(bare());
+        return type().equals("ServiceAccount")
+                && name().equals("default")
+                && withoutServerFields().equals(identityOnly());
     }
 
     boolean isBeingDeleted() {
         return !text("/metadata/deletionTimestamp").isEmpty();
     }
 
-    /** No more than tells it from others. */
-    ApiObject bare() {
+    /** Returns a copy with only the fields that identify the object. */
+    ApiObject identityOnly() {
         var bare = fields.deepCopy().retain("apiVersion", "kind", "metadata");
         bare.withObjectProperty("metadata").retain("name", "namespace");
         return new ApiObject(bare);
     }
 
-    /** Without what an API server sets. */
-    ApiObject fresh() {
+    /** Returns a copy without the fields that an API server sets. */
+    ApiObject withoutServerFields() {
         var tree = new ObjectTree(fields.deepCopy(), List.of());
-        ObjectExtraction.strip(tree);
+        ObjectExtractor.stripServerFields(tree);
         return new ApiObject(tree.fields());
     }
 

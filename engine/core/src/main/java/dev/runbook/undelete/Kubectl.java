@@ -20,10 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The live cluster through this machine's kubectl, which knows every way in which its user logs in. Objects reach it on its standard
- * input alone.
+ * Accesses the live cluster through the controller's kubectl, which supports all of the user's authentication methods.
+ * Objects are passed only on standard input.
  *
- * @param options such as {@code --context=prod}
+ * @param options extra kubectl options, such as {@code --context=prod}
  */
 public record Kubectl(List<String> options) {
     private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -32,33 +32,37 @@ public record Kubectl(List<String> options) {
         options = List.copyOf(options);
     }
 
-    /** The same, held to the context of now: another terminal may switch it between a plan and its confirmation. */
-    Kubectl pinned() throws UndeleteFailure {
-        return new Kubectl(Stream.concat(options.stream(), Stream.of("--context=" + configured("{.current-context}")))
+    /**
+     * Returns a copy that is pinned to the current context. Otherwise another terminal could switch the context between
+     * the plan and its confirmation.
+     */
+    Kubectl pinContext() throws UndeleteException {
+        return new Kubectl(Stream.concat(options.stream(), Stream.of("--context=" + readConfig("{.current-context}")))
                 .toList());
     }
 
-    String cluster() throws UndeleteFailure {
-        return configured("{.clusters[0].cluster.server}, context {.current-context}");
+    String describeCluster() throws UndeleteException {
+        return readConfig("{.clusters[0].cluster.server}, context {.current-context}");
     }
 
-    private String configured(String template) throws UndeleteFailure {
+    private String readConfig(String template) throws UndeleteException {
         return run(List.of(), Duration.ZERO, "config", "view", "--minify", "-o", "jsonpath=" + template);
     }
 
-    /** Those of them that exist, as they are now, by their names. */
-    public Map<String, ApiObject> get(List<ApiObject> objects) throws UndeleteFailure {
+    /** Returns the current state of the given objects that exist, keyed by type and name. */
+    public Map<String, ApiObject> get(List<ApiObject> objects) throws UndeleteException {
         var found = new HashMap<String, ApiObject>();
         if (!objects.isEmpty()) {
-            var answer = JSON.readTree(run(
-                    objects.stream().map(ApiObject::bare).toList(),
+            var response = JSON.readTree(run(
+                    objects.stream().map(ApiObject::identityOnly).toList(),
                     Duration.ZERO,
                     "get",
                     "--ignore-not-found",
                     "--show-managed-fields",
                     "-o",
                     "json"));
-            for (var each : answer.path("kind").asString("").equals("List") ? answer.path("items") : List.of(answer)) {
+            for (var each :
+                    response.path("kind").asString("").equals("List") ? response.path("items") : List.of(response)) {
                 if (each instanceof ObjectNode fields) {
                     var object = new ApiObject(fields);
                     found.put(object.toString(), object);
@@ -68,8 +72,8 @@ public record Kubectl(List<String> options) {
         return found;
     }
 
-    /** Never by force: what another manager has written meanwhile is a conflict. */
-    void apply(List<ApiObject> objects, String manager, boolean dryRun) throws UndeleteFailure {
+    /** Applies the objects without forcing, so a concurrent change by another field manager causes a conflict. */
+    void apply(List<ApiObject> objects, String manager, boolean dryRun) throws UndeleteException {
         if (!objects.isEmpty()) {
             run(
                     objects,
@@ -81,42 +85,51 @@ public record Kubectl(List<String> options) {
         }
     }
 
-    /** Frees a volume for a new claim of the same name, unless another claim than this one has it. */
-    void release(ApiObject volume, String claim) throws UndeleteFailure {
+    /**
+     * Releases a volume for a new claim with the same name. Fails if the volume is bound to a claim other than the
+     * given one.
+     */
+    void release(ApiObject volume, String claim) throws UndeleteException {
         var path = "/spec/claimRef/uid";
         var patch = List.of(Map.of("op", "test", "path", path, "value", claim), Map.of("op", "remove", "path", path));
-        run(List.of(volume.bare()), Duration.ZERO, "patch", "--type=json", "-p", JSON.writeValueAsString(patch));
+        run(
+                List.of(volume.identityOnly()),
+                Duration.ZERO,
+                "patch",
+                "--type=json",
+                "-p",
+                JSON.writeValueAsString(patch));
     }
 
-    /** Until it does its work; at once for kinds that do not tell that. */
-    void await(ApiObject object, Duration patience) throws UndeleteFailure {
-        var timeout = "--timeout=" + Math.max(2, patience.toSeconds()) + "s";
-        var bare = List.of(object.bare());
+    /** Waits until the object is ready. Returns immediately for kinds that do not report readiness. */
+    void await(ApiObject object, Duration maxWait) throws UndeleteException {
+        var timeout = "--timeout=" + Math.max(2, maxWait.toSeconds()) + "s";
+        var bare = List.of(object.identityOnly());
         if (object.isDefinition()) {
             run(
                     bare,
-                    patience,
+                    maxWait,
                     "wait",
                     "--for=jsonpath={.status.conditions[?(@.type==\"Established\")].status}=True",
                     timeout);
         } else if (object.type().equals("PersistentVolumeClaim")
                 && !object.text("/spec/volumeName").isEmpty()) {
-            run(bare, patience, "wait", "--for=jsonpath={.status.phase}=Bound", timeout);
+            run(bare, maxWait, "wait", "--for=jsonpath={.status.phase}=Bound", timeout);
         } else if (object.type().matches("(Deployment|StatefulSet|DaemonSet)\\.apps")
                 && !object.text("/spec/updateStrategy/type").equals("OnDelete")) {
-            run(bare, patience, "rollout", "status", timeout);
+            run(bare, maxWait, "rollout", "status", timeout);
         }
     }
 
-    private String run(List<ApiObject> objects, Duration waits, String... arguments) throws UndeleteFailure {
+    private String run(List<ApiObject> objects, Duration extraTime, String... arguments) throws UndeleteException {
         var command = new CommandLine("kubectl");
         Stream.of(options, List.of(arguments), objects.isEmpty() ? List.<String>of() : List.of("-f", "-"))
                 .flatMap(List::stream)
-                .forEach(word -> command.addArgument(word, false));
+                .forEach(argument -> command.addArgument(argument, false));
         var input = objects.stream().map(object -> object.fields().toString()).collect(Collectors.joining("\n"));
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
-        var deadline = waits.plusMinutes(2).plusSeconds(objects.size());
+        var deadline = extraTime.plusMinutes(2).plusSeconds(objects.size());
         var watchdog = ExecuteWatchdog.builder().setTimeout(deadline).get();
         var executor = DefaultExecutor.builder()
                 .setExecuteStreamHandler(new PumpStreamHandler(
@@ -127,18 +140,21 @@ public record Kubectl(List<String> options) {
             executor.execute(command);
             return out.toString(StandardCharsets.UTF_8);
         } catch (IOException e) {
-            var said = watchdog.killedProcess()
+            var errorOutput = watchdog.killedProcess()
                     ? "no end within " + deadline.toSeconds() + " s"
-                    : masked(err.toString(StandardCharsets.UTF_8).strip(), objects);
-            throw said.isEmpty()
-                    ? new UndeleteFailure("kubectl cannot be run: " + e.getMessage(), "install it on this machine")
-                    : new UndeleteFailure("kubectl " + arguments[0] + ": " + said);
+                    : maskSecrets(err.toString(StandardCharsets.UTF_8).strip(), objects);
+            throw errorOutput.isEmpty()
+                    ? new UndeleteException("kubectl cannot be run: " + e.getMessage(), "install it on this machine")
+                    : new UndeleteException("kubectl " + arguments[0] + ": " + errorOutput);
         }
     }
 
-    /** A webhook may quote what it refuses. Lines of kubectl's log repeat its message. */
-    private static String masked(String said, List<ApiObject> objects) {
-        var text = said.replaceAll("(?m)^[EW]\\d{4} .*\\n", "");
+    /**
+     * Hides Secret values in kubectl's error output, because a webhook may quote the object that it rejects. Also
+     * removes kubectl's log lines, which repeat the message.
+     */
+    private static String maskSecrets(String errorOutput, List<ApiObject> objects) {
+        var text = errorOutput.replaceAll("(?m)^[EW]\\d{4} .*\\n", "");
         for (var object : objects) {
             for (var value : object.type().equals("Secret") ? object.fields().path("data") : List.<JsonNode>of()) {
                 var encoded = value.asString("");

@@ -1,6 +1,6 @@
 package dev.runbook.undelete;
 
-import dev.runbook.etcd.objects.ControllerOwned;
+import dev.runbook.etcd.objects.SkippableObjectFilter;
 import dev.runbook.etcd.objects.StoredObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,80 +22,80 @@ import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The plan to bring back those belongings that the cluster lacks, and its execution. It deletes and replaces nothing, so it has no rollback: after
- * a failure it is repeated, and continues.
+ * Plans and executes the recreation of deleted objects that the cluster lacks. Nothing is deleted or replaced, so there
+ * is no rollback. After a failure, a repeated run continues with the remaining objects.
  */
 public final class Undeletion {
-    private static final String MANAGER = "runbook";
+    private static final String FIELD_MANAGER = "runbook";
 
-    /** What pods need, or must not start without. */
+    /** Matches the kinds that must exist before pods start. */
     private static final Pattern BEFORE_PODS = Pattern.compile(
             "ServiceAccount|Secret|ConfigMap|PersistentVolume(Claim)?|Service|LimitRange|Role(Binding)?|NetworkPolicy");
 
     private final Kubectl kubectl;
-    private final Belongings belongings;
+    private final RelatedObjects related;
     private final List<ApiObject> missing = new ArrayList<>();
     private final List<ApiObject> present = new ArrayList<>();
     private final Set<String> missingTypes = new HashSet<>();
     private final Set<String> missingNamespaces = new HashSet<>();
     private final Map<String, Map<String, Integer>> omitted = new TreeMap<>();
-    private final List<ApiObject> volumesToFree = new ArrayList<>();
+    private final List<ApiObject> volumesToRelease = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
 
-    private Undeletion(Kubectl kubectl, Belongings belongings) {
+    private Undeletion(Kubectl kubectl, RelatedObjects related) {
         this.kubectl = kubectl;
-        this.belongings = belongings;
+        this.related = related;
     }
 
     /**
-     * Asks the cluster, and changes nothing.
+     * Builds the plan by querying the cluster, without changing anything.
      *
-     * @param partly whether it may do without objects that cannot be read
-     * @param all whether those come back too that controllers recreate, and finished ones
+     * @param skipUnreadable whether to skip objects that cannot be decoded
+     * @param includeAll whether to include finished objects and objects that controllers recreate
      */
-    public static Undeletion plan(Belongings belongings, Kubectl kubectl, boolean partly, boolean all)
-            throws UndeleteFailure {
-        if (belongings.objects.isEmpty() || (!partly && !belongings.unreadable.isEmpty())) {
-            throw new UndeleteFailure(
-                    "these cannot be read whole: " + String.join(", ", belongings.unreadable),
+    public static Undeletion plan(RelatedObjects related, Kubectl kubectl, boolean skipUnreadable, boolean includeAll)
+            throws UndeleteException {
+        if (related.objects.isEmpty() || (!skipUnreadable && !related.unreadable.isEmpty())) {
+            throw new UndeleteException(
+                    "these cannot be read whole: " + String.join(", ", related.unreadable),
                     "--encryption-config FILE decrypts what API servers encrypted; --skip-unreadable brings the others"
                             + " back");
         }
-        var plan = new Undeletion(kubectl.pinned(), belongings);
-        plan.compare(all ? List.copyOf(belongings.objects.keySet()) : plan.wanted());
+        var plan = new Undeletion(kubectl.pinContext(), related);
+        plan.compareWithCluster(includeAll ? List.copyOf(related.objects.keySet()) : plan.selectObjects());
         plan.describe();
-        // An API server refuses what lacks its namespace, definition or account, in a dry run too: these have theirs
-        // later.
+        // An API server rejects an object whose namespace, definition or service account is missing, even in a dry run.
+        // Such objects get their dry run later.
         plan.kubectl.apply(
                 plan.missing.stream()
-                        .filter(object -> !plan.waitsForOthers(object))
-                        .map(ApiObject::fresh)
+                        .filter(object -> !plan.dependsOnMissingObjects(object))
+                        .map(ApiObject::withoutServerFields)
                         .toList(),
-                MANAGER,
+                FIELD_MANAGER,
                 true);
         return plan;
     }
 
-    private List<ApiObject> wanted() {
-        var owned = new ControllerOwned();
-        belongings.objects.keySet().forEach(object -> owned.add(new StoredObject.Json(object.fields())));
-        var wanted = new ArrayList<ApiObject>();
-        for (var object : belongings.objects.keySet()) {
-            owned.reason(new StoredObject.Json(object.fields()))
-                    .filter(_ -> !belongings.wanted.equals(Optional.of(object)))
+    private List<ApiObject> selectObjects() {
+        var owned = new SkippableObjectFilter();
+        related.objects.keySet().forEach(object -> owned.add(new StoredObject.Json(object.fields())));
+        var selected = new ArrayList<ApiObject>();
+        for (var object : related.objects.keySet()) {
+            owned.skipReason(new StoredObject.Json(object.fields()))
+                    .filter(_ -> !related.requested.equals(Optional.of(object)))
                     .ifPresentOrElse(
-                            why -> omitted.computeIfAbsent(why, _ -> new TreeMap<>())
+                            reason -> omitted.computeIfAbsent(reason, _ -> new TreeMap<>())
                                     .merge(object.kind(), 1, Integer::sum),
-                            () -> wanted.add(object));
+                            () -> selected.add(object));
         }
-        return wanted;
+        return selected;
     }
 
-    private static List<List<ApiObject>> stages(List<ApiObject> objects) {
+    private static List<List<ApiObject>> groupIntoStages(List<ApiObject> objects) {
         return List.copyOf(objects.stream()
                 .sorted(Comparator.comparing(ApiObject::toString))
                 .collect(Collectors.groupingBy(
-                        object -> object.hasOthers()
+                        object -> object.isNamespaceOrDefinition()
                                 ? 0
                                 : BEFORE_PODS.matcher(object.kind()).matches() ? 1 : 2,
                         TreeMap::new,
@@ -103,45 +103,47 @@ public final class Undeletion {
                 .values());
     }
 
-    private void compare(List<ApiObject> wanted) throws UndeleteFailure {
-        for (var stage : stages(wanted)) {
+    private void compareWithCluster(List<ApiObject> selected) throws UndeleteException {
+        for (var stage : groupIntoStages(selected)) {
             var live = kubectl.get(stage.stream()
                     .filter(object -> !missingTypes.contains(object.type()))
                     .toList());
             for (var object : stage) {
-                var now = live.get(object.toString());
-                if (now != null && now.isBeingDeleted()) {
-                    throw new UndeleteFailure(
+                var liveObject = live.get(object.toString());
+                if (liveObject != null && liveObject.isBeingDeleted()) {
+                    throw new UndeleteException(
                             object + " is still being deleted",
                             "repeat this when it is gone; `kubectl describe` shows what it waits for");
                 }
-                (now == null || (now.isEmptyDefaultAccount() && !object.isEmptyDefaultAccount()) ? missing : present)
+                (liveObject == null || (liveObject.isEmptyDefaultAccount() && !object.isEmptyDefaultAccount())
+                                ? missing
+                                : present)
                         .add(object);
-                if (now == null && object.isDefinition()) {
-                    missingTypes.add(object.defined());
-                } else if (now == null && object.hasOthers()) {
+                if (liveObject == null && object.isDefinition()) {
+                    missingTypes.add(object.definedType());
+                } else if (liveObject == null && object.isNamespaceOrDefinition()) {
                     missingNamespaces.add(object.name());
                 }
             }
         }
     }
 
-    private boolean waitsForOthers(ApiObject object) {
+    private boolean dependsOnMissingObjects(ApiObject object) {
         return object.type().matches("Pod|RoleBinding\\..*")
                 || missingTypes.contains(object.type())
                 || missingNamespaces.contains(object.namespace());
     }
 
-    private void describe() throws UndeleteFailure {
-        var snapshot = belongings.snapshot();
+    private void describe() throws UndeleteException {
+        var snapshot = related.snapshot();
         lines.add("From " + snapshot.name() + " of " + snapshot.taken().truncatedTo(ChronoUnit.SECONDS) + " into "
-                + kubectl.cluster() + ":");
+                + kubectl.describeCluster() + ":");
         for (var object : missing) {
-            var why = belongings.objects.getOrDefault(object, "");
-            lines.add("  + " + object + (why.isEmpty() ? "" : "  (" + why + ")"));
+            var reason = related.objects.getOrDefault(object, "");
+            lines.add("  + " + object + (reason.isEmpty() ? "" : "  (" + reason + ")"));
             if (object.type().equals("PersistentVolumeClaim")
                     && !object.text("/spec/volumeName").isEmpty()) {
-                lines.add("      its volume " + object.text("/spec/volumeName") + " " + volume(object));
+                lines.add("      its volume " + object.text("/spec/volumeName") + " " + inspectVolume(object));
             }
         }
         missing.stream()
@@ -149,15 +151,15 @@ public final class Undeletion {
                 .forEach(object -> lines.add(
                         "  ! " + object + " was being deleted at that time: an earlier backup may have more"));
         present.forEach(object -> lines.add("  = " + object + " is there, and stays as it is"));
-        belongings.unreadable.forEach(object -> lines.add("  ! " + object + " cannot be read, and does not come back"));
-        omitted.forEach((why, kinds) -> lines.add("Omitted without --all, " + why + ": "
+        related.unreadable.forEach(object -> lines.add("  ! " + object + " cannot be read, and does not come back"));
+        omitted.forEach((reason, kinds) -> lines.add("Omitted without --all, " + reason + ": "
                 + kinds.entrySet().stream()
                         .map(kind -> kind.getValue() + " " + kind.getKey())
                         .collect(Collectors.joining(", "))));
     }
 
-    private String volume(ApiObject claim) throws UndeleteFailure {
-        var named = claim.bare();
+    private String inspectVolume(ApiObject claim) throws UndeleteException {
+        var named = claim.identityOnly();
         named.fields()
                 .put("kind", "PersistentVolume")
                 .putObject("metadata")
@@ -174,47 +176,47 @@ public final class Undeletion {
             if (!volume.text("/spec/persistentVolumeReclaimPolicy").equals("Retain")) {
                 return "is being reclaimed: the claim waits";
             }
-            volumesToFree.add(volume);
+            volumesToRelease.add(volume);
         }
         return "exists, and is bound to it again";
     }
 
-    /** What comes back, and what does not. */
+    /** Returns the lines that describe which objects will be recreated and which will not. */
     public List<String> lines() {
         return List.copyOf(lines);
     }
 
-    /** Names of those that come back. */
+    /** Returns the names of the objects that will be recreated. */
     public List<String> missing() {
         return missing.stream().map(ApiObject::toString).toList();
     }
 
     /**
-     * Applies them stage by stage, each after its dry run, and waits until they work.
+     * Applies the objects stage by stage, with a dry run before each stage, and waits until they are ready.
      *
-     * @param patience for all of them together; zero for no wait
-     * @return whether all are back and ready; the report says what is not
+     * @param timeout the total time to wait for all objects, or zero to skip waiting
+     * @return whether all objects were recreated and are ready. Failures are sent to the report.
      */
-    public boolean perform(Duration patience, Consumer<String> report) {
+    public boolean execute(Duration timeout, Consumer<String> report) {
         try {
-            for (var volume : volumesToFree) {
+            for (var volume : volumesToRelease) {
                 kubectl.release(volume, volume.text("/spec/claimRef/uid"));
             }
-            for (var stage : stages(missing)) {
+            for (var stage : groupIntoStages(missing)) {
                 apply(stage, report);
             }
             linkOwners();
-        } catch (UndeleteFailure e) {
+        } catch (UndeleteException e) {
             String.valueOf(e.getMessage()).lines().forEach(report);
             report.accept("Not all are back. What is back stays: remove the cause, and repeat this for the others.");
             return false;
         }
-        var end = Instant.now().plus(patience);
+        var end = Instant.now().plus(timeout);
         int waiting = 0;
-        for (var object : patience.isZero() ? List.<ApiObject>of() : missing) {
+        for (var object : timeout.isZero() ? List.<ApiObject>of() : missing) {
             try {
                 kubectl.await(object, Collections.max(List.of(Duration.ZERO, Duration.between(Instant.now(), end))));
-            } catch (UndeleteFailure e) {
+            } catch (UndeleteException e) {
                 waiting++;
                 report.accept(object + " is not ready: " + e.getMessage());
             }
@@ -224,21 +226,22 @@ public final class Undeletion {
         return waiting == 0;
     }
 
-    private void apply(List<ApiObject> planned, Consumer<String> report) throws UndeleteFailure {
-        var made = kubectl.get(planned);
-        made.values().removeIf(ApiObject::isEmptyDefaultAccount);
-        made.keySet().forEach(object -> report.accept("made by others since the plan, and left as it is: " + object));
+    private void apply(List<ApiObject> planned, Consumer<String> report) throws UndeleteException {
+        var existing = kubectl.get(planned);
+        existing.values().removeIf(ApiObject::isEmptyDefaultAccount);
+        existing.keySet()
+                .forEach(object -> report.accept("made by others since the plan, and left as it is: " + object));
         var stage = planned.stream()
-                .filter(object -> !made.containsKey(object.toString()))
+                .filter(object -> !existing.containsKey(object.toString()))
                 .toList();
-        kubectl.apply(stage.stream().map(ApiObject::fresh).toList(), MANAGER, true);
+        kubectl.apply(stage.stream().map(ApiObject::withoutServerFields).toList(), FIELD_MANAGER, true);
         var others = new ArrayList<ApiObject>();
         for (var object : stage) {
-            if (!object.type().equals("Service") || !appliedAtOldAddress(object, report)) {
-                others.add(object.fresh());
+            if (!object.type().equals("Service") || !tryApplyWithOldAddress(object, report)) {
+                others.add(object.withoutServerFields());
             }
         }
-        kubectl.apply(others, MANAGER, false);
+        kubectl.apply(others, FIELD_MANAGER, false);
         for (var object : stage) {
             if (object.isDefinition()) {
                 kubectl.await(object, Duration.ofMinutes(1));
@@ -247,21 +250,26 @@ public final class Undeletion {
         }
     }
 
-    /** Pods that run have it in their environment. */
-    private boolean appliedAtOldAddress(ApiObject service, Consumer<String> report) {
-        var same = service.fresh();
+    /**
+     * Tries to recreate a Service with its old cluster IP, because running pods have that address in their environment.
+     */
+    private boolean tryApplyWithOldAddress(ApiObject service, Consumer<String> report) {
+        var same = service.withoutServerFields();
         same.fields().set("spec", service.fields().path("spec"));
         try {
-            kubectl.apply(List.of(same), MANAGER, false);
+            kubectl.apply(List.of(same), FIELD_MANAGER, false);
             return true;
-        } catch (UndeleteFailure e) {
+        } catch (UndeleteException e) {
             report.accept(service + " gets another address than before: " + e.getMessage());
             return false;
         }
     }
 
-    /** Last, with the UIDs that owners have now: the garbage collector deletes what an unknown UID owns. */
-    private void linkOwners() throws UndeleteFailure {
+    /**
+     * Restores the owner references last, using the owners' current UIDs. The garbage collector would delete an object
+     * whose owner UID is unknown.
+     */
+    private void linkOwners() throws UndeleteException {
         var all = Stream.concat(missing.stream(), present.stream()).toList();
         var owned = all.stream()
                 .filter(object ->
@@ -274,12 +282,12 @@ public final class Undeletion {
         var live = kubectl.get(all);
         live.values().removeIf(ApiObject::isBeingDeleted);
         var uids = new HashMap<String, String>();
-        all.forEach(object ->
-                Optional.ofNullable(live.get(object.toString())).ifPresent(now -> uids.put(object.uid(), now.uid())));
+        all.forEach(object -> Optional.ofNullable(live.get(object.toString()))
+                .ifPresent(liveObject -> uids.put(object.uid(), liveObject.uid())));
         var links = new ArrayList<ApiObject>();
         for (var object : owned) {
-            var now = live.get(object.toString());
-            var link = object.bare();
+            var liveObject = live.get(object.toString());
+            var link = object.identityOnly();
             var owners = link.fields().withObjectProperty("metadata").putArray("ownerReferences");
             for (var owner : object.fields().at("/metadata/ownerReferences")) {
                 var uid = uids.get(owner.path("uid").asString(""));
@@ -287,18 +295,19 @@ public final class Undeletion {
                     owners.add(fields.deepCopy().put("uid", uid));
                 }
             }
-            // Also what an attempt before this one has made, and nothing of others.
+            // Include objects that an earlier attempt created, but never objects that someone else created.
             if (!owners.isEmpty()
-                    && now != null
-                    && now.fields()
+                    && liveObject != null
+                    && liveObject
+                            .fields()
                             .at("/metadata/managedFields")
                             .findValuesAsString("manager")
-                            .contains(MANAGER)
-                    && now.fields().at("/metadata/ownerReferences").isEmpty()) {
+                            .contains(FIELD_MANAGER)
+                    && liveObject.fields().at("/metadata/ownerReferences").isEmpty()) {
                 links.add(link);
             }
         }
-        // Under the same manager, an apply without the other fields would remove them.
-        kubectl.apply(links, MANAGER + "-owners", false);
+        // Use a separate field manager. With the same manager, an apply that omits the other fields would remove them.
+        kubectl.apply(links, FIELD_MANAGER + "-owners", false);
     }
 }

@@ -1,4 +1,4 @@
-/** Brings deleted objects back from a snapshot through the live API server, and replaces none that is there. */
+/** Recreates deleted objects from a snapshot through the live API server, without replacing existing objects. */
 @NullMarked
 package dev.runbook.undelete;
 

@@ -1,13 +1,14 @@
 package dev.runbook.yaml;
 
-/** The variant of YAML of a text. */
+/** The YAML variant in which a text is written. */
 public enum Dialect {
-    /** Runbooks and values for their inputs: YAML 1.2 core schema, without tags but the core ones. */
+    /** The dialect of runbooks and their input values: the YAML 1.2 core schema, with only the core tags. */
     RUNBOOK,
 
     /**
-     * Inventories, as Ansible reads them: {@code yes} and {@code off} are booleans, {@code <<} merges, and tagged ({@code !vault}) or
-     * templated ({@code {{ }}}) values are accepted as {@link YamlValue.Kind#OPAQUE}.
+     * The dialect of inventories, as Ansible reads them. {@code yes} and {@code off} are booleans, {@code <<} merges
+     * mappings, and tagged ({@code !vault}) or templated ({@code {{ }}}) values are accepted as
+     * {@link YamlValue.Kind#OPAQUE}.
      */
     INVENTORY
 }

@@ -6,7 +6,7 @@ import dev.runbook.yaml.YamlValue.Scalar;
 import dev.runbook.yaml.YamlValue.Style;
 import java.util.Optional;
 
-/** A text by lines, for formats other than YAML that give the same values. Counts from 0. */
+/** A text split into lines, for parsers of other formats that produce YAML values. Lines and columns are zero-based. */
 public final class LineText {
     private final SourceText source;
 
@@ -22,14 +22,14 @@ public final class LineText {
         return source.line(line);
     }
 
-    /** In UTF-16 units. */
+    /** Returns the position of a span whose column and length are given in UTF-16 code units. */
     public Position position(int line, int column, int length) {
         return source.position(line, column, length);
     }
 
-    /** A value that is not written in YAML, with one position for all of it. */
-    public Scalar scalar(Position place, String text, Kind kind) {
-        var lines = new ScalarSource(source, place.line() - 1, place.column() - 1).ofReplacement();
-        return new Scalar(place, text, Style.PLAIN, kind, Optional.empty(), lines);
+    /** Creates a scalar for a value that is not written in YAML. All of its characters share one position. */
+    public Scalar scalar(Position position, String text, Kind kind) {
+        var lines = new ScalarSource(source, position.line() - 1, position.column() - 1).forReplacement();
+        return new Scalar(position, text, Style.PLAIN, kind, Optional.empty(), lines);
     }
 }

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Converts pairs to the entries of a mapping: keys are text, each occurs once, and Ansible's {@code <<} merges. */
+/**
+ * Converts key-value pairs into mapping entries. Keys must be scalars and unique. In inventories, {@code <<} merges
+ * mappings as in Ansible.
+ */
 final class MappingBuilder {
     record Pair(YamlValue key, YamlValue value) {}
 
@@ -23,7 +26,7 @@ final class MappingBuilder {
         this.problems = problems;
     }
 
-    List<Entry> entries(List<Pair> pairs) {
+    List<Entry> buildEntries(List<Pair> pairs) {
         Map<String, Entry> entries = new LinkedHashMap<>();
         List<Mapping> merged = new ArrayList<>();
         for (var pair : pairs) {
@@ -67,7 +70,7 @@ final class MappingBuilder {
                 problems.accept(Problem.at(
                         scalar.position(),
                         "yaml-merge",
-                        "<< merges a mapping, but this is " + scalar.described(),
+                        "<< merges a mapping, but this is " + scalar.describe(),
                         "give an alias of a mapping"));
         }
     }

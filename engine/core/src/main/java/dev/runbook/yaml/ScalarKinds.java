@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** Types of plain scalars: YAML 1.2 core schema, and Ansible's booleans of YAML 1.1 in inventories. */
+/**
+ * Determines the type of a plain scalar by the YAML 1.2 core schema. Inventories also accept the YAML 1.1 booleans that
+ * Ansible uses.
+ */
 final class ScalarKinds {
     private static final Pattern NULL = Pattern.compile("~|null|Null|NULL|");
     private static final Pattern BOOL = Pattern.compile("true|True|TRUE|false|False|FALSE");
@@ -29,7 +32,7 @@ final class ScalarKinds {
             return Kind.BOOL;
         }
         if (INT.matcher(text).matches()) {
-            // A number that does not fit a long (an account id, a hash) stays text.
+            // A number that does not fit into a long, such as an account ID or a hash, is treated as a string.
             return parseLong(text).isPresent() ? Kind.INT : Kind.STRING;
         }
         return FLOAT.matcher(text).matches() ? Kind.FLOAT : Kind.STRING;

@@ -5,11 +5,11 @@ import dev.runbook.yaml.YamlValue.Scalar;
 import dev.runbook.yaml.YamlValue.Style;
 
 /**
- * Positions of a scalar's characters in its file.
+ * Maps the characters of a scalar to their positions in the source file.
  *
- * <p>YAML's folding and indentation change white space only: the n-th visible character of the value is the n-th visible
- * character of its source, not counting quotes, escapes and a block's header line. So positions inside folded and block
- * scalars are exact without the rules of folding.
+ * <p>YAML's folding and indentation change only whitespace. The n-th visible character of the value is therefore the
+ * n-th visible character of its source, not counting quotes, escapes and a block's header line. This gives exact
+ * positions inside folded and block scalars without implementing the folding rules.
  */
 public final class ScalarSource {
     private final SourceText text;
@@ -29,34 +29,34 @@ public final class ScalarSource {
         this.isReplaced = isReplaced;
     }
 
-    /** The source of a text that replaces this one, and whose parts all have the position of the whole. */
-    ScalarSource ofReplacement() {
+    /** Returns the source for a replacement text, in which every character has the position of the whole scalar. */
+    ScalarSource forReplacement() {
         return new ScalarSource(text, startLine, startColumn, true);
     }
 
-    Position within(Scalar scalar, int offset, int length) {
+    Position positionOf(Scalar scalar, int offset, int length) {
         if (isReplaced) {
             return scalar.position();
         }
         var value = scalar.text();
-        var visibleBefore = visible(value, 0, Math.min(offset, value.length()));
-        var walk = new Walk(scalar.style());
-        walk.skipVisible(visibleBefore);
+        var visibleBefore = countVisible(value, 0, Math.min(offset, value.length()));
+        var cursor = new SourceCursor(scalar.style());
+        cursor.skipVisible(visibleBefore);
         if (offset < value.length() && !Character.isWhitespace(value.charAt(offset))) {
-            walk.moveToVisible();
+            cursor.moveToVisible();
         }
-        var line = walk.line;
-        var column = walk.column;
-        var visibleInside = visible(value, offset, Math.min(offset + length, value.length()));
-        walk.skipVisible(visibleInside);
-        var end = walk.line == line
-                ? Math.max(walk.column, column + 1)
+        var line = cursor.line;
+        var column = cursor.column;
+        var visibleInside = countVisible(value, offset, Math.min(offset + length, value.length()));
+        cursor.skipVisible(visibleInside);
+        var end = cursor.line == line
+                ? Math.max(cursor.column, column + 1)
                 : text.line(line).stripTrailing().length();
-        // A part that ends in white space, or after the end, keeps the requested length.
+        // A span without visible characters, such as whitespace or the end of the value, is marked with a length of 1.
         return text.position(line, column, visibleInside == 0 ? 1 : end - column);
     }
 
-    private static int visible(String value, int from, int to) {
+    private static int countVisible(String value, int from, int to) {
         var count = 0;
         for (var i = from; i < to; i++) {
             if (!Character.isWhitespace(value.charAt(i))) {
@@ -66,13 +66,13 @@ public final class ScalarSource {
         return count;
     }
 
-    /** A cursor over the source that yields the characters of the value. */
-    private final class Walk {
+    /** A cursor that moves through the source text over the characters of the value. */
+    private final class SourceCursor {
         private final Style style;
         private int line = startLine;
         private int column = startColumn;
 
-        Walk(Style style) {
+        SourceCursor(Style style) {
             this.style = style;
             switch (style) {
                 case PLAIN -> {}
@@ -108,7 +108,7 @@ public final class ScalarSource {
         private boolean isInvisible(String current) {
             var character = current.charAt(column);
             if (style == Style.DOUBLE_QUOTED && character == '\\') {
-                // Escapes of white space, and a backslash that only joins two lines.
+                // Whitespace escapes are invisible, and so is a backslash that only joins two lines.
                 return column + 1 >= current.length() || "nrt0abefvNLP_ \t".indexOf(current.charAt(column + 1)) >= 0;
             }
             return Character.isWhitespace(character);

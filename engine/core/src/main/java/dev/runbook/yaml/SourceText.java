@@ -8,32 +8,41 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 
-/** A text by lines. The parser counts from 0 and in code points; positions count from 1 and in UTF-16 units. */
+/**
+ * A source text split into lines. The parser counts code points from 0, whereas positions count UTF-16 code units from
+ * 1.
+ */
 final class SourceText {
     private static final Pattern LINE_BREAK = Pattern.compile("\r\n|\n|\r");
 
-    /** The value after a key such as ansible_password; expressions and types of inputs are no secrets. */
+    /**
+     * Matches the value of a key such as ansible_password. Expressions and input type names are not secrets and do not
+     * match.
+     */
     private static final Pattern PASSWORD = Pattern.compile(
             "(?i)(\\b\\w*pass(?:word|phrase)?[\"']?\\s*[:=]\\s*)(?!secret\\b)([^\\s,}{$](?:(?!\\$\\{\\{)[^,}])*(?=[,}]|$))");
 
     private final String file;
     private final List<Line> lines;
 
-    /** What a position needs of its line is found once: a JSON file may be one line with 10,000 values. */
+    /**
+     * A source line that caches the data needed for positions, because a JSON file may be a single line with 10,000
+     * values.
+     */
     private static final class Line {
         private final String text;
-        /** Whether each character is one unit of UTF-16, so that a column needs no count. */
-        private final boolean narrow;
+        /** Whether every character is a single UTF-16 code unit, so that columns need no conversion. */
+        private final boolean bmpOnly;
 
         private @Nullable String masked;
 
         Line(String text) {
             this.text = text;
-            narrow = text.codePointCount(0, text.length()) == text.length();
+            bmpOnly = text.codePointCount(0, text.length()) == text.length();
         }
 
-        int utf16(int codePoints) {
-            if (narrow) {
+        int toUtf16Column(int codePoints) {
+            if (bmpOnly) {
                 return Math.min(codePoints, text.length());
             }
             return codePoints >= text.codePointCount(0, text.length())
@@ -41,7 +50,7 @@ final class SourceText {
                     : text.offsetByCodePoints(0, codePoints);
         }
 
-        /** Without passwords, because lines are shown with problems and stored in reports. */
+        /** Returns the line with passwords masked, because lines are shown in problems and stored in reports. */
         String masked() {
             var known = masked;
             if (known == null) {
@@ -59,20 +68,20 @@ final class SourceText {
         lines = Stream.of(LINE_BREAK.split(text, -1)).map(Line::new).toList();
     }
 
-    Position at(Mark mark) {
-        return position(mark.getLine(), utf16(mark.getLine(), mark.getColumn()), 1);
+    Position positionAt(Mark mark) {
+        return position(mark.getLine(), toUtf16Column(mark.getLine(), mark.getColumn()), 1);
     }
 
-    /** From one mark to another, at most up to the end of the line. */
-    Position between(Mark start, Mark end) {
-        var from = utf16(start.getLine(), start.getColumn());
+    /** Returns the span between two marks, truncated at the end of the first line. */
+    Position spanBetween(Mark start, Mark end) {
+        var from = toUtf16Column(start.getLine(), start.getColumn());
         var to = end.getLine() > start.getLine()
                 ? line(start.getLine()).stripTrailing().length()
-                : utf16(end.getLine(), end.getColumn());
+                : toUtf16Column(end.getLine(), end.getColumn());
         return position(start.getLine(), from, to - from);
     }
 
-    /** Line and column from 0, in UTF-16 units. */
+    /** Returns the position for a zero-based line and column, measured in UTF-16 code units. */
     Position position(int line, int column, int length) {
         var shownLine = Math.min(line, lines.size() - 1);
         var shownColumn = Math.min(column, line(shownLine).length());
@@ -92,7 +101,7 @@ final class SourceText {
         return lines.size();
     }
 
-    int utf16(int line, int codePoints) {
-        return line < lines.size() ? lines.get(line).utf16(codePoints) : 0;
+    int toUtf16Column(int line, int codePoints) {
+        return line < lines.size() ? lines.get(line).toUtf16Column(codePoints) : 0;
     }
 }

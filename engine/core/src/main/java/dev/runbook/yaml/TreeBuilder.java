@@ -22,25 +22,25 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.events.SequenceStartEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 
-/** Builds the tree from the parser's events, and continues after errors that are not of syntax. */
+/** Builds the value tree from the parser's events. Continues after any error other than a syntax error. */
 final class TreeBuilder {
     private static final int MAXIMUM_DEPTH = 64;
 
     private final SourceText source;
     private final Dialect dialect;
     private final Consumer<Problem> problems;
-    private final Aliases aliases;
+    private final AliasResolver aliases;
     private final MappingBuilder mappings;
 
     TreeBuilder(SourceText source, Dialect dialect, Consumer<Problem> problems) {
         this.source = source;
         this.dialect = dialect;
         this.problems = problems;
-        aliases = new Aliases(problems);
+        aliases = new AliasResolver(problems);
         mappings = new MappingBuilder(dialect, problems);
     }
 
-    Optional<YamlValue> document(Iterator<Event> events) {
+    Optional<YamlValue> buildDocument(Iterator<Event> events) {
         Optional<YamlValue> root = Optional.empty();
         while (events.hasNext()) {
             var event = events.next();
@@ -57,55 +57,55 @@ final class TreeBuilder {
                 }
                 case StreamStart, StreamEnd, DocumentEnd, Comment -> {}
                 case Alias, Scalar, SequenceStart, SequenceEnd, MappingStart, MappingEnd ->
-                    root = Optional.of(value(event, events, 0));
+                    root = Optional.of(buildValue(event, events, 0));
             }
         }
-        return Optional.of(root.orElseGet(() -> nothing(source.position(0, 0, 1))));
+        return Optional.of(root.orElseGet(() -> nullScalar(source.position(0, 0, 1))));
     }
 
-    private YamlValue value(Event event, Iterator<Event> events, int depth) {
+    private YamlValue buildValue(Event event, Iterator<Event> events, int depth) {
         aliases.count(position(event));
         if (event instanceof AliasEvent alias) {
             return aliases.resolve(alias.getAlias().getValue(), position(event))
-                    .orElseGet(() -> nothing(position(event)));
+                    .orElseGet(() -> nullScalar(position(event)));
         }
         var anchor = ((NodeEvent) event).getAnchor().map(Object::toString);
         anchor.ifPresent(aliases::open);
-        var before = aliases.counted();
+        var before = aliases.valueCount();
         var value = build(event, events, depth);
-        anchor.ifPresent(name -> aliases.close(name, value, aliases.counted() - before));
+        anchor.ifPresent(name -> aliases.close(name, value, aliases.valueCount() - before));
         return value;
     }
 
     private YamlValue build(Event event, Iterator<Event> events, int depth) {
         if (depth == MAXIMUM_DEPTH) {
-            // Not a problem beside others, because to continue would nest deeper.
-            throw new TooDeep(position(event));
+            // Abort instead of recording a problem, because continuing would nest even deeper.
+            throw new NestingTooDeepException(position(event));
         }
         if (event instanceof ScalarEvent scalar) {
-            return scalar(scalar);
+            return buildScalar(scalar);
         }
         if (event instanceof SequenceStartEvent sequence) {
             var items = new ArrayList<YamlValue>();
             for (var next = events.next(); !(next instanceof CollectionEndEvent); next = events.next()) {
-                items.add(value(next, events, depth + 1));
+                items.add(buildValue(next, events, depth + 1));
             }
-            return tagged(new Sequence(position(event), items), sequence.getTag());
+            return applyTag(new Sequence(position(event), items), sequence.getTag());
         }
         var mapping = (MappingStartEvent) event;
         var pairs = new ArrayList<MappingBuilder.Pair>();
         for (var next = events.next(); !(next instanceof CollectionEndEvent); next = events.next()) {
-            var key = value(next, events, depth + 1);
-            pairs.add(new MappingBuilder.Pair(key, value(events.next(), events, depth + 1)));
+            var key = buildValue(next, events, depth + 1);
+            pairs.add(new MappingBuilder.Pair(key, buildValue(events.next(), events, depth + 1)));
         }
         var start = mapping.isFlow() || pairs.isEmpty()
                 ? position(event)
                 : pairs.getFirst().key().position();
-        List<Entry> entries = mappings.entries(pairs);
-        return tagged(new Mapping(start, entries), mapping.getTag());
+        List<Entry> entries = mappings.buildEntries(pairs);
+        return applyTag(new Mapping(start, entries), mapping.getTag());
     }
 
-    private Scalar scalar(ScalarEvent event) {
+    private Scalar buildScalar(ScalarEvent event) {
         var style = switch (event.getScalarStyle()) {
             case PLAIN -> Style.PLAIN;
             case SINGLE_QUOTED -> Style.SINGLE_QUOTED;
@@ -113,27 +113,30 @@ final class TreeBuilder {
             case LITERAL, FOLDED -> Style.BLOCK;
         };
         var start = start(event);
-        var lines = new ScalarSource(source, start.getLine(), source.utf16(start.getLine(), start.getColumn()));
+        var lines = new ScalarSource(source, start.getLine(), source.toUtf16Column(start.getLine(), start.getColumn()));
         return new Scalar(
                 position(event),
                 event.getValue(),
                 style,
-                kind(event),
-                event.getTag().map(Tags::shown),
+                resolveKind(event),
+                event.getTag().map(Tags::displayName),
                 lines);
     }
 
-    private Kind kind(ScalarEvent event) {
+    private Kind resolveKind(ScalarEvent event) {
         var text = event.getValue();
         if (event.getTag().isPresent()) {
             var tag = event.getTag().get();
             if (!Tags.isCore(tag)) {
-                refuseTag(tag, position(event));
+                rejectTag(tag, position(event));
                 return Kind.OPAQUE;
             }
             return Tags.kind(tag, text).orElseGet(() -> {
                 problems.accept(Problem.at(
-                        position(event), "yaml-tag", "\"" + text + "\" is not of the type " + Tags.shown(tag), ""));
+                        position(event),
+                        "yaml-tag",
+                        "\"" + text + "\" is not of the type " + Tags.displayName(tag),
+                        ""));
                 return Kind.STRING;
             });
         }
@@ -143,30 +146,33 @@ final class TreeBuilder {
         return event.isPlain() ? ScalarKinds.ofPlain(text, dialect) : Kind.STRING;
     }
 
-    /** Collections with a custom tag are opaque, like scalars with one. */
-    private YamlValue tagged(YamlValue value, Optional<String> tag) {
+    /** Replaces a collection that has a custom tag with an opaque value, as is done for scalars. */
+    private YamlValue applyTag(YamlValue value, Optional<String> tag) {
         if (tag.isEmpty() || Tags.isCore(tag.get())) {
             return value;
         }
-        refuseTag(tag.get(), value.position());
+        rejectTag(tag.get(), value.position());
         return new Scalar(
                 value.position(),
                 "",
                 Style.PLAIN,
                 Kind.OPAQUE,
-                tag.map(Tags::shown),
+                tag.map(Tags::displayName),
                 new ScalarSource(
                         source, value.position().line() - 1, value.position().column() - 1));
     }
 
-    private void refuseTag(String tag, Position position) {
+    private void rejectTag(String tag, Position position) {
         if (dialect == Dialect.RUNBOOK) {
             problems.accept(Problem.at(
-                    position, "yaml-tag", "the tag " + Tags.shown(tag) + " is not allowed here", "leave the tag out"));
+                    position,
+                    "yaml-tag",
+                    "the tag " + Tags.displayName(tag) + " is not allowed here",
+                    "leave the tag out"));
         }
     }
 
-    private Scalar nothing(Position position) {
+    private Scalar nullScalar(Position position) {
         var lines = new ScalarSource(source, position.line() - 1, position.column() - 1);
         return new Scalar(position, "", Style.PLAIN, Kind.NULL, Optional.empty(), lines);
     }
@@ -174,8 +180,8 @@ final class TreeBuilder {
     private Position position(Event event) {
         var end = event.getEndMark().orElseThrow();
         return event instanceof ScalarEvent scalar && (scalar.isLiteral() || scalar.isFolded())
-                ? source.at(start(event))
-                : source.between(start(event), end);
+                ? source.positionAt(start(event))
+                : source.spanBetween(start(event), end);
     }
 
     private static Mark start(Event event) {

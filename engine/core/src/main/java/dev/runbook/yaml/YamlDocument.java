@@ -13,13 +13,15 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.ReaderException;
 
 /**
- * One YAML document.
+ * A parsed YAML document.
  *
- * @param root empty when the text could not be read to its end; a null scalar when it has no content
- * @param problems may exist beside a root: a duplicate key does not hide other problems
+ * @param root the root value, which is empty if the text could not be parsed completely and a null scalar if the
+ *     document has no content
+ * @param problems the problems found. There may be problems even if there is a root, so that a duplicate key does not
+ *     hide other problems.
  */
 public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
-    /** Enough for an inventory of ten thousand hosts, and not enough to exhaust the memory. */
+    /** The size limit, which allows an inventory of ten thousand hosts but prevents memory exhaustion. */
     static final int MAXIMUM_CHARACTERS = 4 * 1024 * 1024;
 
     public YamlDocument {
@@ -27,17 +29,17 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
     }
 
     /**
-     * Reads a text. The parser's events are used instead of Jackson's streaming API: Jackson reports where its tokens
-     * start, but not where they end, how a scalar is written, or that it carries a tag of an application.
+     * Parses a YAML text. Uses the parser's events instead of Jackson's streaming API, because Jackson does not report
+     * where a token ends, the style of a scalar, or custom tags.
      */
     public static YamlDocument parse(String file, String text, Dialect dialect) {
-        var withoutMark = text.startsWith("\uFEFF") ? text.substring(1) : text;
-        var source = new SourceText(file, withoutMark);
-        if (withoutMark.length() > MAXIMUM_CHARACTERS) {
-            return broken(Problem.at(
+        var withoutBom = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        var source = new SourceText(file, withoutBom);
+        if (withoutBom.length() > MAXIMUM_CHARACTERS) {
+            return failure(Problem.at(
                     source.position(0, 0, 1),
                     "yaml-too-large",
-                    "the file has " + withoutMark.length() + " characters, more than the " + MAXIMUM_CHARACTERS
+                    "the file has " + withoutBom.length() + " characters, more than the " + MAXIMUM_CHARACTERS
                             + " that are read",
                     "check that this is the file you meant"));
         }
@@ -45,32 +47,32 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
                 .setLabel(file)
                 .setUseMarks(true)
                 .setCodePointLimit(MAXIMUM_CHARACTERS)
-                // In one read, because snakeyaml-engine 3.0.1 fails where its buffer ends between the halves of a
-                // character.
-                .setBufferSize(withoutMark.length() + 1)
+                // Read the text in one piece, because snakeyaml-engine 3.0.1 fails if its buffer ends inside a
+                // surrogate pair.
+                .setBufferSize(withoutBom.length() + 1)
                 .build();
         var problems = new ArrayList<Problem>();
         try {
-            var events = new Parse(settings).parseString(withoutMark).iterator();
-            var root = new TreeBuilder(source, dialect, problems::add).document(events);
+            var events = new Parse(settings).parseString(withoutBom).iterator();
+            var root = new TreeBuilder(source, dialect, problems::add).buildDocument(events);
             return new YamlDocument(root, problems);
         } catch (MarkedYamlEngineException syntax) {
-            problems.add(SyntaxProblem.of(syntax, source));
-        } catch (TooDeep nested) {
-            problems.add(SyntaxProblem.of(nested));
+            problems.add(SyntaxErrorTranslator.of(syntax, source));
+        } catch (NestingTooDeepException nested) {
+            problems.add(SyntaxErrorTranslator.of(nested));
         } catch (ReaderException character) {
-            problems.add(SyntaxProblem.ofCharacter(withoutMark, character, source));
+            problems.add(SyntaxErrorTranslator.ofCharacter(withoutBom, character, source));
         }
         return new YamlDocument(Optional.empty(), problems);
     }
 
-    /** A text that is in no file, such as one from the command line. */
-    public static Scalar text(String origin, String text) {
+    /** Returns a string scalar for text that does not come from a file, such as a command-line argument. */
+    public static Scalar stringScalar(String origin, String text) {
         return scalar(origin, text, Kind.STRING);
     }
 
-    /** A text that is in no file, read as a plain scalar without quotes. */
-    public static Scalar plain(String origin, String text, Dialect dialect) {
+    /** Returns a scalar for text that does not come from a file, typed as if it were an unquoted YAML scalar. */
+    public static Scalar plainScalar(String origin, String text, Dialect dialect) {
         return scalar(origin, text, ScalarKinds.ofPlain(text, dialect));
     }
 
@@ -80,7 +82,7 @@ public record YamlDocument(Optional<YamlValue> root, List<Problem> problems) {
         return new Scalar(position, text, Style.BLOCK, kind, Optional.empty(), new ScalarSource(source, -1, 0));
     }
 
-    private static YamlDocument broken(Problem problem) {
+    private static YamlDocument failure(Problem problem) {
         return new YamlDocument(Optional.empty(), List.of(problem));
     }
 }

@@ -8,18 +8,21 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A value in a YAML text, with its position. */
+/** A value in a YAML text, together with its position. */
 public sealed interface YamlValue {
     Position position();
 
-    /** Description for messages: "a mapping", "the number 3", ... */
-    String described();
+    /** Returns a description for messages, such as "a mapping" or "the number 3". */
+    String describe();
 
-    /** As plain Java: Map, List, String, Long, Double, Boolean or null. An opaque scalar is its text. */
+    /**
+     * Converts the value to a Map, List, String, Long, Double, Boolean or null. An opaque scalar is converted to its
+     * text.
+     */
     @Nullable
-    Object plain();
+    Object toJavaValue();
 
-    /** Keys and values in the order of the text; each key occurs once. */
+    /** A YAML mapping with unique keys, in source order. */
     record Mapping(Position position, List<Entry> entries) implements YamlValue {
         public Mapping {
             entries = List.copyOf(entries);
@@ -34,55 +37,55 @@ public sealed interface YamlValue {
         }
 
         @Override
-        public String described() {
+        public String describe() {
             return "a mapping";
         }
 
         @Override
-        public Object plain() {
+        public Object toJavaValue() {
             Map<String, @Nullable Object> plain = new LinkedHashMap<>();
             for (var entry : entries) {
-                plain.put(entry.name(), entry.value().plain());
+                plain.put(entry.name(), entry.value().toJavaValue());
             }
             return plain;
         }
     }
 
-    /** One line of a mapping. */
+    /** A key and its value in a mapping. */
     record Entry(Scalar key, YamlValue value) {
         public String name() {
             return key.text();
         }
     }
 
-    /** The items of a list in their order. */
+    /** A YAML list with its items in source order. */
     record Sequence(Position position, List<YamlValue> items) implements YamlValue {
         public Sequence {
             items = List.copyOf(items);
         }
 
         @Override
-        public String described() {
+        public String describe() {
             return "a list";
         }
 
         @Override
-        public Object plain() {
+        public Object toJavaValue() {
             List<@Nullable Object> plain = new ArrayList<>();
             for (var item : items) {
-                plain.add(item.plain());
+                plain.add(item.toJavaValue());
             }
             return plain;
         }
     }
 
     /**
-     * A text, number, boolean or null.
+     * A string, number, boolean or null.
      *
-     * @param text with quotes, escapes and folding resolved
-     * @param kind its type in the schema
-     * @param tag as written, such as {@code !vault}
-     * @param source positions of the characters of {@code text} in the file
+     * @param text the value with quotes, escapes and folding resolved
+     * @param kind the type according to the schema
+     * @param tag the tag as written, such as {@code !vault}
+     * @param source the positions in the file of the characters of {@code text}
      */
     record Scalar(Position position, String text, Style style, Kind kind, Optional<String> tag, ScalarSource source)
             implements YamlValue {
@@ -94,18 +97,18 @@ public sealed interface YamlValue {
             return kind == Kind.OPAQUE;
         }
 
-        /** The scalar with another text, such as the value of its expressions. */
+        /** Returns a copy of the scalar with different text, such as the result of evaluating its expressions. */
         public Scalar withText(String other) {
-            return new Scalar(position, other, style, Kind.STRING, tag, source.ofReplacement());
+            return new Scalar(position, other, style, Kind.STRING, tag, source.forReplacement());
         }
 
-        /** The position of a part of {@code text}, at most up to the end of its line. */
-        public Position within(int offset, int length) {
-            return source.within(this, offset, length);
+        /** Returns the position of a substring of {@code text}, truncated at the end of its line. */
+        public Position positionOf(int offset, int length) {
+            return source.positionOf(this, offset, length);
         }
 
         @Override
-        public String described() {
+        public String describe() {
             return switch (kind) {
                 case NULL -> "nothing";
                 case BOOL -> "the boolean " + text;
@@ -116,7 +119,7 @@ public sealed interface YamlValue {
         }
 
         @Override
-        public @Nullable Object plain() {
+        public @Nullable Object toJavaValue() {
             return switch (kind) {
                 case NULL -> null;
                 case BOOL -> ScalarKinds.isTrue(text);
@@ -127,23 +130,23 @@ public sealed interface YamlValue {
         }
     }
 
-    /** How a scalar is written. */
+    /** The syntax in which a scalar is written. */
     enum Style {
         PLAIN,
         SINGLE_QUOTED,
         DOUBLE_QUOTED,
-        /** {@code |} or {@code >}. */
+        /** A literal ({@code |}) or folded ({@code >}) block scalar. */
         BLOCK
     }
 
-    /** Type of a scalar. */
+    /** The data type of a scalar. */
     enum Kind {
         NULL,
         BOOL,
         INT,
         FLOAT,
         STRING,
-        /** A value that only Ansible can read: encrypted, tagged or templated. */
+        /** An encrypted, tagged or templated value that only Ansible can read. */
         OPAQUE
     }
 }

@@ -1,7 +1,7 @@
 /**
- * YAML text as a tree in which every value has its position, or the problems of the text, each with its position.
+ * Parses YAML text into a tree in which every value and every problem has a source position. Reads no files.
  *
- * <p>May touch {@code model} and the YAML parser only; reads no files.
+ * <p>May depend only on {@code model} and the YAML parser.
  */
 @NullMarked
 package dev.runbook.yaml;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What etcd knows of a cluster's machines becomes an inventory, and is compared with one. */
+/** Tests generating an inventory from etcd's roster, and comparing an inventory with the roster. */
 class DiscoveredInventoryTest {
     private static final ClusterFacts STACKED = SampleFacts.stacked();
 
@@ -31,13 +31,13 @@ class DiscoveredInventoryTest {
     }
 
     @Test
-    void namesHostsThatCannotBeReached() {
-        var matching = new HostMatching(roster(STACKED), _ -> false);
+    void marksUnreachableHosts() {
+        var matching = new HostMatcher(roster(STACKED), _ -> false);
         matching.add("cp1.example", host(0));
-        assertThat(matching.unknown()).containsExactly("10.0.0.2", "10.0.0.3");
+        assertThat(matching.addressesToQuery()).containsExactly("10.0.0.2", "10.0.0.3");
         matching.add("10.0.0.2", host(1));
-        matching.add(Problem.on("10.0.0.3", "unreachable", "no SSH connection", ""));
-        assertThat(matching.unknown()).isEmpty();
+        matching.add(Problem.onHost("10.0.0.3", "unreachable", "no SSH connection", ""));
+        assertThat(matching.addressesToQuery()).isEmpty();
 
         var text = InventoryText.of(
                 matching.roster(),
@@ -63,58 +63,61 @@ class DiscoveredInventoryTest {
             """);
     }
 
-    /** Ansible refuses an inventory with a host whose name YAML takes for a number or a boolean. */
+    /** Ansible rejects an inventory if YAML parses a host name as a number or a boolean. */
     @Test
-    void namesAreTextToAnsible() {
-        assertThat(InventoryText.word("1001")).isEqualTo("'1001'");
-        assertThat(InventoryText.word("true")).isEqualTo("'true'");
-        assertThat(InventoryText.word("10.0.0.1")).isEqualTo("10.0.0.1");
+    void quotesNamesThatYamlWouldNotParseAsStrings() {
+        assertThat(InventoryText.quoteIfNeeded("1001")).isEqualTo("'1001'");
+        assertThat(InventoryText.quoteIfNeeded("true")).isEqualTo("'true'");
+        assertThat(InventoryText.quoteIfNeeded("10.0.0.1")).isEqualTo("10.0.0.1");
     }
 
-    /** A restore by hand without --initial-advertise-peer-urls gives a member http://localhost:2380, which is this machine here. */
+    /**
+     * A manual restore without --initial-advertise-peer-urls gives a member the URL http://localhost:2380, which would
+     * refer to the controller.
+     */
     @Test
-    void anAddressOfLoopbackIsTheHostThatHasTheMember() {
+    void matchesLoopbackPeerUrlToHostThatRunsMember() {
         var members = new ArrayList<>(roster(STACKED).members());
         var first = members.getFirst();
         members.set(0, new LiveMember.Peer(first.id(), "", List.of("http://localhost:2380"), false));
         var live = new Roster("", roster(STACKED).clusterId(), members, List.of("10.0.0.1"), List.of());
 
-        var matching = new HostMatching(live, _ -> false);
-        matching.addFirst("192.0.2.5", host(0));
-        assertThat(matching.unknown()).containsExactly("10.0.0.2", "10.0.0.3");
+        var matching = new HostMatcher(live, _ -> false);
+        matching.addSeedHost("192.0.2.5", host(0));
+        assertThat(matching.addressesToQuery()).containsExactly("10.0.0.2", "10.0.0.3");
         assertThat(matching.hosts().getFirst().address()).contains("192.0.2.5");
 
         var ofFile = new Roster("", Optional.empty(), List.of(members.getFirst()), List.of(), List.of());
-        var unasked = new HostMatching(ofFile, _ -> false);
-        assertThat(unasked.unknown()).isEmpty();
+        var unasked = new HostMatcher(ofFile, _ -> false);
+        assertThat(unasked.addressesToQuery()).isEmpty();
         assertThat(InventoryText.of(ofFile, unasked.hosts(), List.of(), LocalDate.of(2026, 1, 2)))
                 .contains("{ansible_host: FILL-IN}")
                 .contains("NOT REACHED: etcd has http://localhost:2380 for it");
     }
 
     @Test
-    void aMachineWithAnotherMemberIsNotTheOneThatIsMissing() {
-        var matching = new HostMatching(roster(STACKED), _ -> false);
-        matching.addFirst("10.0.0.1", host(0));
+    void doesNotMatchHostThatRunsDifferentMember() {
+        var matching = new HostMatcher(roster(STACKED), _ -> false);
+        matching.addSeedHost("10.0.0.1", host(0));
         matching.add("10.0.0.2", host(2));
-        matching.add(Problem.on("10.0.0.3", "unreachable", "no SSH connection", ""));
+        matching.add(Problem.onHost("10.0.0.3", "unreachable", "no SSH connection", ""));
 
         assertThat(matching.hosts())
                 .filteredOn(host -> host.member().equals(Optional.of("cp2")))
                 .singleElement()
-                .satisfies(host -> assertThat(host.unreached().orElseThrow())
+                .satisfies(host -> assertThat(host.unreachableReason().orElseThrow())
                         .startsWith("10.0.0.2 leads to another machine, cp3"));
     }
 
     @Test
-    void sshSettingsForTheNameOfAMemberAreTheWayToItIfTheyLeadThere() {
-        var matching = new HostMatching(roster(STACKED), Set.of("cp2", "cp3")::contains);
-        matching.addFirst("10.0.0.1", host(0));
-        assertThat(matching.unknown()).containsExactly("cp2", "cp3");
+    void usesSshAliasOnlyIfItLeadsToMember() {
+        var matching = new HostMatcher(roster(STACKED), Set.of("cp2", "cp3")::contains);
+        matching.addSeedHost("10.0.0.1", host(0));
+        assertThat(matching.addressesToQuery()).containsExactly("cp2", "cp3");
         matching.add("cp2", host(1));
-        // The settings are for the cp3 of another cluster.
+        // The SSH configuration for cp3 points to a host in another cluster.
         matching.add("cp3", host(0));
-        assertThat(matching.unknown()).containsExactly("10.0.0.3");
+        assertThat(matching.addressesToQuery()).containsExactly("10.0.0.3");
         matching.add("10.0.0.3", host(2));
 
         assertThat(matching.hosts())
@@ -123,21 +126,21 @@ class DiscoveredInventoryTest {
     }
 
     @Test
-    void anAddressOfAnApiServerThatNoMemberHasIsAHostOfItsOwn() {
+    void listsApiServerWithoutMemberAsSeparateHost() {
         var known = roster(STACKED);
         var more = new Roster(known.source(), Optional.empty(), known.members(), List.of("192.0.2.99"), List.of());
 
-        assertThat(new HostMatching(more, _ -> false).hosts())
+        assertThat(new HostMatcher(more, _ -> false).hosts())
                 .filteredOn(DiscoveredHost::apiServer)
                 .containsExactly(new DiscoveredHost(
                         "192.0.2.99", Optional.of("192.0.2.99"), Optional.empty(), true, Optional.empty()));
     }
 
     @Test
-    void anInventoryIsComparedWithTheCluster() {
+    void reportsDifferencesBetweenInventoryAndCluster() {
         var groups = Map.of("etcd", List.of("cp1", "cp2", "cp3"), "kube_control_plane", List.of("cp1", "cp2", "cp3"));
-        var whole = new ClusterFacts(STACKED.hosts(), groups);
-        assertThat(new InventoryCheck(roster(STACKED), whole, Set.of()).problems())
+        var complete = new ClusterFacts(STACKED.hosts(), groups);
+        assertThat(new InventoryCheck(roster(STACKED), complete, Set.of()).problems())
                 .isEmpty();
 
         var two = new LinkedHashMap<>(STACKED.hosts());

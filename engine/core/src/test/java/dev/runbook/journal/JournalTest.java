@@ -3,7 +3,7 @@ package dev.runbook.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Secret;
@@ -31,33 +31,33 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is written is read back, whatever a crash leaves of it; and what it looks like does not change by accident. */
+/** Tests that journals can be read back, even after a crash, and that their format does not change by accident. */
 class JournalTest {
     private static final Instant AT = Instant.parse("2026-01-02T03:04:05Z");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** Every kind of event, action, probe and result, in an event. */
-    private static List<RunEvent> everything() {
+    /** Returns events that cover every type of event, action, probe and result. */
+    private static List<RunEvent> sampleEvents() {
         var events = new ArrayList<RunEvent>();
-        Samples.of(RunEvent.class).forEach(event -> events.add(inThisFormat((RunEvent) event)));
+        RecordSamples.of(RunEvent.class).forEach(event -> events.add(withCurrentFormat((RunEvent) event)));
         var actions = new ArrayList<Action>();
-        Samples.of(Action.class).forEach(action -> actions.add((Action) action));
-        Samples.of(Probe.class)
+        RecordSamples.of(Action.class).forEach(action -> actions.add((Action) action));
+        RecordSamples.of(Probe.class)
                 .forEach(probe -> actions.add(new Await((Probe) probe, Duration.ofSeconds(1), Direction.BOTH)));
-        Samples.of(ProgramEffect.class)
+        RecordSamples.of(ProgramEffect.class)
                 .forEach(effect -> actions.add(new RunProgram(
                         List.of("true"), java.util.Optional.empty(), Duration.ofSeconds(1), (ProgramEffect) effect)));
         events.add(new RunEvent.StepIntended(AT, 0, "All", "all", Map.of("cp1", actions)));
-        Samples.of(ActionResult.class)
+        RecordSamples.of(ActionResult.class)
                 .forEach(result -> events.add(new RunEvent.ActionEnded(AT, 0, "cp1", 0, (ActionResult) result)));
-        Samples.of(RunEvent.Cause.class)
+        RecordSamples.of(RunEvent.Cause.class)
                 .forEach(cause -> events.add(new RunEvent.RollbackBegan(AT, (RunEvent.Cause) cause)));
         return events;
     }
 
-    private static RunEvent inThisFormat(RunEvent event) {
+    private static RunEvent withCurrentFormat(RunEvent event) {
         return event instanceof RunEvent.RunBegan began
                 ? new RunEvent.RunBegan(
                         began.at(), began.run(), began.runbook(), began.hosts(), began.epoch(), began.call())
@@ -65,65 +65,68 @@ class JournalTest {
     }
 
     @Test
-    void everyKindIsReadBackAsItWasWritten() throws IOException {
-        var path = folder.resolve("journal");
+    void roundTripsEveryEventType() throws IOException {
+        var path = directory.resolve("journal");
         try (var journal = JournalFile.open(path)) {
-            everything().forEach(journal::append);
+            sampleEvents().forEach(journal::append);
         }
-        assertThat(JournalFile.read(path)).isEqualTo(everything());
+        assertThat(JournalFile.read(path)).isEqualTo(sampleEvents());
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                 .isEqualTo("rw-------");
     }
 
-    /** A journal may be read by a later version: a change here needs a way to read the old form. */
+    /** A later version may have to read this format. If the format changes, add support for reading the old one. */
     @Test
-    void theFormIsStable() throws IOException {
+    void keepsJournalFormatStable() throws IOException {
         var text = new StringBuilder();
-        everything().forEach(event -> text.append(JournalCodec.encode(event)));
-        Golden.assertMatches("dev/runbook/journal/everything.jsonl", text.toString());
+        sampleEvents().forEach(event -> text.append(JournalCodec.encode(event)));
+        GoldenFiles.assertMatches("dev/runbook/journal/everything.jsonl", text.toString());
     }
 
-    /** Unlike the file above this one is never written anew: a run may be resumed after runbook was upgraded. */
+    /** The file used here is never regenerated, because a run may be resumed after runbook has been upgraded. */
     @Test
-    void whatAnEarlierVersionWroteIsRead() throws IOException {
+    void readsJournalFromEarlierVersion() throws IOException {
         var earlier = Path.of("src/test/resources/dev/runbook/journal/earlier.jsonl");
         assertThat(JournalFile.read(earlier)).hasSameSizeAs(Files.readAllLines(earlier));
     }
 
     @Test
-    void nothingThatIsJournaledCanHoldASecret() {
-        assertThat(typesIn(RunEvent.class, new HashSet<>()))
+    void excludesSecretsFromJournaledTypes() {
+        assertThat(collectReachableTypes(RunEvent.class, new HashSet<>()))
                 .contains(FileAction.MovePath.class)
                 .doesNotContain(Secret.class);
     }
 
-    /** Every class that a record of this family can lead to. */
-    private static Set<Class<?>> typesIn(Type type, Set<Class<?>> seen) {
+    /** Returns every class that is reachable from the given type through subtypes and record components. */
+    private static Set<Class<?>> collectReachableTypes(Type type, Set<Class<?>> seen) {
         if (type instanceof ParameterizedType generic) {
             for (var argument : generic.getActualTypeArguments()) {
-                typesIn(argument, seen);
+                collectReachableTypes(argument, seen);
             }
         } else if (type instanceof Class<?> plain && seen.add(plain)) {
             if (plain.isSealed()) {
-                Samples.leaves(plain).forEach(leaf -> typesIn(leaf, seen));
+                RecordSamples.leafTypes(plain).forEach(leaf -> collectReachableTypes(leaf, seen));
             } else if (plain.isRecord()) {
                 for (var component : plain.getRecordComponents()) {
-                    typesIn(component.getGenericType(), seen);
+                    collectReachableTypes(component.getGenericType(), seen);
                 }
             }
         }
         return seen;
     }
 
-    /** Cut anywhere, in the middle of a character too: what is whole is read, and what comes after is not lost. */
+    /**
+     * Truncates the last line at every offset, including inside a multi-byte character. Intact lines and later appends
+     * must remain readable.
+     */
     @Test
-    void aTornLastLineIsPassedOverAndCutOffBeforeMoreIsWritten() throws IOException {
+    void skipsTornLastLineAndTruncatesItBeforeAppending() throws IOException {
         var first = new RunEvent.StepUndoBegan(AT, 1, List.of("cp1"));
         var torn = new RunEvent.RollbackBegan(AT, new RunEvent.Cause.Requested("jemand drückte Ctrl-C"));
-        var last = new RunEvent.RunEnded(AT, RunEvent.Ending.ROLLED_BACK);
+        var last = new RunEvent.RunEnded(AT, RunEvent.ExitState.ROLLED_BACK);
         var line = JournalCodec.encode(torn).getBytes(StandardCharsets.UTF_8);
         for (int cut = 0; cut < line.length; cut++) {
-            var path = folder.resolve("journal-" + cut);
+            var path = directory.resolve("journal-" + cut);
             try (var journal = JournalFile.open(path)) {
                 journal.append(first);
             }
@@ -136,11 +139,11 @@ class JournalTest {
         }
     }
 
-    /** Its checksum is right, so no crash tore it: it must not be cut off as a torn line is. */
+    /** A line in another format has a correct checksum, so it must not be truncated like a torn line. */
     @Test
-    void aJournalOfAnotherFormatIsRefusedAndLeftAsItIs() throws IOException {
-        var path = folder.resolve("journal");
-        var began = JournalCodec.encode(everything().getFirst()).substring(9);
+    void rejectsUnsupportedFormatWithoutModifyingJournal() throws IOException {
+        var path = directory.resolve("journal");
+        var began = JournalCodec.encode(sampleEvents().getFirst()).substring(9);
         for (var json : List.of(
                 began.replace("\"format\":" + RunEvent.FORMAT + ",", ""),
                 began.replace("\"format\":" + RunEvent.FORMAT + ",", "\"format\":3,"),
@@ -158,10 +161,10 @@ class JournalTest {
     }
 
     @Test
-    void aDamagedJournalIsNotAppendedTo() throws IOException {
-        var path = folder.resolve("journal");
+    void refusesToAppendToCorruptJournal() throws IOException {
+        var path = directory.resolve("journal");
         try (var journal = JournalFile.open(path)) {
-            everything().forEach(journal::append);
+            sampleEvents().forEach(journal::append);
         }
         var lines = Files.readAllLines(path);
         lines.set(2, lines.get(2).replaceFirst("\"", "'"));
@@ -171,10 +174,10 @@ class JournalTest {
     }
 
     @Test
-    void aDamagedLineBeforeTheLastIsAnError() throws IOException {
-        var path = folder.resolve("journal");
+    void rejectsCorruptLineInMiddleOfJournal() throws IOException {
+        var path = directory.resolve("journal");
         try (var journal = JournalFile.open(path)) {
-            everything().forEach(journal::append);
+            sampleEvents().forEach(journal::append);
         }
         var lines = Files.readAllLines(path);
         lines.set(2, lines.get(2).replaceFirst("\"", "'"));
@@ -184,10 +187,13 @@ class JournalTest {
                 .hasMessageContaining("damaged");
     }
 
-    /** The lock of the run's folder forbids it; without locks, as on some network folders, no line may be damaged. */
+    /**
+     * The lock on the run directory prevents concurrent writers. Lines must stay intact even where locks do not work,
+     * as on some network file systems.
+     */
     @Test
-    void twoWritersDamageNoLine() throws IOException {
-        var path = folder.resolve("two.jsonl");
+    void keepsLinesIntactWithTwoWriters() throws IOException {
+        var path = directory.resolve("two.jsonl");
         try (var one = JournalFile.open(path);
                 var two = JournalFile.open(path)) {
             for (int step = 0; step < 20; step++) {
@@ -198,10 +204,12 @@ class JournalTest {
         assertThat(JournalFile.read(path)).hasSize(40);
     }
 
-    /** Whole lines that are not those of one run: a reader says so, and does not fail. */
+    /**
+     * Intact lines that do not form a consistent run must be reported as an I/O error instead of crashing the reader.
+     */
     @Test
-    void recordsThatDoNotFitTogetherAreAProblemOfTheFile() throws IOException {
-        var path = folder.resolve("mixed.jsonl");
+    void reportsInconsistentRecordsAsIoError() throws IOException {
+        var path = directory.resolve("mixed.jsonl");
         try (var journal = JournalFile.open(path)) {
             journal.append(new RunEvent.StepIntended(AT, 0, "One", "one", Map.of("cp1", List.of())));
             journal.append(new RunEvent.ActionEnded(AT, 0, "cp2", 0, new ActionResult.NotBegun()));
@@ -209,6 +217,6 @@ class JournalTest {
         assertThatThrownBy(() -> JournalFile.readRun(path))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("do not fit together");
-        assertThat(JournalFile.readable(path)).hasSize(2);
+        assertThat(JournalFile.readIntactEvents(path)).hasSize(2);
     }
 }

@@ -3,7 +3,7 @@ package dev.runbook.kubeadm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterConfigurationTest {
     @Test
-    void addsToEmptySectionsAndKeepsOtherLines() throws ConfigProblem {
+    void addsToEmptySectionsAndKeepsOtherLines() throws MemberConfigException {
         var before = """
             apiServer: {}
             apiVersion: kubeadm.k8s.io/v1beta4
@@ -50,7 +50,7 @@ class ClusterConfigurationTest {
     }
 
     @Test
-    void writesArgumentsAsMapBeforeV1beta4() throws ConfigProblem {
+    void writesArgumentsAsMapBeforeV1beta4() throws MemberConfigException {
         var before = """
             apiVersion: kubeadm.k8s.io/v1beta3
             scheduler:
@@ -76,7 +76,7 @@ class ClusterConfigurationTest {
     }
 
     @Test
-    void renamesArgumentsThatTheNewEtcdImageDoesNotHave() throws ConfigProblem {
+    void renamesArgumentsForNewEtcdVersion() throws MemberConfigException {
         var before = """
             apiVersion: kubeadm.k8s.io/v1beta3
             etcd:
@@ -100,7 +100,7 @@ class ClusterConfigurationTest {
     }
 
     @Test
-    void writesEndpointsButNoLocalSectionForExternalEtcd() throws ConfigProblem {
+    void writesEndpointsButNoLocalSectionForExternalEtcd() throws MemberConfigException {
         var before = """
             apiVersion: kubeadm.k8s.io/v1beta4
             etcd:
@@ -118,18 +118,19 @@ class ClusterConfigurationTest {
     }
 
     @Test
-    void staysUnchangedWhenSettingsArePresentOrCannotBeExpressed() throws ConfigProblem {
+    void staysUnchangedWhenSettingsArePresentOrCannotBeExpressed() throws MemberConfigException {
         var configuration = ClusterConfiguration.parse("""
             apiVersion: kubeadm.k8s.io/v1beta4
             apiServer: {certSANs: [api.example], extraArgs: [{name: v, value: "2"}]}
             """);
 
-        assertThat(configuration.record(flag("kube-apiserver", "v", "2"))).isTrue();
-        assertThat(configuration.record(new Setting.ApiServerSans(List.of("api.example"))))
+        assertThat(configuration.recordSetting(flag("kube-apiserver", "v", "2")))
                 .isTrue();
-        assertThat(configuration.record(new Setting.EtcdImage("example/my-etcd:3.6.5")))
+        assertThat(configuration.recordSetting(new Setting.ApiServerSans(List.of("api.example"))))
+                .isTrue();
+        assertThat(configuration.recordSetting(new Setting.EtcdImage("example/my-etcd:3.6.5")))
                 .isFalse();
-        assertThat(configuration.record(new Setting.HostPath("kube-apiserver", "k8s-certs", "/srv")))
+        assertThat(configuration.recordSetting(new Setting.HostPath("kube-apiserver", "k8s-certs", "/srv")))
                 .isFalse();
         assertThat(configuration.isChanged()).isFalse();
     }
@@ -137,17 +138,17 @@ class ClusterConfigurationTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "a: [", "- a", "apiVersion: kubeadm.k8s.io/v2"})
     void rejectsUnknownFormats(String text) {
-        assertThatThrownBy(() -> ClusterConfiguration.parse(text)).isInstanceOf(ConfigProblem.class);
+        assertThatThrownBy(() -> ClusterConfiguration.parse(text)).isInstanceOf(MemberConfigException.class);
     }
 
     private static Setting flag(String component, String name, String value) {
         return new Setting.Flag(component, name, Optional.of(value));
     }
 
-    private static String edit(String text, Setting... settings) throws ConfigProblem {
+    private static String edit(String text, Setting... settings) throws MemberConfigException {
         var configuration = ClusterConfiguration.parse(text);
         for (var setting : settings) {
-            assertThat(configuration.record(setting)).isTrue();
+            assertThat(configuration.recordSetting(setting)).isTrue();
         }
         return configuration.text();
     }

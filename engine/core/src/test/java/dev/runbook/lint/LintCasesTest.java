@@ -2,10 +2,10 @@ package dev.runbook.lint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
+import dev.runbook.load.LoadRequest;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Request;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.Problem;
 import dev.runbook.steps.StepTypes;
 import dev.runbook.text.ProblemText;
@@ -22,37 +22,37 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each rule has a folder of its name below {@code lint}: fires.yml breaks this rule only; clean.yml, which differs as little
- * as possible, breaks none. inventory.yml is for both, fires.inventory.yml and clean.inventory.yml for one of them; without
- * an inventory, no hosts are known.
+ * Tests each rule with the files in its directory under {@code lint}. The file fires.yml violates only that rule, and
+ * the nearly identical clean.yml violates none. Both use inventory.yml, or fires.inventory.yml and clean.inventory.yml
+ * respectively. Without an inventory file, no hosts are known.
  */
 class LintCasesTest {
     private static final Path CASES = Path.of("src/test/resources/lint").toAbsolutePath();
-    private static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path PROJECT_ROOT = Path.of("../..").toAbsolutePath().normalize();
 
     @ParameterizedTest
     @EnumSource
-    void fires(Rule rule) throws IOException {
+    void reportsViolationOfEachRule(Rule rule) throws IOException {
         var problems = lint(rule, "fires");
 
         assertThat(problems.stream().map(Problem::code)).containsExactly(rule.code());
-        Golden.assertMatches("lint/" + rule.slug() + "/fires.txt", ProblemText.of(problems, false));
+        GoldenFiles.assertMatches("lint/" + rule.slug() + "/fires.txt", ProblemText.of(problems, false));
     }
 
     @ParameterizedTest
     @EnumSource
-    void doesNotFireOtherwise(Rule rule) throws IOException {
+    void reportsNothingForCleanRunbook(Rule rule) throws IOException {
         assertThat(lint(rule, "clean")).isEmpty();
     }
 
     @Test
-    void shippedRunbooksAreClean() throws IOException {
+    void reportsNothingForShippedRunbooks() throws IOException {
         for (var runbook : List.of("restore.yml", "restore-external.yml", "backup.yml")) {
             var inventory = runbook.equals("restore-external.yml") ? "external.yml" : "stacked.yml";
-            assertThat(lint(TOP, "runbooks/" + runbook, Optional.of("inventory/" + inventory)))
+            assertThat(lint(PROJECT_ROOT, "runbooks/" + runbook, Optional.of("inventory/" + inventory)))
                     .as(runbook)
                     .isEmpty();
-            assertThat(lint(TOP, "runbooks/" + runbook, Optional.empty()))
+            assertThat(lint(PROJECT_ROOT, "runbooks/" + runbook, Optional.empty()))
                     .as(runbook + " without an inventory")
                     .isEmpty();
         }
@@ -60,37 +60,37 @@ class LintCasesTest {
 
     @ParameterizedTest
     @MethodSource("dev.runbook.lint.ShippedRunbooksTest#runbooks")
-    void noShippedRunbookHasAnUndeclaredOutage(String runbook) {
-        assertThat(lint(TOP, "runbooks/" + runbook, Optional.of("inventory/stacked.yml")))
+    void findsNoUndeclaredOutageInShippedRunbooks(String runbook) {
+        assertThat(lint(PROJECT_ROOT, "runbooks/" + runbook, Optional.of("inventory/stacked.yml")))
                 .noneMatch(problem -> problem.code().equals(Rule.UNDECLARED_OUTAGE.code()));
     }
 
-    /** A stacked cluster's runbook on an inventory of an external etcd would restore no member. */
+    /** A runbook for stacked etcd would restore no member if used with an inventory for external etcd. */
     @Test
-    void aRunbookForOtherHostsLeavesOutEveryMember() throws IOException {
-        assertThat(lint(TOP, "runbooks/restore.yml", Optional.of("inventory/external.yml")))
+    void reportsOmittedMembersWhenInventoryDoesNotMatchRunbook() throws IOException {
+        assertThat(lint(PROJECT_ROOT, "runbooks/restore.yml", Optional.of("inventory/external.yml")))
                 .anySatisfy(problem -> assertThat(problem.code()).isEqualTo(Rule.MEMBER_LEFT_OUT.code()));
     }
 
     private static List<Problem> lint(Rule rule, String name) throws IOException {
-        var folder = CASES.resolve(rule.slug());
+        var directory = CASES.resolve(rule.slug());
         return lint(
-                folder,
+                directory,
                 name + ".yml",
                 Stream.of("inventory.yml", name + ".inventory.yml")
-                        .filter(file -> Files.exists(folder.resolve(file)))
+                        .filter(file -> Files.exists(directory.resolve(file)))
                         .findFirst());
     }
 
-    private static List<Problem> lint(Path folder, String runbook, Optional<String> inventory) {
+    private static List<Problem> lint(Path directory, String runbook, Optional<String> inventory) {
         var checked = new Loader(StepTypes.ALL)
-                .check(new Request(
+                .check(new LoadRequest(
                         Path.of(runbook),
                         inventory.map(Path::of).stream().toList(),
                         List.of(),
                         Optional.empty(),
                         Set.of(),
-                        new Surroundings(folder, Path.of("/home/me"), "me")));
+                        new InvocationEnvironment(directory, Path.of("/home/me"), "me")));
         assertThat(checked.problems()).isEmpty();
         return new Linter(StepTypes.ALL).lint(checked.loaded().orElseThrow()).problems();
     }

@@ -2,9 +2,9 @@ package dev.runbook.lint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.load.LoadRequest;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Request;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.Problem;
 import dev.runbook.steps.StepTypes;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rules with conditions, limits, several steps for one effect, and allowances. */
+/** Tests the linter with conditions, limits, effects that are split across steps, and {@code allow} entries. */
 class LinterTest {
     private static final String RESTORE = """
         hosts: etcd
@@ -42,11 +42,11 @@ class LinterTest {
         """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
-    void inventory() throws IOException {
-        Files.writeString(folder.resolve("inventory.yml"), """
+    void writeInventory() throws IOException {
+        Files.writeString(directory.resolve("inventory.yml"), """
             all:
               children:
                 etcd: {hosts: {cp1: , cp2: , cp3: {spare: true}}}
@@ -55,7 +55,7 @@ class LinterTest {
     }
 
     @Test
-    void severalStepsMayCoverTheMembersTogether() throws IOException {
+    void acceptsMembersCoveredBySeveralSteps() throws IOException {
         assertThat(lint(RESTORE.replace("  - switch-data:\n", """
               - switch-data:
                 hosts: cp1
@@ -65,7 +65,7 @@ class LinterTest {
     }
 
     @Test
-    void aConditionThatIsFalseOnAMemberLeavesItOut() throws IOException {
+    void reportsMemberExcludedByCondition() throws IOException {
         var text = RESTORE.replace("  - switch-data:\n", """
               - switch-data:
                 when: host.name != "cp3"
@@ -74,7 +74,7 @@ class LinterTest {
     }
 
     @Test
-    void aConditionOnUnknownValuesCountsAsTrue() throws IOException {
+    void treatsConditionOnUnknownValuesAsTrue() throws IOException {
         assertThat(lint(RESTORE.replace("  - restore: ${{ inputs.snapshot }}\n", """
               - restore: ${{ inputs.snapshot }}
                 id: restored
@@ -87,7 +87,7 @@ class LinterTest {
     }
 
     @Test
-    void aConditionOnInputsUsesTheirDefaults() throws IOException {
+    void evaluatesConditionWithDefaultInputs() throws IOException {
         assertThat(lint(RESTORE.replace("  - commit:\n", "  - commit:\n    when: inputs.careful\n")))
                 .isEmpty();
         assertThat(lint(RESTORE.replace("  - commit:\n", "  - commit:\n    when: \"!inputs.careful\"\n")))
@@ -95,15 +95,15 @@ class LinterTest {
     }
 
     @Test
-    void runOnceLeavesOutTheOthers() throws IOException {
+    void reportsMembersExcludedByRunOnce() throws IOException {
         var text = RESTORE.replace("  - stop-etcd:\n", "  - stop-etcd:\n    run_once: true\n");
         assertThat(lint(text)).containsExactly("RB201 stop-etcd leaves out cp2, cp3, where a member runs");
-        Files.delete(folder.resolve("inventory.yml"));
+        Files.delete(directory.resolve("inventory.yml"));
         assertThat(lint(text)).containsExactly("RB201 stop-etcd leaves out the other hosts");
     }
 
     @Test
-    void aClearedEffectIsMissing() throws IOException {
+    void reportsApiServerStartedAgainBeforeDataSwitch() throws IOException {
         var text = RESTORE.replace("  - switch-data:\n", """
               - start-apiserver:
                 hosts: cp2
@@ -113,7 +113,7 @@ class LinterTest {
     }
 
     @Test
-    void aServiceStepStartsAnApiServerToo() throws IOException {
+    void detectsApiServerStartedByServiceStep() throws IOException {
         var text = RESTORE.replace("  - switch-data:\n", """
               - service: {name: kube-apiserver, state: started}
                 hosts: kube_control_plane
@@ -123,7 +123,7 @@ class LinterTest {
     }
 
     @Test
-    void argumentsOfARestoreByCommandAreChecked() throws IOException {
+    void checksArgumentsOfRestoreCommand() throws IOException {
         assertThat(lint("""
             hosts: etcd
             steps:
@@ -138,11 +138,11 @@ class LinterTest {
     }
 
     @Test
-    void aRuleIsAllowedForOneStepOnly() throws IOException {
+    void limitsStepLevelSuppressionToThatStep() throws IOException {
         var broken = RESTORE.replace("hosts: etcd\n", "hosts: etcd\nallow: [{rule: RB117, reason: Ours.}]\n")
                 .replace("  - snapshot: {if_possible: true}\n", "");
         assertThat(lint(broken)).isEmpty();
-        assertThat(result(broken).suppressed()).singleElement().satisfies(suppressed -> {
+        assertThat(runLinter(broken).suppressed()).singleElement().satisfies(suppressed -> {
             assertThat(suppressed.allowance().reason()).isEqualTo("Ours.");
             assertThat(suppressed.problem().code()).isEqualTo("RB117");
         });
@@ -155,16 +155,16 @@ class LinterTest {
     }
 
     @Test
-    void anAllowanceThatNeedsAnInventoryIsNotUnusedWithoutOne() throws IOException {
+    void skipsUnusedSuppressionCheckWhenRuleNeedsMissingInventory() throws IOException {
         var text = RESTORE.replace("hosts: etcd\n", "hosts: etcd\nallow: [{rule: even-members, reason: Two it is.}]\n");
         assertThat(lint(text)).containsExactly("RB401 no step breaks RB204 (even-members) here");
-        Files.delete(folder.resolve("inventory.yml"));
+        Files.delete(directory.resolve("inventory.yml"));
         assertThat(lint(text)).isEmpty();
     }
 
-    /** Names that rules had before still work in runbooks that allow them. */
+    /** Runbooks that allow a rule by its former name must keep working. */
     @Test
-    void aFormerNameIsStillAllowed() throws IOException {
+    void acceptsFormerRuleNames() throws IOException {
         var broken = RESTORE.replace("hosts: etcd\n", "hosts: etcd\nallow: [{rule: no-way-back, reason: Ours.}]\n")
                 .replace("  - snapshot: {if_possible: true}\n", "");
         assertThat(lint(broken)).isEmpty();
@@ -172,10 +172,10 @@ class LinterTest {
         assertThat(Rule.find("not-looked-at")).contains(Rule.NOT_CHECKED);
     }
 
-    /** A step that must run, on hosts that this inventory does not have, is no success; other steps may run nowhere. */
+    /** A required step that selects no host in this inventory is an error. Other steps may have no hosts. */
     @Test
-    void stepsThatMustRunNeedAHost() throws IOException {
-        Files.writeString(folder.resolve("inventory.yml"), """
+    void reportsRequiredStepsWithoutHosts() throws IOException {
+        Files.writeString(directory.resolve("inventory.yml"), """
             etcd: {hosts: {cp1: , cp2: , cp3: }}
             kube_control_plane: {hosts: {}}
             spare: {hosts: {cp1: }}
@@ -209,22 +209,22 @@ class LinterTest {
     }
 
     private List<String> lint(String text) throws IOException {
-        return result(text).problems().stream()
+        return runLinter(text).problems().stream()
                 .map(problem -> problem.code() + " " + problem.summary())
                 .toList();
     }
 
-    private Linter.Result result(String text) throws IOException {
-        Files.writeString(folder.resolve("runbook.yml"), text);
+    private Linter.Result runLinter(String text) throws IOException {
+        Files.writeString(directory.resolve("runbook.yml"), text);
         var inventory = Path.of("inventory.yml");
         var checked = new Loader(StepTypes.ALL)
-                .check(new Request(
+                .check(new LoadRequest(
                         Path.of("runbook.yml"),
-                        Files.exists(folder.resolve(inventory)) ? List.of(inventory) : List.of(),
+                        Files.exists(directory.resolve(inventory)) ? List.of(inventory) : List.of(),
                         List.of(),
                         Optional.empty(),
                         Set.of(),
-                        new Surroundings(folder, folder, "me")));
+                        new InvocationEnvironment(directory, directory, "me")));
         assertThat(checked.problems()).extracting(Problem::summary).isEmpty();
         return new Linter(StepTypes.ALL).lint(checked.loaded().orElseThrow());
     }

@@ -2,9 +2,9 @@ package dev.runbook.lint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.load.LoadRequest;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Request;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects.Nature;
 import dev.runbook.steps.StepTypes;
@@ -17,17 +17,20 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Properties of every runbook in {@code runbooks/}, including those that are added later. */
+/** Checks properties that every runbook in {@code runbooks/} must have, including runbooks added later. */
 class ShippedRunbooksTest {
-    private static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path PROJECT_ROOT = Path.of("../..").toAbsolutePath().normalize();
 
-    /** These runbooks only place files on hosts to prepare a restore, so no cluster may be running at their end. */
-    private static final Set<String> PREPARATIONS = Set.of("etcd-tools.yml", "restore-pki.yml");
+    /**
+     * These runbooks only copy files to hosts in preparation for a restore, so a cluster might not be running when they
+     * finish.
+     */
+    private static final Set<String> PREPARATION_RUNBOOKS = Set.of("etcd-tools.yml", "restore-pki.yml");
 
     static List<String> runbooks() throws IOException {
-        try (var files = Files.list(TOP.resolve("runbooks"))) {
+        try (var files = Files.list(PROJECT_ROOT.resolve("runbooks"))) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(".yml") && !PREPARATIONS.contains(name))
+                    .filter(name -> name.endsWith(".yml") && !PREPARATION_RUNBOOKS.contains(name))
                     .sorted()
                     .toList();
         }
@@ -35,15 +38,15 @@ class ShippedRunbooksTest {
 
     @ParameterizedTest
     @MethodSource("runbooks")
-    void endsWithAWriteIfItChangesHosts(String name) {
+    void endsWithWriteCheckIfRunbookChangesHosts(String name) {
         var loaded = new Loader(StepTypes.ALL)
-                .check(new Request(
+                .check(new LoadRequest(
                         Path.of("runbooks", name),
                         List.of(),
                         List.of(),
                         Optional.empty(),
                         Set.of(),
-                        new Surroundings(TOP, Path.of("/home/me"), "me")))
+                        new InvocationEnvironment(PROJECT_ROOT, Path.of("/home/me"), "me")))
                 .loaded()
                 .orElseThrow();
         var effects = loaded.steps().stream()
@@ -54,7 +57,7 @@ class ShippedRunbooksTest {
 
         assertThat(effects.getLast().sets().contains(Effect.WRITES_VERIFIED)).isEqualTo(changes);
         if (changes) {
-            // A check of the API servers writes only where a member runs on the same host.
+            // An API server check verifies writes only on hosts that also run a member.
             assertThat(effects.getLast().needs()).noneMatch(need -> need.effect() == Effect.API_STOPPED);
         }
     }

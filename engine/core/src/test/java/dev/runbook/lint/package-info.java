@@ -1,4 +1,4 @@
-/** Tests of the rules, each with a runbook that breaks it and one that does not. */
+/** Tests for the lint rules. Each rule has one runbook that violates it and one that does not. */
 @NullMarked
 package dev.runbook.lint;
 

@@ -2,7 +2,7 @@ package dev.runbook.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,43 +14,43 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Loading any file ends in a result: tested with the cases, with some characters changed. */
+/** Checks that loading never throws an exception, using randomly mutated copies of the test cases. */
 class LoadRobustnessTest {
     private static final String CHARACTERS = "{}[]:,-?*&!|>'\"%@`\n\t ${}#.\\=~xé0";
     private static final int RUNS = 400;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
-    void neverFails() throws IOException {
+    void neverThrowsOnMutatedInput() throws IOException {
         var random = new Random(20);
-        var runbooks = texts("runbook.yml");
-        var inventories = texts("inventory.yml");
+        var runbooks = readCaseFiles("runbook.yml");
+        var inventories = readCaseFiles("inventory.yml");
         for (var run = 0; run < RUNS; run++) {
-            var runbook = changed(runbooks.get(random.nextInt(runbooks.size())), random);
-            var inventory = changed(inventories.get(random.nextInt(inventories.size())), random);
-            Files.writeString(folder.resolve("runbook.yml"), runbook);
-            Files.writeString(folder.resolve("inventory.yml"), inventory);
+            var runbook = mutate(runbooks.get(random.nextInt(runbooks.size())), random);
+            var inventory = mutate(inventories.get(random.nextInt(inventories.size())), random);
+            Files.writeString(directory.resolve("runbook.yml"), runbook);
+            Files.writeString(directory.resolve("inventory.yml"), inventory);
             var loaded = new Loader(SampleSteps.CATALOG)
-                    .load(new Request(
+                    .load(new LoadRequest(
                             Path.of("runbook.yml"),
                             List.of(Path.of("inventory.yml")),
-                            List.of(new Request.GivenText("snapshot=x", "-e")),
+                            List.of(new LoadRequest.InputArgument("snapshot=x", "-e")),
                             Optional.empty(),
                             Set.of(),
-                            new Surroundings(folder, Path.of("/home/me"), "me")));
-            assertThat(LoadedText.of(loaded))
+                            new InvocationEnvironment(directory, Path.of("/home/me"), "me")));
+            assertThat(LoadResultFormatter.format(loaded))
                     .as(runbook + "\n---\n" + inventory)
                     .isNotEmpty();
         }
     }
 
-    private static List<String> texts(String name) throws IOException {
+    private static List<String> readCaseFiles(String name) throws IOException {
         List<String> texts = new ArrayList<>();
-        for (var folder :
+        for (var directory :
                 LoadCasesTest.cases().filter(it -> !it.equals("not-utf8")).toList()) {
-            var file = LoadCasesTest.CASES.resolve(folder).resolve(name);
+            var file = LoadCasesTest.CASES.resolve(directory).resolve(name);
             if (Files.exists(file)) {
                 texts.add(Files.readString(file));
             }
@@ -58,7 +58,7 @@ class LoadRobustnessTest {
         return texts;
     }
 
-    private static String changed(String text, Random random) {
+    private static String mutate(String text, Random random) {
         var changed = new StringBuilder(text);
         for (var change = random.nextInt(4); change > 0 && changed.length() > 1; change--) {
             var at = random.nextInt(changed.length());

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Small step types, one for each feature of binding. */
+/** Minimal step types that each exercise one feature of parameter binding. */
 final class SampleSteps {
     static final StepCatalog CATALOG = new StepCatalog(List.of(
             sample(
@@ -65,7 +65,7 @@ final class SampleSteps {
 
         @Override
         public StepPlan plan(P given, StepContext context) {
-            return StepPlan.Planned.nothing(given.toString());
+            return StepPlan.Planned.noOp(given.toString());
         }
     }
 

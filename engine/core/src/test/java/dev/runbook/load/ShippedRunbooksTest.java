@@ -3,7 +3,7 @@ package dev.runbook.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.load.inventory.Host;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.steps.StepTypes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Every shipped runbook loads with every shipped inventory. */
+/** Checks that every shipped runbook loads with every shipped inventory. */
 class ShippedRunbooksTest {
-    private static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path PROJECT_ROOT = Path.of("../..").toAbsolutePath().normalize();
 
     private static final Map<String, String> VALUES = Map.of(
             "snapshot", "a.db",
@@ -28,50 +28,50 @@ class ShippedRunbooksTest {
             "encrypt_to", "age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq");
 
     @Test
-    void everyRunbookLoadsWithEveryInventory() throws IOException {
-        for (var runbook : files("runbooks")) {
-            for (var inventory : files("inventory")) {
+    void loadsEveryRunbookWithEveryInventory() throws IOException {
+        for (var runbook : listYamlFiles("runbooks")) {
+            for (var inventory : listYamlFiles("inventory")) {
                 var text = Files.readString(runbook);
                 var all = new HashMap<>(VALUES);
-                var hosts = hosts(inventory);
+                var hosts = loadHostNames(inventory);
                 all.put("member", hosts.getFirst());
                 all.put("gone", hosts.getLast());
                 all.put("leaves", hosts.getLast());
                 all.put("backup", "s3://bucket/prod/latest");
                 var values = all.entrySet().stream()
                         .filter(value -> text.matches("(?s).*inputs\\." + value.getKey() + "\\b.*"))
-                        .map(value -> new Request.GivenText(value.getKey() + "=" + value.getValue(), "-e"))
+                        .map(value -> new LoadRequest.InputArgument(value.getKey() + "=" + value.getValue(), "-e"))
                         .toList();
-                var request = new Request(
+                var request = new LoadRequest(
                         runbook,
                         List.of(inventory),
                         values,
                         Optional.empty(),
                         Set.of(),
-                        new Surroundings(TOP, TOP, "me"));
+                        new InvocationEnvironment(PROJECT_ROOT, PROJECT_ROOT, "me"));
                 assertThat(new Loader(StepTypes.ALL).load(request))
                         .isInstanceOfSatisfying(
-                                Loaded.Ok.class,
+                                LoadResult.Ok.class,
                                 loaded -> assertThat(loaded.warnings()).isEmpty());
             }
         }
     }
 
-    private static List<String> hosts(Path inventory) {
-        var request = new Request(
+    private static List<String> loadHostNames(Path inventory) {
+        var request = new LoadRequest(
                 Path.of(""),
                 List.of(inventory),
                 List.of(),
                 Optional.empty(),
                 Set.of(),
-                new Surroundings(TOP, TOP, "me"));
-        return Loader.inventory(request).inventory().hosts().stream()
+                new InvocationEnvironment(PROJECT_ROOT, PROJECT_ROOT, "me"));
+        return Loader.loadInventory(request).inventory().hosts().stream()
                 .map(Host::name)
                 .toList();
     }
 
-    private static List<Path> files(String folder) throws IOException {
-        try (var files = Files.list(TOP.resolve(folder))) {
+    private static List<Path> listYamlFiles(String directory) throws IOException {
+        try (var files = Files.list(PROJECT_ROOT.resolve(directory))) {
             return files.filter(file -> file.toString().endsWith(".yml")).toList();
         }
     }

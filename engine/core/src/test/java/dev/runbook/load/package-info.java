@@ -1,4 +1,4 @@
-/** Tests of loading: cases in files, each with what is expected of it. */
+/** Tests for loading, driven by case files that each include the expected result. */
 @NullMarked
 package dev.runbook.load;
 

@@ -10,17 +10,17 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class AwaitTest {
-    private static Duration deadlineOfTheUndo(Duration timeout) {
+    private static Duration compensationDeadline(Duration timeout) {
         var wait = new Await(new Probe.LockFree("/var/lib/etcd/member/snap/db"), timeout, Direction.BACKWARD);
         return wait.compensation() instanceof Compensation.By(var undo)
                 ? undo.stream().map(Action::deadline).findFirst().orElseThrow()
                 : Duration.ZERO;
     }
 
-    /** Otherwise a step's `timeout: 2s` leaves a member that needs 6 s to end with a rollback that is stuck. */
+    /** Otherwise, a step with {@code timeout: 2s} would cause a stuck rollback if a member takes 6 s to exit. */
     @Test
-    void aShortTimeoutOfAStepDoesNotShortenItsRollback() {
-        assertThat(deadlineOfTheUndo(Duration.ofSeconds(2))).isEqualTo(Duration.ofMinutes(2));
-        assertThat(deadlineOfTheUndo(Duration.ofMinutes(10))).isEqualTo(Duration.ofMinutes(10));
+    void keepsMinimumRollbackDeadlineWhenStepTimeoutIsShort() {
+        assertThat(compensationDeadline(Duration.ofSeconds(2))).isEqualTo(Duration.ofMinutes(2));
+        assertThat(compensationDeadline(Duration.ofMinutes(10))).isEqualTo(Duration.ofMinutes(10));
     }
 }

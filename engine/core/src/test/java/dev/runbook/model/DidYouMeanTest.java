@@ -23,19 +23,19 @@ class DidYouMeanTest {
         "whatever,",
         "x,",
     })
-    void findsTheNearest(String written, String expected) {
-        assertThat(DidYouMean.nearest(written, KNOWN).orElse(null)).isEqualTo(expected);
+    void findsMostSimilarName(String input, String expected) {
+        assertThat(DidYouMean.findNearest(input, KNOWN).orElse(null)).isEqualTo(expected);
     }
 
     @Test
-    void elseNamesWhatThereIs() {
+    void listsKnownNamesWhenNoneIsSimilar() {
         assertThat(DidYouMean.hint("whatever", List.of("b", "a"))).isEqualTo("known: a, b");
         assertThat(DidYouMean.hint("whatever", List.of())).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"abc,abc,0", "abc,acb,1", "abc,ab,1", "abc,axc,1", "ca,abc,3", "'',abc,3"})
-    void countsEdits(String left, String right, int expected) {
+    void computesEditDistance(String left, String right, int expected) {
         assertThat(DidYouMean.distance(left, right)).isEqualTo(expected);
     }
 }

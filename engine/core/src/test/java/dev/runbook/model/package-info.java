@@ -1,4 +1,4 @@
-/** Tests of {@code model}. */
+/** Tests for the {@code model} package. */
 @NullMarked
 package dev.runbook.model;
 

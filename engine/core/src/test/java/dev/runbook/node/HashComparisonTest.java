@@ -3,7 +3,7 @@ package dev.runbook.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.client.KeyEntry;
-import dev.runbook.facts.Silence;
+import dev.runbook.facts.UnreachableReason;
 import dev.runbook.model.EtcdAccess;
 import java.util.Collections;
 import java.util.Iterator;
@@ -14,18 +14,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Members that agree are never called different because of a compaction; those that differ always are. */
+/**
+ * Verifies that a compaction never makes consistent members appear different, and that real differences are always
+ * detected.
+ */
 class HashComparisonTest {
     private static final EtcdAccess ACCESS = new EtcdAccess("127.0.0.1", 2379, Optional.empty());
 
-    /** A member whose revision rises by a step with each look at it. */
-    private record Member(long step, Answer answer, AtomicLong revision) implements MemberReader {
-        private interface Answer {
-            Hash at(long revision) throws MemberUnreachable;
+    /** A fake member whose revision increases by a fixed step with each status request. */
+    private record FakeMember(long step, HashSource hashSource, AtomicLong revision) implements MemberReader {
+        private interface HashSource {
+            Hash compute(long revision) throws MemberUnreachableException;
         }
 
-        Member(long step, Answer answer) {
-            this(step, answer, new AtomicLong(9));
+        FakeMember(long step, HashSource hashSource) {
+            this(step, hashSource, new AtomicLong(9));
         }
 
         @Override
@@ -34,8 +37,8 @@ class HashComparisonTest {
         }
 
         @Override
-        public Hash hashAt(long asked) throws MemberUnreachable {
-            return answer.at(asked);
+        public Hash hashAt(long requestedRevision) throws MemberUnreachableException {
+            return hashSource.compute(requestedRevision);
         }
 
         @Override
@@ -92,64 +95,72 @@ class HashComparisonTest {
         public void close() {}
     }
 
-    private static MemberReader idle(long hash, long compactRevision) {
-        return new Member(0, revision -> new MemberReader.Hash(hash, compactRevision, revision));
+    private static MemberReader idleMember(long hash, long compactRevision) {
+        return new FakeMember(0, revision -> new MemberReader.Hash(hash, compactRevision, revision));
     }
 
-    private static String compared(MemberReader... members) throws Exception {
+    private static String compareHashes(MemberReader... members) throws Exception {
         Iterator<MemberReader> next = List.of(members).iterator();
-        return switch (new MemberProbes(_ -> next.next()).membersAgree(List.of(ACCESS, ACCESS, ACCESS))) {
-            case ProbeResult.Holds(var reservation) -> reservation.orElse("equal");
-            case ProbeResult.DoesNotHold(var found, var _) -> found;
+        return switch (new MemberProbes(_ -> next.next()).checkMembersAgree(List.of(ACCESS, ACCESS, ACCESS))) {
+            case ProbeResult.Satisfied(var reservation) -> reservation.orElse("equal");
+            case ProbeResult.NotSatisfied(var found, var _) -> found;
         };
     }
 
-    /** etcd 3.5.5 and later: two keep the hash of the compaction, the third was restarted since. */
+    /**
+     * On etcd 3.5.5 and later, two members return the cached hash of the compaction, while the third has since
+     * restarted.
+     */
     @Test
-    void anIdleClusterAfterACompactionAndARestartDoesNotDiffer() throws Exception {
-        assertThat(compared(idle(1, -1), idle(1, -1), idle(2, 9)))
+    void reportsNoMismatchForIdleClusterAfterCompactionAndRestart() throws Exception {
+        assertThat(compareHashes(idleMember(1, -1), idleMember(1, -1), idleMember(2, 9)))
                 .startsWith("HashKV cannot be compared at revision 9")
                 .contains("-1, -1, 9");
     }
 
     @Test
-    void membersThatCanBeComparedAre() throws Exception {
-        assertThat(compared(idle(1, -1), idle(3, -1), idle(2, 9))).contains("HashKV at revision 9 differ: 1, 3, 2");
-        assertThat(compared(idle(1, 4), idle(1, 4), idle(1, 4))).isEqualTo("equal");
+    void comparesHashesWithSameCompactRevision() throws Exception {
+        assertThat(compareHashes(idleMember(1, -1), idleMember(3, -1), idleMember(2, 9)))
+                .contains("HashKV at revision 9 differ: 1, 3, 2");
+        assertThat(compareHashes(idleMember(1, 4), idleMember(1, 4), idleMember(1, 4)))
+                .isEqualTo("equal");
     }
 
-    /** The next write makes them comparable: then a difference counts. */
+    /** The next write makes the hashes comparable, so a difference is then reported. */
     @Test
-    void membersAreAskedAgainAboveTheCompaction() throws Exception {
-        assertThat(compared(written(1, -1), written(1, -1), written(2, 9))).contains("differ: 11, 11, 12");
+    void retriesAtRevisionAfterCompaction() throws Exception {
+        assertThat(compareHashes(memberWithWrites(1, -1), memberWithWrites(1, -1), memberWithWrites(2, 9)))
+                .contains("differ: 11, 11, 12");
     }
 
-    private static MemberReader written(long hash, long compactRevision) {
-        return new Member(
+    private static MemberReader memberWithWrites(long hash, long compactRevision) {
+        return new FakeMember(
                 1,
                 revision -> revision > 11
                         ? new MemberReader.Hash(10 + hash, 9, revision)
                         : new MemberReader.Hash(hash, compactRevision, revision));
     }
 
-    /** Right after 1.5 GB were written, members did not say HashKV in time: that cost the backup. */
+    /** Regression test: after 1.5 GB of writes, HashKV requests timed out and caused the backup to fail. */
     @Test
-    void besideABackupOnlyADifferenceFails() throws Exception {
-        assertThat(besideABackup(idle(1, -1), tooLate(), idle(1, -1)))
+    void failsBackupOnHashMismatchButNotOnTimeout() throws Exception {
+        assertThat(compareDuringBackup(idleMember(1, -1), timingOutMember(), idleMember(1, -1)))
                 .isInstanceOfSatisfying(
-                        ProbeResult.Holds.class,
-                        holds -> assertThat(holds.reservation().orElse("")).contains("did not respond within 110 s"));
-        assertThat(besideABackup(idle(1, -1), idle(2, -1), idle(1, -1))).isInstanceOf(ProbeResult.DoesNotHold.class);
+                        ProbeResult.Satisfied.class,
+                        holds -> assertThat(holds.warning().orElse("")).contains("did not respond within 110 s"));
+        assertThat(compareDuringBackup(idleMember(1, -1), idleMember(2, -1), idleMember(1, -1)))
+                .isInstanceOf(ProbeResult.NotSatisfied.class);
     }
 
-    private static ProbeResult besideABackup(MemberReader... members) throws Exception {
+    private static ProbeResult compareDuringBackup(MemberReader... members) throws Exception {
         Iterator<MemberReader> next = List.of(members).iterator();
-        return new MemberProbes(_ -> next.next()).membersCompared(List.of(ACCESS, ACCESS, ACCESS));
+        return new MemberProbes(_ -> next.next()).compareMembers(List.of(ACCESS, ACCESS, ACCESS));
     }
 
-    private static MemberReader tooLate() {
-        return new Member(0, _ -> {
-            throw new MemberUnreachable("etcd at 127.0.0.1:2379 did not respond within 110 s", Silence.TIMED_OUT);
+    private static MemberReader timingOutMember() {
+        return new FakeMember(0, _ -> {
+            throw new MemberUnreachableException(
+                    "etcd at 127.0.0.1:2379 did not respond within 110 s", UnreachableReason.TIMED_OUT);
         });
     }
 }

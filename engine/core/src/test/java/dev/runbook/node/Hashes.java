@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Hashes of what tests write. */
+/** Computes checksums of test data. */
 public final class Hashes {
     private Hashes() {}
 

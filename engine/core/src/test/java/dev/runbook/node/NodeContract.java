@@ -3,9 +3,9 @@ package dev.runbook.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.model.ActionResult;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Compensation;
 import dev.runbook.model.action.FileAction;
@@ -18,34 +18,37 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** What tests of the node contract share: a node with a claim, an empty folder on it, and short forms of calls. */
+/**
+ * The base class of the node contract tests. Provides a locked node, an empty directory on the node, and helper
+ * methods.
+ */
 public abstract class NodeContract {
-    protected static final Duration SOON = Duration.ofSeconds(20);
+    protected static final Duration TIMEOUT = Duration.ofSeconds(20);
     protected static final String RUN = "test-run";
-    protected static final String ODD = "odd 'name'\nwith \"$(quotes)\" and *";
+    protected static final String NAME_WITH_SPECIAL_CHARACTERS = "odd 'name'\nwith \"$(quotes)\" and *";
 
     protected Node node;
     private long number = 1;
 
-    /** A node without a claim. */
+    /** Opens a node without acquiring its lock. */
     protected abstract Node open() throws Exception;
 
-    /** An empty folder on it, for the test alone. */
-    protected abstract String folder();
+    /** Returns an empty directory on the node for the exclusive use of the test. */
+    protected abstract String directory();
 
-    /** What a new file may belong to: whoever does the work. */
-    protected Attributes file(String mode) {
+    /** Returns the attributes for a new file, owned by the user that executes the actions. */
+    protected Attributes fileAttributes(String mode) {
         return new Attributes(mode, 0, 0);
     }
 
     @BeforeEach
-    void claimIt() throws Exception {
+    void openAndLockNode() throws Exception {
         node = open();
         assertThat(node.claim(claim(1, "me@here"))).isEqualTo(new ClaimResult.Granted());
     }
 
     @AfterEach
-    void closeIt() {
+    void closeNode() {
         node.close();
     }
 
@@ -53,98 +56,98 @@ public abstract class NodeContract {
         return new Claim(RUN, epoch, owner, Instant.parse("2026-01-01T00:00:00Z"));
     }
 
-    protected List<ActionResult> perform(Action... actions) {
-        return performAs(1, actions);
+    protected List<ActionResult> execute(Action... actions) {
+        return executeWithEpoch(1, actions);
     }
 
-    /** What waits said of themselves since this was cleared, from the node's threads. */
-    protected final List<String> seen = new CopyOnWriteArrayList<>();
+    /** The progress messages of waiting actions since the list was last cleared. Written by the node's threads. */
+    protected final List<String> waitMessages = new CopyOnWriteArrayList<>();
 
-    /** How many bytes a transfer had moved, each time that it said so. */
-    protected final List<Long> moved = new CopyOnWriteArrayList<>();
+    /** The byte counts from each transfer progress report. */
+    protected final List<Long> transferredBytes = new CopyOnWriteArrayList<>();
 
-    protected List<ActionResult> performAs(long epoch, Action... actions) {
+    protected List<ActionResult> executeWithEpoch(long epoch, Action... actions) {
         var batch = new Batch(RUN, epoch, number, List.of(actions));
         number += actions.length;
-        var heard = new ArrayList<ActionResult>();
-        var result = node.perform(batch, new ActionListener() {
+        var reported = new ArrayList<ActionResult>();
+        var result = node.execute(batch, new ActionListener() {
             @Override
-            public void ended(int index, ActionResult ended) {
-                assertThat(index).isEqualTo(heard.size());
-                heard.add(ended);
+            public void onFinished(int index, ActionResult ended) {
+                assertThat(index).isEqualTo(reported.size());
+                reported.add(ended);
             }
 
             @Override
-            public void waits(int index, String found) {
-                assertThat(index).isEqualTo(heard.size());
-                seen.add(found);
+            public void onWaiting(int index, String found) {
+                assertThat(index).isEqualTo(reported.size());
+                waitMessages.add(found);
             }
 
             @Override
-            public void transferred(int index, long bytes, OptionalLong total) {
-                assertThat(index).isEqualTo(heard.size());
-                moved.add(bytes);
+            public void onTransferProgress(int index, long bytes, OptionalLong total) {
+                assertThat(index).isEqualTo(reported.size());
+                transferredBytes.add(bytes);
             }
         });
-        assertThat(result.results()).isEqualTo(heard);
-        return heard;
+        assertThat(result.results()).isEqualTo(reported);
+        return reported;
     }
 
-    protected Answer ask(Query query) throws NodeUnreachable {
-        return node.ask(List.of(query), SOON).getFirst();
+    protected QueryResult query(Query query) throws NodeUnreachableException {
+        return node.ask(List.of(query), TIMEOUT).getFirst();
     }
 
-    protected String read(String path) throws NodeUnreachable {
-        return ask(new Query.ReadText(path, 1 << 20)) instanceof Answer.Text(var text) ? text : "(no text)";
+    protected String read(String path) throws NodeUnreachableException {
+        return query(new Query.ReadText(path, 1 << 20)) instanceof QueryResult.Text(var text) ? text : "(no text)";
     }
 
-    protected boolean there(String path) throws NodeUnreachable {
-        return !(ask(new Query.Stat(path)) instanceof Answer.Missing);
+    protected boolean exists(String path) throws NodeUnreachableException {
+        return !(query(new Query.Stat(path)) instanceof QueryResult.Missing);
     }
 
-    protected void make(String path, String content) {
-        done(new FileAction.CreateFile(path, content, file("0600"), folder() + "/aside"));
+    protected void createFile(String path, String content) {
+        assertDone(new FileAction.CreateFile(path, content, fileAttributes("0600"), directory() + "/aside"));
     }
 
-    protected void done(Action... actions) {
-        assertThat(perform(actions))
+    protected void assertDone(Action... actions) {
+        assertThat(execute(actions))
                 .hasSize(actions.length)
                 .allSatisfy(ended -> assertThat(ended).isInstanceOf(ActionResult.Done.class));
     }
 
-    protected void alreadyDone(Action... actions) {
-        assertThat(perform(actions))
+    protected void assertAlreadyDone(Action... actions) {
+        assertThat(execute(actions))
                 .hasSize(actions.length)
                 .allSatisfy(ended -> assertThat(ended).isInstanceOf(ActionResult.AlreadyDone.class));
     }
 
-    protected void refused(Action action, String... words) {
-        assertThat(perform(action).getLast())
+    protected void assertRefused(Action action, String... messageParts) {
+        assertThat(execute(action).getLast())
                 .isInstanceOfSatisfying(
                         ActionResult.Refused.class,
-                        refused -> assertThat(refused.failure().summary()).contains(words));
+                        refused -> assertThat(refused.failure().summary()).contains(messageParts));
     }
 
-    /** Not touched either, and for another reason than what stands there. */
-    protected void fenced(Action action, String... words) {
-        assertThat(perform(action).getLast())
+    /** Asserts that the node rejects the action because of the lock, regardless of the state of its files. */
+    protected void assertFenced(Action action, String... messageParts) {
+        assertThat(execute(action).getLast())
                 .isInstanceOfSatisfying(
                         ActionResult.Fenced.class,
-                        fenced -> assertThat(fenced.failure().summary()).contains(words));
+                        fenced -> assertThat(fenced.failure().summary()).contains(messageParts));
     }
 
-    protected static Action[] undo(Action action) {
+    protected static Action[] compensationFor(Action action) {
         return switch (action.compensation()) {
             case Compensation.By(var actions) -> actions.toArray(Action[]::new);
             case Compensation.Nothing _, Compensation.Remains _, Compensation.Impossible _ -> new Action[0];
         };
     }
 
-    /** Done, done again, undone, undone again. */
-    protected void everyWay(Action action) {
-        done(action);
-        alreadyDone(action);
-        done(undo(action));
-        alreadyDone(undo(action));
+    /** Asserts that the action and its compensation both succeed and are idempotent. */
+    protected void assertIdempotentAndReversible(Action action) {
+        assertDone(action);
+        assertAlreadyDone(action);
+        assertDone(compensationFor(action));
+        assertAlreadyDone(compensationFor(action));
     }
 }

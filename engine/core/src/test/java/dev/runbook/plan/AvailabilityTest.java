@@ -3,7 +3,7 @@ package dev.runbook.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.ClusterFacts;
-import dev.runbook.facts.Silence;
+import dev.runbook.facts.UnreachableReason;
 import dev.runbook.model.NodeState;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Plans restart members and API servers one at a time, and refuse an outage that the runbook does not declare. */
+/**
+ * Tests that plans restart members and API servers one at a time and reject an outage that the runbook does not
+ * declare.
+ */
 class AvailabilityTest {
     private static final String PATCH_ETCD = "- patch-manifest: {flags: {snapshot-count: \"5000\"}}\n";
     private static final String PATCH_API = "- patch-manifest: {part: kube-apiserver, flags: {v: \"2\"}}\n";
@@ -54,7 +57,7 @@ class AvailabilityTest {
                     .flatMap(host -> host.actions().stream())
                     .toList();
             assertThat(actions.getLast()).matches(AvailabilityTest::isHealthCheck);
-            assertThat(actions).anyMatch(action -> action.direction().backward() && isHealthCheck(action));
+            assertThat(actions).anyMatch(action -> action.direction().includesBackward() && isHealthCheck(action));
         }
     }
 
@@ -76,7 +79,7 @@ class AvailabilityTest {
               - copy: {content: x, dest: /etc/issue}
             """);
 
-        var plan = SamplePlans.planned(new SamplePlans(directory, SampleFacts.stacked()).plan(runbook));
+        var plan = SamplePlans.requirePlan(new SamplePlans(directory, SampleFacts.stacked()).plan(runbook));
 
         assertThat(plan.steps()).hasSize(5).allMatch(step -> step.barrier().isEmpty());
     }
@@ -101,19 +104,19 @@ class AvailabilityTest {
                 SampleFacts.stacked(),
                 "- {copy: {src: etcd.yaml, dest: " + manifest.path() + ", mode: \"0600\"}, hosts: cp1}");
 
-        assertThat(plan.changes()).isFalse();
+        assertThat(plan.hasChanges()).isFalse();
     }
 
     @Test
     void stopsAnApiServerBeforeTheOnlyMemberThatItUses() throws IOException {
-        var facts = FactEdits.everywhere(
+        var facts = FactEdits.editAllHosts(
                 SampleFacts.stacked(),
-                FactEdits.manifests(
+                FactEdits.replaceInManifests(
                         "- kube-apiserver\n", "- kube-apiserver\n    - --etcd-servers=https://127.0.0.1:2379\n"));
 
         var actions = plan(facts, PATCH_ETCD).steps().getFirst().actionsOn("cp2");
 
-        assertThat(actions.stream().filter(action -> action.direction().forward()))
+        assertThat(actions.stream().filter(action -> action.direction().includesForward()))
                 .filteredOn(ContainerAction.StopContainers.class::isInstance)
                 .flatMap(stop -> ((ContainerAction.StopContainers) stop).containers())
                 .containsExactly("kube-apiserver", "etcd");
@@ -122,7 +125,8 @@ class AvailabilityTest {
 
     @Test
     void refusesARestartWhileOneOfThreeMembersIsDown() throws IOException {
-        var problem = refusal(FactEdits.on(SampleFacts.stacked(), "cp3", FactEdits.silent()), PATCH_ETCD);
+        var problem = expectSingleProblem(
+                FactEdits.editHost(SampleFacts.stacked(), "cp3", FactEdits.withUnreachableMember()), PATCH_ETCD);
 
         assertThat(problem.code()).isEqualTo("quorum-would-be-lost");
         assertThat(problem.summary()).contains("on cp2", "1 of 3 voting members", "not known to be serving: cp3");
@@ -130,7 +134,8 @@ class AvailabilityTest {
 
     @Test
     void restartsWhileOneOfFiveMembersIsDown() throws IOException {
-        var plan = plan(FactEdits.on(SampleFacts.stacked(5), "cp3", FactEdits.silent()), PATCH_ETCD);
+        var plan =
+                plan(FactEdits.editHost(SampleFacts.stacked(5), "cp3", FactEdits.withUnreachableMember()), PATCH_ETCD);
 
         assertThat(plan.steps()).hasSize(5);
     }
@@ -138,7 +143,7 @@ class AvailabilityTest {
     @Test
     void changesOnlyTheMemberThatIsDownIfTheConditionSelectsIt() throws IOException {
         var plan = plan(
-                FactEdits.on(SampleFacts.stacked(), "cp3", FactEdits.silent()),
+                FactEdits.editHost(SampleFacts.stacked(), "cp3", FactEdits.withUnreachableMember()),
                 PATCH_ETCD + "  when: host.name == 'cp3'");
 
         assertThat(actingHosts(plan)).containsExactly(List.of("cp3"));
@@ -146,16 +151,17 @@ class AvailabilityTest {
 
     @Test
     void repairsAllMembersAtOnceIfNoneIsRunning() throws IOException {
-        var plan = plan(FactEdits.everywhere(SampleFacts.stacked(), FactEdits.silent()), PATCH_ETCD);
+        var plan = plan(FactEdits.editAllHosts(SampleFacts.stacked(), FactEdits.withUnreachableMember()), PATCH_ETCD);
 
         assertThat(actingHosts(plan)).containsExactly(List.of("cp1", "cp2", "cp3"));
     }
 
     @Test
     void doesNotTreatRunningMembersThatCannotBeQueriedAsDown() throws IOException {
-        var facts = FactEdits.everywhere(SampleFacts.stacked(), FactEdits.silent("permission denied", Silence.DENIED));
+        var facts = FactEdits.editAllHosts(
+                SampleFacts.stacked(), FactEdits.withUnreachableMember("permission denied", UnreachableReason.DENIED));
 
-        assertThat(refusal(facts, PATCH_ETCD).code()).isEqualTo("quorum-would-be-lost");
+        assertThat(expectSingleProblem(facts, PATCH_ETCD).code()).isEqualTo("quorum-would-be-lost");
     }
 
     @Test
@@ -163,24 +169,24 @@ class AvailabilityTest {
         var all = SampleFacts.stacked();
         var limited = new ClusterFacts(new LinkedHashMap<>(Map.of("cp1", all.of("cp1"))), all.groups());
 
-        assertThat(refusal(limited, PATCH_ETCD).next()).contains("--limit");
+        assertThat(expectSingleProblem(limited, PATCH_ETCD).next()).contains("--limit");
         // The leases in etcd show that the other API servers are alive.
         assertThat(plan(limited, PATCH_API).warnings()).isEmpty();
     }
 
     @Test
     void refusesToRestartTheLastApiServerThatIsRunning() throws IOException {
-        var facts = FactEdits.on(
+        var facts = FactEdits.editHost(
                 SampleFacts.external(), "cp9", host -> FactEdits.copy(host, Map.of("containers", List.of())));
 
-        assertThat(refusal(facts, PATCH_API).code()).isEqualTo("api-would-be-lost");
+        assertThat(expectSingleProblem(facts, PATCH_API).code()).isEqualTo("api-would-be-lost");
     }
 
     @Test
     void refusesToStopAMajorityButNotAMinority() throws IOException {
         var stop = "- {service: {name: etcd, state: stopped}, hosts: etcd, when: \"%s\"}";
 
-        assertThat(refusal(SampleFacts.external(), stop.formatted("host.name != 'etcd1'"))
+        assertThat(expectSingleProblem(SampleFacts.external(), stop.formatted("host.name != 'etcd1'"))
                         .code())
                 .isEqualTo("quorum-would-be-lost");
         assertThat(actingHosts(plan(SampleFacts.external(), stop.formatted("host.name == 'etcd1'"))))
@@ -189,7 +195,7 @@ class AvailabilityTest {
 
     @Test
     void refusesToStopTheContainerRuntimeEverywhere() throws IOException {
-        assertThat(refusal(SampleFacts.stacked(), "- service: {name: containerd, state: stopped}")
+        assertThat(expectSingleProblem(SampleFacts.stacked(), "- service: {name: containerd, state: stopped}")
                         .code())
                 .isEqualTo("quorum-would-be-lost");
     }
@@ -198,7 +204,7 @@ class AvailabilityTest {
     void countsAMemberThatAnEarlierStepStopped() throws IOException {
         var steps = "- {stop-etcd: {}, hosts: etcd3}\n- {service: {name: etcd, state: restarted}, hosts: etcd2}";
 
-        assertThat(refusal(SampleFacts.external(), steps).code()).isEqualTo("quorum-would-be-lost");
+        assertThat(expectSingleProblem(SampleFacts.external(), steps).code()).isEqualTo("quorum-would-be-lost");
     }
 
     @Test
@@ -206,7 +212,7 @@ class AvailabilityTest {
         var steps = "- service: {name: kubelet, state: stopped}\n" + PATCH_API
                 + "- service: {name: kubelet, state: started}";
 
-        assertThat(problems(SampleFacts.stacked(), steps))
+        assertThat(expectProblems(SampleFacts.stacked(), steps))
                 .extracting(Problem::code)
                 .containsOnly("unchecked-restart");
     }
@@ -222,7 +228,7 @@ class AvailabilityTest {
     }
 
     @Test
-    void statesTheDowntimeOfClustersWithoutRedundancy() throws IOException {
+    void warnsAboutDowntimeOfClustersWithoutRedundancy() throws IOException {
         for (int size : List.of(1, 2)) {
             for (var step : List.of(PATCH_ETCD, "- restart-etcd:")) {
                 assertThat(plan(SampleFacts.stacked(size), step).warnings())
@@ -238,12 +244,12 @@ class AvailabilityTest {
 
     @Test
     void refusesAServiceStepForAStaticPod() throws IOException {
-        assertThat(problems(SampleFacts.stacked(), RESTART_UNIT))
+        assertThat(expectProblems(SampleFacts.stacked(), RESTART_UNIT))
                 .allMatch(problem -> problem.code().equals("no-such-unit"));
     }
 
     @Test
-    void guardsAStepOfAnUnknownTypeByItsActions() {
+    void checksStepOfUnknownTypeByItsActions() {
         var facts = SampleFacts.external();
         var nodes = new HashMap<String, NodeState>();
         var hosts = new LinkedHashMap<String, HostPlan>();
@@ -256,7 +262,7 @@ class AvailabilityTest {
                 Availability.of(facts), nodes, new PlannedStep(0, "New", "new-type", hosts, false, true));
 
         assertThat(check.needsRolling()).isTrue();
-        assertThat(check.problems("New")).extracting(Problem::code).containsOnly("unchecked-restart");
+        assertThat(check.findProblems("New")).extracting(Problem::code).containsOnly("unchecked-restart");
     }
 
     private static boolean isHealthCheck(Action action) {
@@ -273,17 +279,17 @@ class AvailabilityTest {
     }
 
     private Plan plan(ClusterFacts facts, String steps) throws IOException {
-        return SamplePlans.planned(new SamplePlans(directory, facts).steps(steps));
+        return SamplePlans.requirePlan(new SamplePlans(directory, facts).planSteps(steps));
     }
 
-    private Problem refusal(ClusterFacts facts, String steps) throws IOException {
-        var problems = problems(facts, steps);
+    private Problem expectSingleProblem(ClusterFacts facts, String steps) throws IOException {
+        var problems = expectProblems(facts, steps);
         assertThat(problems).hasSize(1);
         return problems.getFirst();
     }
 
-    private List<Problem> problems(ClusterFacts facts, String steps) throws IOException {
-        var result = new SamplePlans(directory, facts).steps(steps);
+    private List<Problem> expectProblems(ClusterFacts facts, String steps) throws IOException {
+        var result = new SamplePlans(directory, facts).planSteps(steps);
         assertThat(result).isInstanceOf(Planner.Result.Refused.class);
         return ((Planner.Result.Refused) result).problems();
     }

@@ -1,6 +1,6 @@
 package dev.runbook.plan;
 
-import static dev.runbook.plan.FactEdits.everywhere;
+import static dev.runbook.plan.FactEdits.editAllHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.ClusterFacts;
@@ -22,46 +22,48 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** etcd does not start with both a member list and a discovery setting, so the list takes the place of the setting. */
+/** Tests that writing a member list removes the discovery setting, because etcd does not start with both. */
 class DiscoveryTest {
-    private static final String WRITE_THE_LIST = "- patch-manifest: {flags: {initial-cluster: \"a=https://a:2380\"}}";
+    private static final String SET_INITIAL_CLUSTER =
+            "- patch-manifest: {flags: {initial-cluster: \"a=https://a:2380\"}}";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** Where the setting is, and the lines with it before and after. */
-    record Place(String name, ClusterFacts facts, String before, String after) {
+    /** A location of the discovery setting, with the diff lines that are expected for it. */
+    record SettingLocation(String name, ClusterFacts facts, String before, String after) {
         @Override
         public String toString() {
             return name;
         }
     }
 
-    static Stream<Place> places() {
+    static Stream<SettingLocation> places() {
         return Stream.of(
-                new Place(
+                new SettingLocation(
                         "environment file",
-                        unit("", "ETCD_DISCOVERY_SRV=example.org\n"),
+                        factsWithUnit("", "ETCD_DISCOVERY_SRV=example.org\n"),
                         "-ETCD_DISCOVERY_SRV=example.org",
                         "+ETCD_DISCOVERY_SRV="),
-                new Place(
+                new SettingLocation(
                         "ExecStart",
-                        unit(" --discovery-endpoints https://d:2379 --discovery-token=t --name=x"),
+                        factsWithUnit(" --discovery-endpoints https://d:2379 --discovery-token=t --name=x"),
                         "+ExecStart=",
                         "+ExecStart=/usr/bin/etcd --name=x --initial-cluster=a=https://a:2380"),
-                new Place(
+                new SettingLocation(
                         "config file",
-                        configFile("discovery: https://discovery.example.org/1\n"),
+                        factsWithConfigFile("discovery: https://discovery.example.org/1\n"),
                         "-discovery: https://discovery.example.org/1",
                         "+discovery: ''"),
-                new Place(
+                new SettingLocation(
                         "manifest's flag",
-                        manifest("    - --initial-cluster=", "    - --discovery-srv=example.org\n    - --log-level="),
+                        factsWithManifestEdit(
+                                "    - --initial-cluster=", "    - --discovery-srv=example.org\n    - --log-level="),
                         "-    - --discovery-srv=example.org",
                         "+    - --initial-cluster=a=https://a:2380"),
-                new Place(
+                new SettingLocation(
                         "manifest's variable",
-                        manifest(
+                        factsWithManifestEdit(
                                 "    image: registry.k8s.io/etcd",
                                 "    env:\n    - name: ETCD_DISCOVERY_SRV\n      value: example.org\n"
                                         + "    image: registry.k8s.io/etcd"),
@@ -71,38 +73,40 @@ class DiscoveryTest {
 
     @ParameterizedTest
     @MethodSource("places")
-    void theMemberListReplacesIt(Place place) throws IOException {
-        var plan = SamplePlans.planned(new SamplePlans(folder, place.facts()).steps(WRITE_THE_LIST));
-        assertThat(new PlanText(Style.PLAIN).steps(plan))
+    void replacesDiscoverySettingWithMemberList(SettingLocation location) throws IOException {
+        var plan = SamplePlans.requirePlan(new SamplePlans(directory, location.facts()).planSteps(SET_INITIAL_CLUSTER));
+        assertThat(new PlanText(Style.PLAIN).renderSteps(plan))
                 .extracting(String::strip)
-                .contains(place.before(), place.after());
+                .contains(location.before(), location.after());
     }
 
-    /** It is a mapping there, which an edit leaves alone. */
+    /** In a configuration file, the discovery setting is a nested mapping, which the editor does not change. */
     @Test
-    void theSettingOfAConfigFileWithALayoutOfItsOwnIsNamed() throws IOException {
-        var facts = configFile("discovery-config:\n  token: t\n  client:\n    endpoints: [https://d:2379]\n");
-        assertThat(new SamplePlans(folder, facts).steps(WRITE_THE_LIST).toString())
+    void reportsNestedDiscoverySettingThatCannotBeEdited() throws IOException {
+        var facts = factsWithConfigFile("discovery-config:\n  token: t\n  client:\n    endpoints: [https://d:2379]\n");
+        assertThat(new SamplePlans(directory, facts)
+                        .planSteps(SET_INITIAL_CLUSTER)
+                        .toString())
                 .contains("cannot-edit", "does not start with both --initial-cluster and --discovery-endpoints");
     }
 
-    private static ClusterFacts manifest(String text, String replacement) {
-        return everywhere(SampleFacts.stacked(), FactEdits.manifests(text, replacement));
+    private static ClusterFacts factsWithManifestEdit(String text, String replacement) {
+        return editAllHosts(SampleFacts.stacked(), FactEdits.replaceInManifests(text, replacement));
     }
 
-    private static ClusterFacts configFile(String text) {
+    private static ClusterFacts factsWithConfigFile(String text) {
         var file = new FileFacts("/etc/etcd/etcd.yml", "name: x\n" + text, new Attributes("0640", 0, 104));
-        return members(new MemberSource.Unit("etcd.service", List.of(), Optional.of(file)), "");
+        return factsWithMemberSource(new MemberSource.Unit("etcd.service", List.of(), Optional.of(file)), "");
     }
 
-    private static ClusterFacts unit(String flags, String... variables) {
+    private static ClusterFacts factsWithUnit(String flags, String... variables) {
         var files = Stream.of(variables)
                 .map(text -> new FileFacts("/etc/default/etcd", text, new Attributes("0644", 0, 0)))
                 .toList();
-        return members(new MemberSource.Unit("etcd.service", files, Optional.empty()), flags);
+        return factsWithMemberSource(new MemberSource.Unit("etcd.service", files, Optional.empty()), flags);
     }
 
-    private static ClusterFacts members(MemberSource.Unit source, String flags) {
+    private static ClusterFacts factsWithMemberSource(MemberSource.Unit source, String flags) {
         var unit = new UnitFacts(
                 "etcd.service",
                 Map.of(
@@ -114,10 +118,11 @@ class DiscoveryTest {
                         "EnvironmentFiles",
                         source.environmentFiles().isEmpty() ? "" : "/etc/default/etcd (ignore_errors=yes)"),
                 true);
-        return everywhere(
+        return editAllHosts(
                 SampleFacts.external(),
                 (HostFacts host) -> host.member().isEmpty()
                         ? host
-                        : FactEdits.source(source).apply(FactEdits.unit(unit).apply(host)));
+                        : FactEdits.withSource(source)
+                                .apply(FactEdits.withUnit(unit).apply(host)));
     }
 }

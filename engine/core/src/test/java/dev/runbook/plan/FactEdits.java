@@ -5,14 +5,14 @@ import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.DataFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
-import dev.runbook.facts.ManifestFolder;
+import dev.runbook.facts.ManifestDirectory;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
-import dev.runbook.facts.Silence;
 import dev.runbook.facts.UnitFacts;
-import dev.runbook.model.Answer;
+import dev.runbook.facts.UnreachableReason;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.Problem;
+import dev.runbook.model.QueryResult;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,45 +22,45 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Edits that change one fact of healthy facts. */
+/** Test helpers that each change one fact of a healthy cluster. */
 public final class FactEdits {
     private FactEdits() {}
 
-    public static ClusterFacts everywhere(ClusterFacts facts, UnaryOperator<HostFacts> edit) {
+    public static ClusterFacts editAllHosts(ClusterFacts facts, UnaryOperator<HostFacts> edit) {
         var hosts = new LinkedHashMap<String, HostFacts>();
         facts.hosts().forEach((name, host) -> hosts.put(name, edit.apply(host)));
         return new ClusterFacts(hosts, facts.groups());
     }
 
-    public static ClusterFacts on(ClusterFacts facts, String name, UnaryOperator<HostFacts> edit) {
-        return everywhere(facts, host -> host.host().equals(name) ? edit.apply(host) : host);
+    public static ClusterFacts editHost(ClusterFacts facts, String name, UnaryOperator<HostFacts> edit) {
+        return editAllHosts(facts, host -> host.host().equals(name) ? edit.apply(host) : host);
     }
 
-    public static UnaryOperator<HostFacts> member(UnaryOperator<MemberFacts> edit) {
+    public static UnaryOperator<HostFacts> editMember(UnaryOperator<MemberFacts> edit) {
         return host -> copy(host, Map.of("member", host.member().map(edit)));
     }
 
-    public static UnaryOperator<HostFacts> noMember() {
+    public static UnaryOperator<HostFacts> withoutMember() {
         return host -> copy(host, Map.of("member", Optional.empty()));
     }
 
-    public static UnaryOperator<HostFacts> data(UnaryOperator<DataFacts> edit) {
-        return member(member -> copy(member, Map.of("data", edit.apply(member.data()))));
+    public static UnaryOperator<HostFacts> editData(UnaryOperator<DataFacts> edit) {
+        return editMember(member -> copy(member, Map.of("data", edit.apply(member.data()))));
     }
 
-    public static UnaryOperator<HostFacts> walDir(DataFacts wal) {
-        return member(member -> copy(member, Map.of("walDir", Optional.of(wal))));
+    public static UnaryOperator<HostFacts> withWalDir(DataFacts wal) {
+        return editMember(member -> copy(member, Map.of("walDir", Optional.of(wal))));
     }
 
-    public static UnaryOperator<HostFacts> live(UnaryOperator<LiveMember.Answers> edit) {
-        return member(member -> member.live() instanceof LiveMember.Answers answers
+    public static UnaryOperator<HostFacts> editLiveStatus(UnaryOperator<LiveMember.Answers> edit) {
+        return editMember(member -> member.live() instanceof LiveMember.Answers answers
                 ? copy(member, Map.of("live", edit.apply(answers)))
                 : member);
     }
 
-    /** A member that is down. */
-    public static UnaryOperator<HostFacts> silent() {
-        return host -> silent("connection refused", Silence.NOTHING_LISTENS)
+    /** Returns an edit that marks the member as down. */
+    public static UnaryOperator<HostFacts> withUnreachableMember() {
+        return host -> withUnreachableMember("connection refused", UnreachableReason.NOTHING_LISTENS)
                 .apply(copy(
                         host,
                         Map.of(
@@ -69,10 +69,10 @@ public final class FactEdits {
                                         .filter(container -> !container.name().equals("etcd"))
                                         .toList(),
                                 "units",
-                                stopped(host.units(), "etcd.service"))));
+                                withUnitStopped(host.units(), "etcd.service"))));
     }
 
-    private static Map<String, UnitFacts> stopped(Map<String, UnitFacts> units, String unit) {
+    private static Map<String, UnitFacts> withUnitStopped(Map<String, UnitFacts> units, String unit) {
         var all = new HashMap<>(units);
         all.computeIfPresent(unit, (_, facts) -> {
             var properties = new HashMap<>(facts.properties());
@@ -82,31 +82,31 @@ public final class FactEdits {
         return all;
     }
 
-    /** A member that runs, and does not answer. */
-    public static UnaryOperator<HostFacts> silent(String why, Silence kind) {
-        return member(member -> copy(member, Map.of("live", LiveMember.Silent.because(why, kind))));
+    /** Returns an edit that marks the member as running but unreachable. */
+    public static UnaryOperator<HostFacts> withUnreachableMember(String reason, UnreachableReason kind) {
+        return editMember(member -> copy(member, Map.of("live", LiveMember.Silent.of(reason, kind))));
     }
 
-    public static UnaryOperator<HostFacts> flag(String name, String value) {
-        return member(member -> {
+    public static UnaryOperator<HostFacts> withFlag(String name, String value) {
+        return editMember(member -> {
             var flags = new HashMap<>(member.flags());
             flags.put(name, value);
             return copy(member, Map.of("flags", flags));
         });
     }
 
-    public static UnaryOperator<HostFacts> source(MemberSource source) {
-        return member(member -> copy(member, Map.of("source", source)));
+    public static UnaryOperator<HostFacts> withSource(MemberSource source) {
+        return editMember(member -> copy(member, Map.of("source", source)));
     }
 
-    public static UnaryOperator<HostFacts> image(String image) {
-        return member(member -> copy(member, Map.of("image", Optional.of(image))));
+    public static UnaryOperator<HostFacts> withImage(String image) {
+        return editMember(member -> copy(member, Map.of("image", Optional.of(image))));
     }
 
-    public static UnaryOperator<HostFacts> tool(String name, String version) {
+    public static UnaryOperator<HostFacts> withTool(String name, String version) {
         return host -> {
             var tools = new HashMap<>(host.tools());
-            tools.put(name, new Answer.Tool("/usr/bin/" + name, version));
+            tools.put(name, new QueryResult.Tool("/usr/bin/" + name, version));
             return copy(host, Map.of("tools", tools));
         };
     }
@@ -119,7 +119,7 @@ public final class FactEdits {
         };
     }
 
-    public static UnaryOperator<HostFacts> unit(UnitFacts unit) {
+    public static UnaryOperator<HostFacts> withUnit(UnitFacts unit) {
         return host -> {
             var units = new HashMap<>(host.units());
             units.put(unit.unit(), unit);
@@ -127,78 +127,79 @@ public final class FactEdits {
         };
     }
 
-    public static UnaryOperator<HostFacts> clockSkew(Duration skew) {
+    public static UnaryOperator<HostFacts> withClockSkew(Duration skew) {
         return host -> copy(host, Map.of("clockSkew", skew));
     }
 
-    public static UnaryOperator<HostFacts> certificate(CertificateFacts certificate) {
+    public static UnaryOperator<HostFacts> withCertificate(CertificateFacts certificate) {
         return host -> copy(host, Map.of("certificates", List.of(certificate)));
     }
 
-    public static UnaryOperator<HostFacts> user(String name, int uid) {
-        return host -> copy(host, Map.of("identity", new Answer.Identity(name, uid, host.host(), SampleFacts.NOW)));
+    public static UnaryOperator<HostFacts> withUser(String name, int uid) {
+        return host ->
+                copy(host, Map.of("identity", new QueryResult.Identity(name, uid, host.host(), SampleFacts.NOW)));
     }
 
-    public static UnaryOperator<HostFacts> problem(String code) {
-        return host -> host.with(List.of(Problem.on(host.host(), code, "it is wrong", "correct it")));
+    public static UnaryOperator<HostFacts> withProblem(String code) {
+        return host -> host.withProblems(List.of(Problem.onHost(host.host(), code, "it is wrong", "correct it")));
     }
 
-    /** A component's manifest in a file of another name. */
-    public static UnaryOperator<HostFacts> renamed(String component, String name) {
+    /** Returns an edit that renames the manifest file of a component. */
+    public static UnaryOperator<HostFacts> withRenamedManifest(String component, String name) {
         return host -> copy(
                 host,
                 Map.of(
                         "manifests",
                         host.manifests()
-                                .map(folder -> new ManifestFolder(
-                                        folder.path(),
-                                        folder.manifests().stream()
+                                .map(directory -> new ManifestDirectory(
+                                        directory.path(),
+                                        directory.manifests().stream()
                                                 .map(file -> file.path().endsWith("/" + component + ".yaml")
-                                                        ? copy(file, Map.of("path", folder.path() + "/" + name))
+                                                        ? copy(file, Map.of("path", directory.path() + "/" + name))
                                                         : file)
                                                 .toList(),
-                                        folder.strangers(),
+                                        directory.strangers(),
                                         Optional.of(Map.of(component, name))))));
     }
 
-    /** Another text in each manifest that has the first one. */
-    public static UnaryOperator<HostFacts> manifests(String text, String replacement) {
+    /** Returns an edit that replaces a string in every manifest that contains it. */
+    public static UnaryOperator<HostFacts> replaceInManifests(String text, String replacement) {
         return host -> copy(
                 host,
                 Map.of(
                         "manifests",
                         host.manifests()
-                                .map(folder -> new ManifestFolder(
-                                        folder.path(),
-                                        folder.manifests().stream()
+                                .map(directory -> new ManifestDirectory(
+                                        directory.path(),
+                                        directory.manifests().stream()
                                                 .map(file -> copy(
                                                         file,
                                                         Map.of(
                                                                 "text",
                                                                 file.text().replace(text, replacement))))
                                                 .toList(),
-                                        folder.strangers()))));
+                                        directory.strangers()))));
     }
 
-    /** One more container that runs. */
-    public static UnaryOperator<HostFacts> container(String name, String pod) {
+    /** Returns an edit that adds a running container. */
+    public static UnaryOperator<HostFacts> withContainer(String name, String pod) {
         return host -> copy(
                 host,
                 Map.of(
                         "containers",
                         Stream.concat(
                                         host.containers().stream(),
-                                        Stream.of(new Answer.Container("0123", name, pod, "example.org/etcd:3")))
+                                        Stream.of(new QueryResult.Container("0123", name, pod, "example.org/etcd:3")))
                                 .toList()));
     }
 
-    /** A data folder that is a mount point, so that it cannot be renamed. */
-    public static DataFacts mounted(DataFacts data) {
+    /** Marks a data directory as a mount point, which cannot be renamed. */
+    public static DataFacts asMountPoint(DataFacts data) {
         return copy(data, Map.of("mountPoint", true));
     }
 
-    /** A data folder that does not exist. */
-    public static DataFacts missing(DataFacts data) {
+    /** Marks a data directory as missing. */
+    public static DataFacts asMissing(DataFacts data) {
         return new DataFacts(
                 data.path(),
                 false,
@@ -211,7 +212,7 @@ public final class FactEdits {
                 false);
     }
 
-    /** A record with some components replaced by name. */
+    /** Copies a record, replacing the components with the given names. */
     public static <R extends Record> R copy(R record, Map<String, ?> changes) {
         try {
             var components = record.getClass().getRecordComponents();

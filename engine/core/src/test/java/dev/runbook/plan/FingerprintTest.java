@@ -4,30 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.Fingerprint;
 import dev.runbook.facts.HostFacts;
-import dev.runbook.facts.Silence;
+import dev.runbook.facts.UnreachableReason;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** What makes a plan stale between the survey and the first action. */
+/** Tests which changes between fact gathering and the first action make a plan stale. */
 class FingerprintTest {
-    private static final UnaryOperator<HostFacts> AS_IT_IS = UnaryOperator.identity();
-    private static final UnaryOperator<HostFacts> SILENT = FactEdits.silent("timed out", Silence.TIMED_OUT);
+    private static final UnaryOperator<HostFacts> UNCHANGED = UnaryOperator.identity();
+    private static final UnaryOperator<HostFacts> UNREACHABLE =
+            FactEdits.withUnreachableMember("timed out", UnreachableReason.TIMED_OUT);
     private static final UnaryOperator<HostFacts> LEADERLESS =
-            FactEdits.live(answers -> FactEdits.copy(answers, Map.of("leaderId", Optional.empty())));
+            FactEdits.editLiveStatus(answers -> FactEdits.copy(answers, Map.of("leaderId", Optional.empty())));
 
     @Test
-    void aMemberWithoutALeaderMayAnswerOrNot() {
-        assertThat(between(SILENT, LEADERLESS)).isEmpty();
-        assertThat(between(LEADERLESS, SILENT)).isEmpty();
-        assertThat(between(AS_IT_IS, LEADERLESS)).isEmpty();
-        assertThat(between(AS_IT_IS, SILENT)).contains("the member list of this host's member is gone");
-        assertThat(between(SILENT, AS_IT_IS)).contains("the member list of this host's member appeared");
+    void ignoresReachabilityChangeOfLeaderlessMember() {
+        assertThat(describeDifferences(UNREACHABLE, LEADERLESS)).isEmpty();
+        assertThat(describeDifferences(LEADERLESS, UNREACHABLE)).isEmpty();
+        assertThat(describeDifferences(UNCHANGED, LEADERLESS)).isEmpty();
+        assertThat(describeDifferences(UNCHANGED, UNREACHABLE))
+                .contains("the member list of this host's member is gone");
+        assertThat(describeDifferences(UNREACHABLE, UNCHANGED))
+                .contains("the member list of this host's member appeared");
     }
 
-    private static String between(UnaryOperator<HostFacts> planned, UnaryOperator<HostFacts> now) {
+    private static String describeDifferences(UnaryOperator<HostFacts> planned, UnaryOperator<HostFacts> current) {
         var facts = SampleFacts.stacked().hosts().firstEntry().getValue();
-        return String.join(", ", Fingerprint.of(planned.apply(facts)).differences(Fingerprint.of(now.apply(facts))));
+        return String.join(
+                ", ", Fingerprint.of(planned.apply(facts)).differences(Fingerprint.of(current.apply(facts))));
     }
 }

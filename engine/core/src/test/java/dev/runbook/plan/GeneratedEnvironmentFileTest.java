@@ -15,13 +15,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An environment file below /run belongs to the program that generates it. */
+/** Tests that an environment file under /run is not edited, because another program generates it. */
 class GeneratedEnvironmentFileTest {
     private static final String GENERATED = "/run/metadata/etcd";
     private static final String DROP_INS = "/etc/systemd/system/etcd.service.d/";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static HostFacts withGeneratedFile(HostFacts host) {
         if (host.member().isEmpty()) {
@@ -34,21 +34,21 @@ class GeneratedEnvironmentFileTest {
         properties.put("EnvironmentFiles", GENERATED + " (ignore_errors=no)");
         var moved = new MemberSource.Unit(
                 source.unit(), List.of(new FileFacts(GENERATED, file.text(), file.attributes())), Optional.empty());
-        return FactEdits.source(moved)
-                .andThen(FactEdits.unit(new UnitFacts(unit.unit(), properties, unit.dropInFolderExists())))
+        return FactEdits.withSource(moved)
+                .andThen(FactEdits.withUnit(new UnitFacts(unit.unit(), properties, unit.dropInFolderExists())))
                 .apply(host);
     }
 
-    private List<FileDiff> edits(String... flags) throws IOException {
+    private List<FileDiff> planEdits(String... flags) throws IOException {
         var steps = new StringBuilder("- {hosts: etcd, stop-etcd: }\n");
         for (var flag : flags) {
             steps.append("- {hosts: etcd, patch-manifest: {flags: {")
                     .append(flag)
                     .append("}}}\n");
         }
-        var facts = FactEdits.everywhere(SampleFacts.external(), GeneratedEnvironmentFileTest::withGeneratedFile);
-        return new SamplePlans(folder, facts)
-                .planned(steps.toString()).steps().stream()
+        var facts = FactEdits.editAllHosts(SampleFacts.external(), GeneratedEnvironmentFileTest::withGeneratedFile);
+        return new SamplePlans(directory, facts)
+                .requirePlan(steps.toString()).steps().stream()
                         .skip(1)
                         .flatMap(step -> Optional.ofNullable(step.hosts().get("etcd1")).stream())
                         .flatMap(host -> host.diffs().stream())
@@ -57,7 +57,7 @@ class GeneratedEnvironmentFileTest {
 
     @Test
     void addsNewFlagToDropIn() throws IOException {
-        assertThat(edits("max-wals: '7'")).singleElement().satisfies(edit -> {
+        assertThat(planEdits("max-wals: '7'")).singleElement().satisfies(edit -> {
             assertThat(edit.path()).startsWith(DROP_INS);
             assertThat(edit.after()).contains("--max-wals=7");
         });
@@ -65,7 +65,7 @@ class GeneratedEnvironmentFileTest {
 
     @Test
     void overridesGeneratedVariableWithLaterEnvironmentFile() throws IOException {
-        var edits = edits("name: first", "name: second");
+        var edits = planEdits("name: first", "name: second");
 
         assertThat(edits).allMatch(edit -> edit.path().startsWith(DROP_INS));
         assertThat(edits)

@@ -7,7 +7,7 @@ import dev.runbook.facts.NewHost;
 import dev.runbook.facts.NewSite;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.Problem;
-import dev.runbook.node.Archives;
+import dev.runbook.node.TarArchives;
 import dev.runbook.step.RemoteFiles;
 import dev.runbook.step.SignatureStatus;
 import dev.runbook.text.PlanOverview;
@@ -26,7 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every step that brings files from a backup to a host checks their signature, and shows in the plan what they are. */
+/**
+ * Tests that every step that copies files from a backup to a host verifies their signature and describes the files in
+ * the plan.
+ */
 class HostFileReviewTest {
     private static final String ETCD = "/etc/kubernetes/manifests/etcd.yaml";
     private static final String UNUSUAL = "/opt/notes/readme";
@@ -43,14 +46,14 @@ class HostFileReviewTest {
     void requiresValidSignatureOrExplicitAllow(String step) throws IOException {
         var invalid = new SignatureStatus.Invalid("the signature is wrong", "");
 
-        assertThat(errors(plan(step.formatted(""), new SignatureStatus.NotChecked())))
+        assertThat(errorCodes(plan(step.formatted(""), new SignatureStatus.NotChecked())))
                 .containsExactly("unsigned-host-files");
-        assertThat(errors(plan(step.formatted(ALLOW), invalid))).containsExactly("bad-signature");
-        assertThat(SamplePlans.planned(plan(step.formatted(ALLOW), new SignatureStatus.NotChecked()))
+        assertThat(errorCodes(plan(step.formatted(ALLOW), invalid))).containsExactly("bad-signature");
+        assertThat(SamplePlans.requirePlan(plan(step.formatted(ALLOW), new SignatureStatus.NotChecked()))
                         .warnings())
                 .map(Problem::code)
                 .contains("unsigned-host-files");
-        assertThat(SamplePlans.planned(plan(step.formatted(""), new SignatureStatus.Valid()))
+        assertThat(SamplePlans.requirePlan(plan(step.formatted(""), new SignatureStatus.Valid()))
                         .warnings())
                 .map(Problem::code)
                 .doesNotContain("unsigned-host-files");
@@ -59,21 +62,22 @@ class HostFileReviewTest {
     @ParameterizedTest
     @ValueSource(strings = {RESTORE_PKI, MAKE_CONTROL_PLANE})
     void showsManifestsAndFlagsUnusualPaths(String step) throws IOException {
-        var plan = SamplePlans.planned(plan(step.formatted(""), new SignatureStatus.Valid()));
+        var plan = SamplePlans.requirePlan(plan(step.formatted(""), new SignatureStatus.Valid()));
 
         assertThat(plan.warnings())
                 .filteredOn(warning -> warning.code().equals("unusual-host-files"))
                 .singleElement()
                 .satisfies(warning -> assertThat(warning.summary()).endsWith("etcd: " + UNUSUAL));
-        assertThat(String.join("\n", new PlanOverview(Style.PLAIN).steps(plan)))
+        assertThat(String.join("\n", new PlanOverview(Style.PLAIN).renderSteps(plan)))
                 .contains(
                         "etcd.yaml runs `etcd` from registry.k8s.io/etcd:",
                         "etcd.yaml mounts ",
                         "shown with --details");
-        assertThat(String.join("\n", new PlanText(Style.PLAIN).steps(plan))).contains("+kind: Pod");
+        assertThat(String.join("\n", new PlanText(Style.PLAIN).renderSteps(plan)))
+                .contains("+kind: Pod");
     }
 
-    private static List<String> errors(Planner.Result result) {
+    private static List<String> errorCodes(Planner.Result result) {
         return result instanceof Planner.Result.Refused(var problems)
                 ? problems.stream().filter(Problem::isError).map(Problem::code).toList()
                 : List.of();
@@ -82,10 +86,10 @@ class HostFileReviewTest {
     private Planner.Result plan(String step, SignatureStatus signature) throws IOException {
         var cp1 = SampleFacts.stacked().of("cp1");
         var manifest = cp1.manifest("etcd").orElseThrow().text().replace("3.5.16-0", "3.5.12-0");
-        var tar = Archives.of(List.of(
-                Archives.folder("/opt/notes", 0755),
-                Archives.file(UNUSUAL, 0644, "text"),
-                Archives.file(ETCD, 0600, manifest)));
+        var tar = TarArchives.of(List.of(
+                TarArchives.directory("/opt/notes", 0755),
+                TarArchives.file(UNUSUAL, 0644, "text"),
+                TarArchives.file(ETCD, 0600, manifest)));
         var file = Files.write(directory.resolve("cp1.tar"), tar);
         var host = new NewHost(
                 cp1,
@@ -94,7 +98,7 @@ class HostFileReviewTest {
                 "old1",
                 "api:6443",
                 List.of(),
-                List.of(new NewHost.Copied(UNUSUAL, file, Attributes.PRIVATE_FILE)),
+                List.of(new NewHost.FileCopy(UNUSUAL, file, Attributes.PRIVATE_FILE)),
                 new NewHost.Certificates(34, 6443, "10.96.0.0/12", List.of(), List.of()),
                 true,
                 true,
@@ -103,7 +107,7 @@ class HostFileReviewTest {
                 false);
         var backup = new RemoteFiles() {
             @Override
-            public Optional<Path> localOf(String text) {
+            public Optional<Path> localPathOf(String text) {
                 return Optional.empty();
             }
 
@@ -113,12 +117,12 @@ class HostFileReviewTest {
             }
 
             @Override
-            public SortedMap<String, byte[]> archivesBeside(Path local) {
+            public SortedMap<String, byte[]> readHostArchives(Path local) {
                 return new TreeMap<>(Map.of("cp1", tar));
             }
 
             @Override
-            public SignatureStatus signatureOf(Path local) {
+            public SignatureStatus checkSignature(Path local) {
                 return signature;
             }
         };
@@ -126,6 +130,6 @@ class HostFileReviewTest {
                 new ClusterFacts(new LinkedHashMap<>(Map.of("cp1", cp1)), Map.of("kube_control_plane", List.of("cp1")));
         return new SamplePlans(directory, facts)
                 .withBackup(backup, new NewSite(Map.of("cp1", host), List.of(), new TreeMap<>(), List.of()))
-                .steps(step);
+                .planSteps(step);
     }
 }

@@ -19,16 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whoever restores gigabytes needs time. */
+/** Tests that plans allow enough time to restore gigabytes of data. */
 class LargeDataTest {
     private static final long SIZE = 3_000_000_000L;
 
-    private static final Duration FROM_A_SLOW_DISK = Duration.ofMinutes(5);
+    private static final Duration SLOW_DISK_READ_TIME = Duration.ofMinutes(5);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private static boolean readsTheData(Action action) {
+    private static boolean readsData(Action action) {
         if (action instanceof Await wait) {
             var probe = wait.probe();
             return probe instanceof Probe.MemberIs
@@ -38,11 +38,11 @@ class LargeDataTest {
         return action instanceof EtcdDataAction.RestoreData;
     }
 
-    /** While one host saves the safety snapshot, the others get their new data. */
+    /** While one host saves the safety snapshot, the other hosts receive their new data. */
     @Test
-    void twoTransfersAreUnderWayAtOnce() throws IOException {
-        var plans = new SamplePlans(folder, SampleFacts.stacked());
-        var steps = SamplePlans.planned(plans.shipped("restore.yml", plans.snapshotValue()))
+    void overlapsSafetySnapshotWithRestoreTransfer() throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.stacked());
+        var steps = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()))
                 .steps();
 
         assertThat(steps.get(1).type()).isEqualTo("snapshot");
@@ -50,10 +50,10 @@ class LargeDataTest {
         assertThat(steps.stream().filter(step -> step.barrier().isPresent())).containsExactly(steps.get(2));
     }
 
-    /** A second time would add minutes to the outage. */
+    /** Hashing a second time would add minutes to the outage. */
     @ParameterizedTest
     @ValueSource(strings = {"restore.yml", "drill.yml"})
-    void eachMemberIsAskedForItsHashOnce(String name) throws IOException {
+    void queriesEachMemberHashOnlyOnce(String name) throws IOException {
         assertThat(probes(plan(name)))
                 .noneMatch(Probe.MembersAgree.class::isInstance)
                 .anyMatch(Probe.MembersCompared.class::isInstance)
@@ -63,17 +63,17 @@ class LargeDataTest {
     }
 
     @Test
-    void largeMembersThatServeAreHashedOnlyWhenAskedFor() throws IOException {
-        var plans = new SamplePlans(folder, SampleFacts.external())
+    void hashesLargeRunningMembersOnlyOnRequest() throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.external())
                 .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
         var steps = """
             - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
             - {verify: {hash_kv: %s}}
             """;
 
-        assertThat(probes(plans.planned(steps.formatted(false)))).noneMatch(Probe.MembersAgree.class::isInstance);
-        assertThat(probes(plans.planned(steps.formatted(true)))).anyMatch(Probe.MembersAgree.class::isInstance);
-        assertThatThrownBy(() -> plans.planned(steps.formatted("true, members: quorum")))
+        assertThat(probes(plans.requirePlan(steps.formatted(false)))).noneMatch(Probe.MembersAgree.class::isInstance);
+        assertThat(probes(plans.requirePlan(steps.formatted(true)))).anyMatch(Probe.MembersAgree.class::isInstance);
+        assertThatThrownBy(() -> plans.requirePlan(steps.formatted("true, members: quorum")))
                 .hasMessageContaining("it needs etcd: true and members: all");
     }
 
@@ -81,45 +81,48 @@ class LargeDataTest {
         return actions(plan).flatMap(action -> action instanceof Await wait ? Stream.of(wait.probe()) : Stream.of());
     }
 
-    /** Also where the disks are slow, and empty at present. */
+    /** The deadlines must be long enough even if the disks are slow and currently empty. */
     @ParameterizedTest
     @ValueSource(strings = {"restore.yml", "restore-external.yml", "drill.yml"})
-    void shippedRunbooksWait(String name) throws IOException {
-        assertThat(actions(plan(name)).filter(LargeDataTest::readsTheData))
+    void allowsTimeForSlowDisksInBundledRunbooks(String name) throws IOException {
+        assertThat(actions(plan(name)).filter(LargeDataTest::readsData))
                 .isNotEmpty()
-                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
+                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(SLOW_DISK_READ_TIME));
     }
 
-    /** A member of 8 GB was still reading its old data when its rollback was given up after two minutes. */
+    /**
+     * Regression test. A member with 8 GB of data was still reading its old data when the rollback timed out after two
+     * minutes.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"restore.yml", "restore-external.yml"})
-    void aRollbackWaitsWhateverTheTimeoutOfAStep(String name) throws IOException {
-        var plan =
-                SamplePlans.planned(plans(name).shippedBut(name, "    stop-etcd:", "    timeout: 30s\n    stop-etcd:"));
+    void extendsRollbackDeadlineRegardlessOfStepTimeout(String name) throws IOException {
+        var plan = SamplePlans.requirePlan(
+                plans(name).planBundledWithEdit(name, "    stop-etcd:", "    timeout: 30s\n    stop-etcd:"));
 
         assertThat(actions(plan)
                         .filter(action ->
-                                action instanceof Await && action.direction().backward()))
+                                action instanceof Await && action.direction().includesBackward()))
                 .isNotEmpty()
-                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
+                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(SLOW_DISK_READ_TIME));
     }
 
     @Test
-    void aMemberThatIsStartedAsAServiceHasTimeToRead() throws IOException {
-        var plan = plans("external").planned("""
+    void allowsTimeToReadDataAfterServiceRestart() throws IOException {
+        var plan = plans("external").requirePlan("""
             - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
             - {service: {name: etcd, state: restarted}}
             """);
 
         assertThat(actions(plan).filter(Await.class::isInstance))
                 .isNotEmpty()
-                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(FROM_A_SLOW_DISK));
+                .allSatisfy(action -> assertThat(action.deadline()).isGreaterThan(SLOW_DISK_READ_TIME));
     }
 
-    /** systemd ends a start after 90 s, and the next one begins anew. */
+    /** systemd aborts a start after 90 s, and the next attempt starts over. */
     @Test
-    void membersThatRestartInTurnHaveNoTimeLimitMeanwhile() throws IOException {
-        var plan = plans("external").planned("""
+    void disablesSystemdStartTimeoutDuringRollingRestart() throws IOException {
+        var plan = plans("external").requirePlan("""
             - {preflight: {snapshot: "${{ inputs.snapshot }}"}}
             - {restart-etcd: {}}
             - {restart-etcd: {}}
@@ -131,13 +134,15 @@ class LargeDataTest {
                 .flatMap(step -> Stream.ofNullable(step.hosts().get(host)))
                 .flatMap(part -> part.actions().stream())
                 .toList();
-        assertThat(actions.stream().map(LargeDataTest::forTheTimeLimit).filter(word -> !word.isEmpty()))
+        assertThat(actions.stream()
+                        .map(LargeDataTest::classifyStartTimeoutAction)
+                        .filter(word -> !word.isEmpty()))
                 .containsExactly(
                         "lift", "active", "stop", "active", "limit", "lift", "active", "stop", "active", "limit");
-        assertThat(actions.stream().flatMap(LargeDataTest::retained)).doesNotHaveDuplicates();
+        assertThat(actions.stream().flatMap(LargeDataTest::retainedPaths)).doesNotHaveDuplicates();
     }
 
-    private static String forTheTimeLimit(Action action) {
+    private static String classifyStartTimeoutAction(Action action) {
         if (action instanceof FileAction.CreateFile file && file.content().contains("TimeoutStartSec=infinity")) {
             return "lift";
         } else if (action instanceof FileAction.MovePath move && move.from().endsWith("runbook-hold.conf")) {
@@ -148,7 +153,7 @@ class LargeDataTest {
         return action instanceof ServiceAction.StopUnit ? "stop" : "";
     }
 
-    private static Stream<String> retained(Action action) {
+    private static Stream<String> retainedPaths(Action action) {
         if (action instanceof FileAction.CreateFile file) {
             return Stream.of(file.aside());
         }
@@ -156,13 +161,13 @@ class LargeDataTest {
     }
 
     private SamplePlans plans(String name) throws IOException {
-        return new SamplePlans(folder, name.contains("external") ? SampleFacts.external() : SampleFacts.stacked())
+        return new SamplePlans(directory, name.contains("external") ? SampleFacts.external() : SampleFacts.stacked())
                 .withSnapshot(found -> FactEdits.copy(found, Map.of("size", SIZE)));
     }
 
     private Plan plan(String name) throws IOException {
         var plans = plans(name);
-        return SamplePlans.planned(plans.shipped(name, plans.snapshotValue()));
+        return SamplePlans.requirePlan(plans.planBundled(name, plans.snapshotInput()));
     }
 
     private static Stream<Action> actions(Plan plan) {

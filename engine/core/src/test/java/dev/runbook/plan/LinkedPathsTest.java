@@ -1,6 +1,6 @@
 package dev.runbook.plan;
 
-import static dev.runbook.plan.FactEdits.everywhere;
+import static dev.runbook.plan.FactEdits.editAllHosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.ClusterFacts;
@@ -15,39 +15,40 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a configuration names may be a symbolic link: then a run changes what it leads to, and leaves the link. */
+/** Tests configuration paths that are symbolic links. A run must change the link's target and preserve the link. */
 class LinkedPathsTest {
     private static final String RUN = SamplePlans.RUN.id();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** Paths by the links that lead to them. */
-    private static ClusterFacts with(ClusterFacts facts, Map<String, String> links) {
+    /** Adds symbolic links to the facts of every host. The map goes from link to target. */
+    private static ClusterFacts withLinks(ClusterFacts facts, Map<String, String> links) {
         var paths = links.entrySet().stream()
                 .map(link -> new PathFacts(link.getKey(), link.getValue(), Optional.empty()))
                 .toList();
-        return everywhere(facts, host -> FactEdits.copy(host, Map.of("paths", Optional.of(paths))));
+        return editAllHosts(facts, host -> FactEdits.copy(host, Map.of("paths", Optional.of(paths))));
     }
 
-    private List<FileAction> restore(ClusterFacts facts, String runbook, String host) throws IOException {
-        var plans = new SamplePlans(folder, facts);
-        return SamplePlans.planned(plans.shipped(runbook, plans.snapshotValue())).steps().stream()
+    private List<FileAction> planRestoreFileActions(ClusterFacts facts, String runbook, String host)
+            throws IOException {
+        var plans = new SamplePlans(directory, facts);
+        return SamplePlans.requirePlan(plans.planBundled(runbook, plans.snapshotInput())).steps().stream()
                 .flatMap(step -> step.actionsOn(host).stream())
                 .flatMap(action -> action instanceof FileAction file ? Stream.of(file) : Stream.empty())
                 .toList();
     }
 
-    private static Stream<FileAction.ReplaceFile> edits(List<FileAction> actions) {
+    private static Stream<FileAction.ReplaceFile> fileReplacements(List<FileAction> actions) {
         return actions.stream()
                 .filter(FileAction.ReplaceFile.class::isInstance)
                 .map(FileAction.ReplaceFile.class::cast);
     }
 
     @Test
-    void anEnvironmentFileIsEditedWhereItLies() throws IOException {
-        var facts = with(SampleFacts.external(), Map.of("/etc/default/etcd", "/opt/config/etcd.conf"));
-        assertThat(edits(restore(facts, "restore-external.yml", "etcd1")))
+    void editsTargetOfLinkedEnvironmentFile() throws IOException {
+        var facts = withLinks(SampleFacts.external(), Map.of("/etc/default/etcd", "/opt/config/etcd.conf"));
+        assertThat(fileReplacements(planRestoreFileActions(facts, "restore-external.yml", "etcd1")))
                 .singleElement()
                 .satisfies(edit -> {
                     assertThat(edit.path()).isEqualTo("/opt/config/etcd.conf");
@@ -55,13 +56,15 @@ class LinkedPathsTest {
                 });
     }
 
-    /** The link itself is parked, and read again once it is back. */
+    /** The link itself is moved aside, and the kubelet reads the manifest again once the link is moved back. */
     @Test
-    void aManifestIsEditedWhereItLies() throws IOException {
+    void editsTargetOfLinkedManifest() throws IOException {
         var live = "/etc/kubernetes/manifests/etcd.yaml";
-        var actions =
-                restore(with(SampleFacts.stacked(), Map.of(live, "/opt/manifests/etcd.yaml")), "restore.yml", "cp1");
-        assertThat(edits(actions)).extracting(FileAction.ReplaceFile::path).containsExactly("/opt/manifests/etcd.yaml");
+        var actions = planRestoreFileActions(
+                withLinks(SampleFacts.stacked(), Map.of(live, "/opt/manifests/etcd.yaml")), "restore.yml", "cp1");
+        assertThat(fileReplacements(actions))
+                .extracting(FileAction.ReplaceFile::path)
+                .containsExactly("/opt/manifests/etcd.yaml");
         assertThat(actions)
                 .contains(new FileAction.MovePath(live, "/etc/kubernetes/runbook-" + RUN + "/manifests/etcd.yaml"));
     }

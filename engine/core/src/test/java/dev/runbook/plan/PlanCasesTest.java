@@ -1,17 +1,17 @@
 package dev.runbook.plan;
 
-import static dev.runbook.plan.FactEdits.everywhere;
+import static dev.runbook.plan.FactEdits.editAllHosts;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.FileFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.MemberSource;
-import dev.runbook.facts.StartNeed;
+import dev.runbook.facts.StartupPrerequisite;
 import dev.runbook.facts.UnitFacts;
 import dev.runbook.model.Attributes;
-import dev.runbook.model.Need;
 import dev.runbook.model.Problem;
+import dev.runbook.model.StartupRequirement;
 import dev.runbook.text.ProblemText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,8 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whole plans as text. A case is facts, named here, and a runbook: a shipped one, or runbook.yml in the folder of its name
- * below {@code plan/cases}, which also contains expected.txt.
+ * Compares the text of complete plans with golden files. Each case consists of facts, which are defined here, and a
+ * runbook. The runbook is either a bundled one or runbook.yml in the case's directory under {@code plan/cases}, which
+ * also contains expected.txt.
  */
 class PlanCasesTest {
     private static final Path CASES = Path.of("src/test/resources/plan/cases").toAbsolutePath();
@@ -37,9 +38,8 @@ class PlanCasesTest {
             Path.of("../../runbooks").toAbsolutePath().normalize();
 
     @TempDir
-    private Path folder;
+    private Path tempDirectory;
 
-    /** One case. */
     record Case(String name, ClusterFacts facts, Optional<String> shipped, String snapshot) {
         @Override
         public String toString() {
@@ -49,111 +49,125 @@ class PlanCasesTest {
 
     static Stream<Case> cases() {
         return Stream.of(
-                shipped("restore-stacked", SampleFacts.stacked(), "restore.yml"),
-                shipped("restore-external", SampleFacts.external(), "restore-external.yml"),
-                shipped("backup-stacked", SampleFacts.stacked(), "backup.yml"),
-                shipped(
+                bundledRunbookCase("restore-stacked", SampleFacts.stacked(), "restore.yml"),
+                bundledRunbookCase("restore-external", SampleFacts.external(), "restore-external.yml"),
+                bundledRunbookCase("backup-stacked", SampleFacts.stacked(), "backup.yml"),
+                bundledRunbookCase(
                         "drill-stacked",
-                        everywhere(SampleFacts.stacked(), PlanCasesTest::withCertificates),
+                        editAllHosts(SampleFacts.stacked(), PlanCasesTest::withCertificates),
                         "drill.yml"),
-                shipped("drill-external", SampleFacts.external(), "drill.yml"),
-                shipped(
+                bundledRunbookCase("drill-external", SampleFacts.external(), "drill.yml"),
+                bundledRunbookCase(
                         "drill-on-a-spare-host",
-                        FactEdits.on(
-                                FactEdits.on(
-                                        FactEdits.on(SampleFacts.external(), "etcd3", FactEdits.noMember()),
+                        FactEdits.editHost(
+                                FactEdits.editHost(
+                                        FactEdits.editHost(SampleFacts.external(), "etcd3", FactEdits.withoutMember()),
                                         "etcd3",
-                                        FactEdits.tool("etcd", "etcd Version: 3.5.16")),
+                                        FactEdits.withTool("etcd", "etcd Version: 3.5.16")),
                                 "etcd3",
-                                FactEdits.tool("etcdutl", "etcdutl version: 3.5.16")),
+                                FactEdits.withTool("etcdutl", "etcdutl version: 3.5.16")),
                         "drill.yml"),
-                shipped(
+                bundledRunbookCase(
                         "restore-on-a-mount-point",
-                        everywhere(SampleFacts.stacked(), FactEdits.data(FactEdits::mounted)),
+                        editAllHosts(SampleFacts.stacked(), FactEdits.editData(FactEdits::asMountPoint)),
                         "restore.yml"),
-                shipped(
+                bundledRunbookCase(
                         "restore-with-wal-apart",
-                        everywhere(
-                                SampleFacts.external(), FactEdits.walDir(SampleFacts.data("/var/lib/etcd-wal", 104))),
+                        editAllHosts(
+                                SampleFacts.external(),
+                                FactEdits.withWalDir(SampleFacts.data("/var/lib/etcd-wal", 104))),
                         "restore-external.yml"),
-                shipped(
+                bundledRunbookCase(
                         "restore-one-member-of-another-owner",
-                        everywhere(SampleFacts.stacked(1), FactEdits.data(_ -> SampleFacts.data("/srv/etcd", 2379))),
+                        editAllHosts(
+                                SampleFacts.stacked(1), FactEdits.editData(_ -> SampleFacts.data("/srv/etcd", 2379))),
                         "restore.yml"),
-                shipped("restore-five-members", SampleFacts.stacked(5), "restore.yml"),
-                shipped("restore-beside-an-api-server-alone", withApiServerAlone(), "restore-external.yml"),
-                shipped("restore-of-k3s", everywhere(SampleFacts.stacked(), PlanCasesTest::ofK3s), "restore.yml"),
-                shipped(
+                bundledRunbookCase("restore-five-members", SampleFacts.stacked(5), "restore.yml"),
+                bundledRunbookCase(
+                        "restore-beside-an-api-server-alone", withApiServerOnlyHost(), "restore-external.yml"),
+                bundledRunbookCase(
+                        "restore-of-k3s", editAllHosts(SampleFacts.stacked(), PlanCasesTest::asK3sHost), "restore.yml"),
+                bundledRunbookCase(
                         "restore-of-dead-members",
-                        FactEdits.on(
-                                everywhere(SampleFacts.stacked(), FactEdits.silent()),
+                        FactEdits.editHost(
+                                editAllHosts(SampleFacts.stacked(), FactEdits.withUnreachableMember()),
                                 "cp3",
-                                FactEdits.data(FactEdits::missing)),
+                                FactEdits.editData(FactEdits::asMissing)),
                         "restore.yml"),
-                shipped("restore-without-a-dead-host", SampleFacts.stacked().without(Set.of("cp3")), "restore.yml"),
-                shipped(
+                bundledRunbookCase(
+                        "restore-without-a-dead-host",
+                        SampleFacts.stacked().withUnreachableHosts(Set.of("cp3")),
+                        "restore.yml"),
+                bundledRunbookCase(
                         "restore-without-most-members",
-                        everywhere(SampleFacts.external(), PlanCasesTest::asksEveryMember)
-                                .without(Set.of("etcd2", "etcd3")),
+                        editAllHosts(SampleFacts.external(), PlanCasesTest::withAllEtcdServers)
+                                .withUnreachableHosts(Set.of("etcd2", "etcd3")),
                         "restore-external.yml"),
-                shipped(
+                bundledRunbookCase(
                         "restore-with-ipv6-peers",
-                        everywhere(SampleFacts.external(), PlanCasesTest::withIpv6AndOtherNames),
+                        editAllHosts(SampleFacts.external(), PlanCasesTest::withIpv6AndOtherNames),
                         "restore-external.yml"),
                 new Case(
                         "restore-etcd-3.4",
-                        everywhere(SampleFacts.external(), PlanCasesTest::withEtcd34),
+                        editAllHosts(SampleFacts.external(), PlanCasesTest::withEtcd34),
                         Optional.of("restore-external.yml"),
                         "etcd-3.4.23-mixed"),
                 new Case(
                         "restore-of-an-accepted-alarm",
-                        everywhere(SampleFacts.external(), PlanCasesTest::withEtcd34),
+                        editAllHosts(SampleFacts.external(), PlanCasesTest::withEtcd34),
                         Optional.empty(),
                         "etcd-3.4.23-alarm"),
-                own("with-the-kubelet-kept", SampleFacts.stacked()),
-                own(
+                customRunbookCase("with-the-kubelet-kept", SampleFacts.stacked()),
+                customRunbookCase(
                         "pods-start-in-turn",
-                        everywhere(SampleFacts.stacked(), FactEdits.flag("feature-gates", "InitialCorruptCheck=true"))),
-                own(
+                        editAllHosts(
+                                SampleFacts.stacked(),
+                                FactEdits.withFlag("feature-gates", "InitialCorruptCheck=true"))),
+                customRunbookCase(
                         "units-start-in-turn",
-                        everywhere(
-                                SampleFacts.external(), FactEdits.flag("experimental-initial-corrupt-check", "true"))),
-                own(
+                        editAllHosts(
+                                SampleFacts.external(),
+                                FactEdits.withFlag("experimental-initial-corrupt-check", "true"))),
+                customRunbookCase(
                         "flags-on-the-command-line",
-                        everywhere(
-                                SampleFacts.external(), started("--name=x", "--initial-cluster", "x=https://x:2380"))),
-                own("flags-in-a-config-file", everywhere(SampleFacts.external(), configFile())),
-                own("manifest-edits", SampleFacts.stacked()),
-                own("small-steps-on-pods", SampleFacts.stacked()),
-                own("fetch-and-confirm", SampleFacts.external()),
-                own("api-servers-in-turn", everywhere(SampleFacts.external(), PlanCasesTest::asksEveryMember)),
-                own(
+                        editAllHosts(
+                                SampleFacts.external(),
+                                withExecStartFlags("--name=x", "--initial-cluster", "x=https://x:2380"))),
+                customRunbookCase("flags-in-a-config-file", editAllHosts(SampleFacts.external(), withConfigFile())),
+                customRunbookCase("manifest-edits", SampleFacts.stacked()),
+                customRunbookCase("small-steps-on-pods", SampleFacts.stacked()),
+                customRunbookCase("fetch-and-confirm", SampleFacts.external()),
+                customRunbookCase(
+                        "api-servers-in-turn", editAllHosts(SampleFacts.external(), PlanCasesTest::withAllEtcdServers)),
+                customRunbookCase(
                         "limits-for-metrics",
-                        FactEdits.on(
+                        FactEdits.editHost(
                                 SampleFacts.external(),
                                 "etcd2",
-                                FactEdits.flag("listen-client-http-urls", "http://0.0.0.0:2381"))),
-                own("backup-pki-stacked", SampleFacts.stacked()),
-                own("backup-pki-external", SampleFacts.external()),
-                own("backup-pki-refused", FactEdits.on(SampleFacts.stacked(), "cp2", withoutEncryptionConfig())),
-                own(
+                                FactEdits.withFlag("listen-client-http-urls", "http://0.0.0.0:2381"))),
+                customRunbookCase("backup-pki-stacked", SampleFacts.stacked()),
+                customRunbookCase("backup-pki-external", SampleFacts.external()),
+                customRunbookCase(
+                        "backup-pki-refused",
+                        FactEdits.editHost(SampleFacts.stacked(), "cp2", withoutEncryptionConfig())),
+                customRunbookCase(
                         "small-steps-on-units",
-                        FactEdits.on(
+                        FactEdits.editHost(
                                 SampleFacts.external(),
                                 "etcd1",
-                                FactEdits.tool("etcdctl", "etcdctl version: 3.5.16"))));
+                                FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16"))));
     }
 
-    private static Case shipped(String name, ClusterFacts facts, String runbook) {
+    private static Case bundledRunbookCase(String name, ClusterFacts facts, String runbook) {
         return new Case(name, facts, Optional.of(runbook), "etcd-3.5.16-mixed");
     }
 
-    private static Case own(String name, ClusterFacts facts) {
+    private static Case customRunbookCase(String name, ClusterFacts facts) {
         return new Case(name, facts, Optional.empty(), "etcd-3.5.16-mixed");
     }
 
-    /** Flags in ExecStart, and no file of variables. */
-    private static UnaryOperator<HostFacts> started(String... flags) {
+    /** Returns an edit that puts the flags in ExecStart and removes the environment files. */
+    private static UnaryOperator<HostFacts> withExecStartFlags(String... flags) {
         var unit = new UnitFacts(
                 "etcd.service",
                 Map.of(
@@ -165,66 +179,71 @@ class PlanCasesTest {
                 true);
         return host -> host.member().isEmpty()
                 ? host
-                : FactEdits.source(new MemberSource.Unit("etcd.service", List.of(), Optional.empty()))
-                        .apply(FactEdits.unit(unit).apply(host));
+                : FactEdits.withSource(new MemberSource.Unit("etcd.service", List.of(), Optional.empty()))
+                        .apply(FactEdits.withUnit(unit).apply(host));
     }
 
     private static UnaryOperator<HostFacts> withoutEncryptionConfig() {
-        var need = new Need.AtPath("kube-apiserver", Need.Shape.FILE, "/etc/kubernetes/enc.yaml", Optional.empty());
+        var need = new StartupRequirement.AtPath(
+                "kube-apiserver",
+                StartupRequirement.RequiredFileType.FILE,
+                "/etc/kubernetes/enc.yaml",
+                Optional.empty());
         return host -> FactEdits.copy(
-                host, Map.of("start", Optional.of(List.of(new StartNeed(need, Optional.of("it is not there"))))));
+                host,
+                Map.of("start", Optional.of(List.of(new StartupPrerequisite(need, Optional.of("it is not there"))))));
     }
 
-    private static UnaryOperator<HostFacts> configFile() {
+    private static UnaryOperator<HostFacts> withConfigFile() {
         var file = new FileFacts(
                 "/etc/etcd/etcd.yml",
                 "# ours\nname: etcd\ninitial-cluster: etcd=https://x:2380   # alone\n",
                 new Attributes("0640", 0, 104));
-        return FactEdits.source(new MemberSource.Unit("etcd.service", List.of(), Optional.of(file)));
+        return FactEdits.withSource(new MemberSource.Unit("etcd.service", List.of(), Optional.of(file)));
     }
 
-    /** A host of the control plane that runs no member, beside three that do. */
-    private static ClusterFacts withApiServerAlone() {
+    /** Returns a cluster with three stacked hosts and one control-plane host that runs no member. */
+    private static ClusterFacts withApiServerOnlyHost() {
         var hosts = new LinkedHashMap<>(SampleFacts.stacked().hosts());
         hosts.put("cp8", SampleFacts.external().of("cp8"));
         return new ClusterFacts(
                 hosts, Map.of("etcd", List.of("cp1", "cp2", "cp3"), "kube_control_plane", List.copyOf(hosts.keySet())));
     }
 
-    /** As the survey describes one. */
-    private static HostFacts ofK3s(HostFacts host) {
-        var problem = Problem.on(
+    /** Returns the facts that are gathered from a K3s host. */
+    private static HostFacts asK3sHost(HostFacts host) {
+        var problem = Problem.onHost(
                 host.host(),
                 "other-distribution",
                 "this is a host of K3s",
                 "restore it with `k3s server --cluster-reset --cluster-reset-restore-path=SNAPSHOT`");
-        return FactEdits.noMember()
+        return FactEdits.withoutMember()
                 .apply(FactEdits.copy(host, Map.of("manifests", Optional.empty()))
-                        .with(List.of(problem)));
+                        .withProblems(List.of(problem)));
     }
 
-    /** As kubeadm writes them. */
+    /** Adds the certificate flags that kubeadm writes. */
     private static HostFacts withCertificates(HostFacts host) {
-        var folder = "/etc/kubernetes/pki/etcd/";
+        var pkiDirectory = "/etc/kubernetes/pki/etcd/";
         var flags = Map.of(
                 "client-cert-auth", "true",
-                "trusted-ca-file", folder + "ca.crt",
-                "cert-file", folder + "server.crt",
-                "key-file", folder + "server.key");
-        return FactEdits.member(member -> FactEdits.copy(member, Map.of("flags", flags)))
+                "trusted-ca-file", pkiDirectory + "ca.crt",
+                "cert-file", pkiDirectory + "server.crt",
+                "key-file", pkiDirectory + "server.key");
+        return FactEdits.editMember(member -> FactEdits.copy(member, Map.of("flags", flags)))
                 .apply(host);
     }
 
-    private static HostFacts asksEveryMember(HostFacts host) {
+    private static HostFacts withAllEtcdServers(HostFacts host) {
         var servers = "- kube-apiserver\n    - --etcd-servers=https://10.0.0.1:2379,https://10.0.0.2:2379,"
                 + "https://10.0.0.3:2379\n";
-        return FactEdits.manifests("- kube-apiserver\n", servers).apply(host);
+        return FactEdits.replaceInManifests("- kube-apiserver\n", servers).apply(host);
     }
 
-    /** Members whose names are not those of their hosts. */
+    /** Gives the members IPv6 peer URLs and names that differ from their host names. */
     private static HostFacts withIpv6AndOtherNames(HostFacts host) {
         UnaryOperator<String> ipv6 = url -> url.replaceFirst("10\\.0\\.0\\.(\\d+)", "[fd00::$1]");
-        UnaryOperator<HostFacts> live = FactEdits.live(answers -> FactEdits.copy(
+        UnaryOperator<HostFacts> live = FactEdits.editLiveStatus(answers -> FactEdits.copy(
                 answers,
                 Map.of(
                         "members",
@@ -237,7 +256,7 @@ class PlanCasesTest {
                                                         .map(ipv6)
                                                         .toList())))
                                 .toList())));
-        return FactEdits.member(member -> FactEdits.copy(
+        return FactEdits.editMember(member -> FactEdits.copy(
                         member,
                         Map.of(
                                 "name",
@@ -248,22 +267,22 @@ class PlanCasesTest {
     }
 
     private static HostFacts withEtcd34(HostFacts host) {
-        return FactEdits.live(answers -> FactEdits.copy(answers, Map.of("version", "3.4.23")))
-                .apply(FactEdits.tool("etcdctl", "etcdctl version: 3.4.23").apply(host));
+        return FactEdits.editLiveStatus(answers -> FactEdits.copy(answers, Map.of("version", "3.4.23")))
+                .apply(FactEdits.withTool("etcdctl", "etcdctl version: 3.4.23").apply(host));
     }
 
     @ParameterizedTest
     @MethodSource("cases")
-    void plansAsExpected(Case example) throws IOException {
-        var plans = new SamplePlans(folder, example.facts(), example.snapshot());
+    void matchesGoldenPlan(Case example) throws IOException {
+        var plans = new SamplePlans(tempDirectory, example.facts(), example.snapshot());
         var runbook = example.shipped().map(SHIPPED::resolve).orElse(CASES.resolve(example.name() + "/runbook.yml"));
-        var value = Files.readString(runbook).contains("inputs.to") ? "to=/backups/etcd.db" : plans.snapshotValue();
+        var value = Files.readString(runbook).contains("inputs.to") ? "to=/backups/etcd.db" : plans.snapshotInput();
         var text = switch (plans.plan(runbook, value)) {
             case Planner.Result.Refused(var problems) -> ProblemText.of(problems, false);
             case Planner.Result.Planned(var plan) ->
-                ProblemText.of(plan.warnings(), false) + WholePlan.text(plan) + "\n";
+                ProblemText.of(plan.warnings(), false) + FullPlanText.render(plan) + "\n";
         };
-        Golden.assertMatches(
-                "plan/cases/" + example.name() + "/expected.txt", text.replace(folder.toString(), "FOLDER"));
+        GoldenFiles.assertMatches(
+                "plan/cases/" + example.name() + "/expected.txt", text.replace(tempDirectory.toString(), "FOLDER"));
     }
 }

@@ -2,7 +2,7 @@ package dev.runbook.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import dev.runbook.text.PlanOverview;
 import dev.runbook.text.Style;
 import java.io.IOException;
@@ -11,25 +11,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A restore fits on a screen, however many members there are. */
+/** Tests that the overview of a restore fits on one screen regardless of the number of members. */
 class PlanOverviewTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource({"stacked, 3", "stacked, 5", "external, 3"})
-    void fitsOnAScreen(String layout, int members) throws IOException {
+    void fitsOverviewOnOneScreen(String layout, int members) throws IOException {
         var facts = layout.equals("stacked") ? SampleFacts.stacked(members) : SampleFacts.external();
-        var plans = new SamplePlans(folder, facts);
+        var plans = new SamplePlans(directory, facts);
         var runbook = layout.equals("stacked") ? "restore.yml" : "restore-external.yml";
-        var plan = SamplePlans.planned(plans.shipped(runbook, plans.snapshotValue()));
+        var plan = SamplePlans.requirePlan(plans.planBundled(runbook, plans.snapshotInput()));
 
-        var lines = new PlanOverview(Style.PLAIN).steps(plan);
+        var lines = new PlanOverview(Style.PLAIN).renderSteps(plan);
 
-        // Above them are the plan's title, the outage and what is lost.
+        // Leave room above the steps for the plan's title, the downtime and the data loss.
         assertThat(lines).hasSizeLessThan(53);
-        Golden.assertMatches(
+        GoldenFiles.assertMatches(
                 "plan/overview/" + layout + "-" + members + ".txt",
-                String.join("\n", lines).replace(folder.toString(), "FOLDER") + "\n");
+                String.join("\n", lines).replace(directory.toString(), "FOLDER") + "\n");
     }
 }

@@ -16,14 +16,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A rollback ends when API servers let people work again, not when their containers run. */
+/** Tests that a rollback waits until the API servers accept requests, not only until their containers are running. */
 class ReadyAfterRollbackTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** The probe is undone last, so it comes before all that takes the API server away. */
-    private List<Action> waits(ClusterFacts facts) throws IOException {
-        var plan = SamplePlans.planned(new SamplePlans(folder, facts).steps("- stop-apiserver:\n  hosts: cp1"));
+    /**
+     * Returns the API server waits. A rollback runs them last, so they precede all actions that stop the API server.
+     */
+    private List<Action> planApiServerWaits(ClusterFacts facts) throws IOException {
+        var plan =
+                SamplePlans.requirePlan(new SamplePlans(directory, facts).planSteps("- stop-apiserver:\n  hosts: cp1"));
         return plan.steps().getFirst().hosts().values().iterator().next().actions().stream()
                 .filter(action -> action instanceof Await await
                         && (await.probe() instanceof Probe.HttpsOk || await.probe() instanceof Probe.ApiServes))
@@ -31,21 +34,22 @@ class ReadyAfterRollbackTest {
     }
 
     @Test
-    void whatWasReadyIsWaitedForAndNothingElse() throws IOException {
+    void waitsOnlyForApiServersThatWereReadyBefore() throws IOException {
         var serving = SampleFacts.stacked();
-        var withoutLeases = FactEdits.everywhere(
-                serving, FactEdits.live(answers -> FactEdits.copy(answers, Map.of("apiServers", List.of()))));
+        var withoutLeases = FactEdits.editAllHosts(
+                serving, FactEdits.editLiveStatus(answers -> FactEdits.copy(answers, Map.of("apiServers", List.of()))));
 
-        assertThat(waits(serving))
+        assertThat(planApiServerWaits(serving))
                 .singleElement()
                 .satisfies(wait -> assertThat(wait.direction()).isEqualTo(Direction.BACKWARD));
-        assertThat(waits(withoutLeases)).isEmpty();
-        assertThat(waits(FactEdits.everywhere(serving, FactEdits.silent()))).isEmpty();
+        assertThat(planApiServerWaits(withoutLeases)).isEmpty();
+        assertThat(planApiServerWaits(FactEdits.editAllHosts(serving, FactEdits.withUnreachableMember())))
+                .isEmpty();
     }
 
-    /** What is undone last comes first. */
+    /** A rollback runs the actions in reverse order, so the first wait listed runs last. */
     @Test
-    void requestsWithRightsSucceedBeforeItIsReady() throws IOException {
+    void waitsForAuthenticatedRequestsBeforeReadiness() throws IOException {
         var flags = Map.of(
                 "advertise-address",
                 "10.0.0.1",
@@ -54,10 +58,10 @@ class ReadyAfterRollbackTest {
                 "kubelet-client-key",
                 "/pki/c.key");
         var server = new ApiServerFacts("kube-apiserver", flags, List.of());
-        var facts = FactEdits.on(
+        var facts = FactEdits.editHost(
                 SampleFacts.stacked(), "cp1", host -> FactEdits.copy(host, Map.of("apiServer", Optional.of(server))));
 
-        assertThat(waits(facts))
+        assertThat(planApiServerWaits(facts))
                 .extracting(Action::describe)
                 .satisfiesExactly(
                         ready -> assertThat(ready).contains("/readyz answers 200"),

@@ -6,13 +6,13 @@ import dev.runbook.facts.DataFacts;
 import dev.runbook.facts.FileFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
-import dev.runbook.facts.ManifestFolder;
+import dev.runbook.facts.ManifestDirectory;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.facts.UnitFacts;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.EtcdAccess;
+import dev.runbook.model.QueryResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -22,22 +22,22 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Facts of healthy clusters of three members, as a survey gives them. */
+/** Sample facts for healthy three-member clusters, in the form that fact gathering produces. */
 public final class SampleFacts {
     public static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final List<String> TOOLS =
             List.of("sha256sum", "flock", "setsid", "timeout", "dd", "mv", "systemctl");
-    private static final List<String> API_PARTS =
+    private static final List<String> CONTROL_PLANE_COMPONENTS =
             List.of("kube-apiserver", "kube-controller-manager", "kube-scheduler");
 
     private SampleFacts() {}
 
-    /** kubeadm: static pods, etcd in its image only. */
+    /** Returns a stacked kubeadm cluster with static pods, in which the etcd binaries exist only in the image. */
     public static ClusterFacts stacked() {
         return stacked(3);
     }
 
-    /** The same with another number of members. */
+    /** Returns a stacked kubeadm cluster with the given number of members. */
     public static ClusterFacts stacked(int size) {
         var hosts = new LinkedHashMap<String, HostFacts>();
         for (int number = 1; number <= size; number++) {
@@ -47,7 +47,10 @@ public final class SampleFacts {
                 hosts, Map.of("etcd", List.copyOf(hosts.keySet()), "kube_control_plane", List.copyOf(hosts.keySet())));
     }
 
-    /** etcd.service with its flags in an environment file, tools on the host; API servers on two hosts of their own. */
+    /**
+     * Returns a cluster with external etcd and two separate API server hosts. Each member runs as etcd.service with its
+     * flags in an environment file, and the etcd tools are installed on the host.
+     */
     public static ClusterFacts external() {
         var hosts = new LinkedHashMap<String, HostFacts>();
         for (int number = 1; number <= 3; number++) {
@@ -65,14 +68,14 @@ public final class SampleFacts {
         return host(
                 name,
                 "crictl",
-                Optional.of(manifests(API_PARTS, number)),
+                Optional.of(manifests(CONTROL_PLANE_COMPONENTS, number)),
                 Map.of("kubelet.service", unit("kubelet.service", Map.of())),
-                containers(API_PARTS, name),
+                containers(CONTROL_PLANE_COMPONENTS, name),
                 Optional.empty());
     }
 
-    private static ManifestFolder manifests(List<String> pods, int number) {
-        return new ManifestFolder(
+    private static ManifestDirectory manifests(List<String> pods, int number) {
+        return new ManifestDirectory(
                 "/etc/kubernetes/manifests",
                 pods.stream()
                         .map(pod -> new FileFacts(
@@ -83,27 +86,29 @@ public final class SampleFacts {
                 List.of());
     }
 
-    private static List<Answer.Container> containers(List<String> pods, String host) {
+    private static List<QueryResult.Container> containers(List<String> pods, String host) {
         return pods.stream()
-                .map(pod -> new Answer.Container(pod + "-id", pod, pod + "-" + host, "image"))
+                .map(pod -> new QueryResult.Container(pod + "-id", pod, pod + "-" + host, "image"))
                 .toList();
     }
 
     private static HostFacts stackedHost(int number, int size) {
         var name = "cp" + number;
-        var manifests =
-                manifests(Stream.concat(Stream.of("etcd"), API_PARTS.stream()).toList(), number);
+        var manifests = manifests(
+                Stream.concat(Stream.of("etcd"), CONTROL_PLANE_COMPONENTS.stream())
+                        .toList(),
+                number);
         var member = new MemberFacts(
                 name,
                 List.of("https://10.0.0." + number + ":2380"),
                 List.of("https://10.0.0." + number + ":2379"),
-                access("/etc/kubernetes/pki/etcd/"),
+                etcdAccess("/etc/kubernetes/pki/etcd/"),
                 new MemberSource.StaticPod(manifests.manifests().getFirst()),
                 Map.of("name", name),
                 Optional.of("registry.k8s.io/etcd:3.5.16-0"),
                 data("/var/lib/etcd", 0),
                 Optional.empty(),
-                live(
+                liveMember(
                         number,
                         "cp",
                         size,
@@ -115,7 +120,10 @@ public final class SampleFacts {
                 "ctr",
                 Optional.of(manifests),
                 Map.of("kubelet.service", unit("kubelet.service", Map.of())),
-                containers(Stream.concat(Stream.of("etcd"), API_PARTS.stream()).toList(), name),
+                containers(
+                        Stream.concat(Stream.of("etcd"), CONTROL_PLANE_COMPONENTS.stream())
+                                .toList(),
+                        name),
                 Optional.of(member));
     }
 
@@ -130,13 +138,13 @@ public final class SampleFacts {
                 name,
                 List.of("https://10.0.0." + number + ":2380"),
                 List.of("https://10.0.0." + number + ":2379"),
-                access("/etc/etcd/pki/"),
+                etcdAccess("/etc/etcd/pki/"),
                 new MemberSource.Unit("etcd.service", List.of(environment), Optional.empty()),
                 Map.of("name", name),
                 Optional.empty(),
                 data("/var/lib/etcd/default", 104),
                 Optional.empty(),
-                live(number, "etcd", 3, List.of("10.0.0.8", "10.0.0.9")));
+                liveMember(number, "etcd", 3, List.of("10.0.0.8", "10.0.0.9")));
         return host(
                 name,
                 "etcdutl",
@@ -158,16 +166,16 @@ public final class SampleFacts {
     private static HostFacts host(
             String name,
             String tool,
-            Optional<ManifestFolder> manifests,
+            Optional<ManifestDirectory> manifests,
             Map<String, UnitFacts> units,
-            List<Answer.Container> containers,
+            List<QueryResult.Container> containers,
             Optional<MemberFacts> member) {
-        var tools = new LinkedHashMap<String, Answer.Tool>();
-        TOOLS.forEach(each -> tools.put(each, new Answer.Tool("/usr/bin/" + each, "")));
-        tools.put(tool, new Answer.Tool("/usr/bin/" + tool, tool + " version: 3.5.16"));
+        var tools = new LinkedHashMap<String, QueryResult.Tool>();
+        TOOLS.forEach(each -> tools.put(each, new QueryResult.Tool("/usr/bin/" + each, "")));
+        tools.put(tool, new QueryResult.Tool("/usr/bin/" + tool, tool + " version: 3.5.16"));
         return new HostFacts(
                 name,
-                new Answer.Identity("root", 0, name, NOW),
+                new QueryResult.Identity("root", 0, name, NOW),
                 Duration.ZERO,
                 tools,
                 manifests,
@@ -190,14 +198,14 @@ public final class SampleFacts {
         return new UnitFacts(unit, all, false);
     }
 
-    private static EtcdAccess access(String folder) {
+    private static EtcdAccess etcdAccess(String directory) {
         return new EtcdAccess(
                 "127.0.0.1",
                 2379,
                 Optional.of(new EtcdAccess.TlsFiles(
-                        Optional.of(folder + "ca.crt"),
+                        Optional.of(directory + "ca.crt"),
                         Optional.of(new EtcdAccess.Identity(
-                                folder + "healthcheck-client.crt", folder + "healthcheck-client.key")))));
+                                directory + "healthcheck-client.crt", directory + "healthcheck-client.key")))));
     }
 
     public static DataFacts data(String path, int uid) {
@@ -213,7 +221,7 @@ public final class SampleFacts {
                 true);
     }
 
-    private static LiveMember live(int number, String prefix, int size, List<String> apiServers) {
+    private static LiveMember liveMember(int number, String prefix, int size, List<String> apiServers) {
         var peers = IntStream.rangeClosed(1, size)
                 .mapToObj(peer -> new LiveMember.Peer(
                         "a" + peer, prefix + peer, List.of("https://10.0.0." + peer + ":2380"), false))
@@ -222,7 +230,10 @@ public final class SampleFacts {
                 "a" + number, "c1", Optional.of("a1"), "3.5.16", 500, peers, List.of(), apiServers);
     }
 
-    /** Formatted as by kubeadm; the first node's initial cluster is itself alone. */
+    /**
+     * Returns a manifest in kubeadm's format. As on kubeadm's first node, the initial cluster lists only the member
+     * itself.
+     */
     private static String manifest(String pod, int number) {
         if (!pod.equals("etcd")) {
             return "apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - command:\n    - " + pod

@@ -3,10 +3,10 @@ package dev.runbook.plan;
 import dev.runbook.etcd.snapshot.SampleSnapshots;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.NewSite;
-import dev.runbook.load.Loaded;
+import dev.runbook.load.LoadRequest;
+import dev.runbook.load.LoadResult;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Request;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Secret;
 import dev.runbook.model.StoredFile;
@@ -28,35 +28,35 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Plans made from real runbooks and a real snapshot on sample facts, the same every time. */
+/** Builds deterministic plans from real runbooks, a real snapshot and sample facts. */
 public final class SamplePlans {
     public static final RunIdentity RUN =
             new RunIdentity("20260102-030405-abcd", "token-of-this-run", SampleFacts.NOW, Path.of("/artifacts"));
-    private static final Path SHIPPED =
+    private static final Path BUNDLED_RUNBOOKS =
             Path.of("../../runbooks").toAbsolutePath().normalize();
 
-    private final Path folder;
+    private final Path directory;
     private final ClusterFacts facts;
     private final Path snapshot;
     private UnaryOperator<SnapshotFacts> edit;
-    private Optional<Snapshots.Filling> filling = Optional.empty();
-    private RemoteFiles remote = RemoteFiles.UNREAD;
+    private Optional<Snapshots.SpaceUsageSummary> filling = Optional.empty();
+    private RemoteFiles remote = RemoteFiles.NO_FETCH;
     private NewSite site = NewSite.NONE;
 
-    /** Plans with files in this folder. */
-    public SamplePlans(Path folder, ClusterFacts facts) throws IOException {
-        this(folder, facts, "etcd-3.5.16-mixed");
+    /** Creates a plan builder that stores its files in the given directory. */
+    public SamplePlans(Path directory, ClusterFacts facts) throws IOException {
+        this(directory, facts, "etcd-3.5.16-mixed");
     }
 
-    /** With another of the snapshots in etcd/. */
-    public SamplePlans(Path folder, ClusterFacts facts, String snapshotName) throws IOException {
-        this.folder = folder;
+    /** Creates a plan builder that uses the named sample snapshot from etcd/. */
+    public SamplePlans(Path directory, ClusterFacts facts, String snapshotName) throws IOException {
+        this.directory = directory;
         this.facts = facts;
-        this.snapshot = SampleSnapshots.file(snapshotName, folder);
+        this.snapshot = SampleSnapshots.writeTo(snapshotName, directory);
         var urls = facts.members().stream()
                 .flatMap(member -> member.peerUrls().stream())
                 .toList();
-        // The sample is of another cluster's member; its members are replaced by this cluster's.
+        // The sample snapshot comes from another cluster, so replace its members with the members of this cluster.
         this.edit = found -> FactEdits.copy(
                 found,
                 java.util.Map.of(
@@ -66,44 +66,44 @@ public final class SamplePlans {
                         new SnapshotFacts.Leftovers(Optional.empty(), false, List.of(), List.of())));
     }
 
-    /** Plans with these backups and new hosts. */
+    /** Sets the backups and new hosts to plan with. */
     public SamplePlans withBackup(RemoteFiles backups, NewSite newHosts) {
         remote = backups;
         site = newHosts;
         return this;
     }
 
-    /** Replaces the snapshot's facts. */
+    /** Adds an edit to the snapshot's facts. */
     public SamplePlans withSnapshot(UnaryOperator<SnapshotFacts> change) {
         var before = edit;
         edit = found -> change.apply(before.apply(found));
         return this;
     }
 
-    /** Replaces what fills the snapshot's database. */
-    public SamplePlans withFilling(Snapshots.Filling replacement) {
+    /** Overrides the reported space usage of the snapshot's database. */
+    public SamplePlans withSpaceUsage(Snapshots.SpaceUsageSummary replacement) {
         filling = Optional.of(replacement);
         return this;
     }
 
-    /** A shipped runbook, with the snapshot for its input of that name. */
-    public Planner.Result shipped(String name, String... values) throws IOException {
-        return plan(SHIPPED.resolve(name), values);
+    /** Plans a bundled runbook with the given inputs. */
+    public Planner.Result planBundled(String name, String... values) throws IOException {
+        return plan(BUNDLED_RUNBOOKS.resolve(name), values);
     }
 
-    /** A shipped runbook, with some of its text replaced. */
-    public Planner.Result shippedBut(String name, String text, String replacement) throws IOException {
-        var shipped = Files.readString(SHIPPED.resolve(name));
+    /** Plans a bundled runbook after replacing part of its text. */
+    public Planner.Result planBundledWithEdit(String name, String text, String replacement) throws IOException {
+        var shipped = Files.readString(BUNDLED_RUNBOOKS.resolve(name));
         if (!shipped.contains(text)) {
             throw new IllegalArgumentException(name + " has no " + text);
         }
-        var runbook = Files.writeString(folder.resolve(name), shipped.replace(text, replacement));
-        return plan(runbook, snapshotValue());
+        var runbook = Files.writeString(directory.resolve(name), shipped.replace(text, replacement));
+        return plan(runbook, snapshotInput());
     }
 
-    /** A runbook with these steps, on all hosts of the facts. */
-    public Planner.Result steps(String yaml, String... values) throws IOException {
-        var runbook = folder.resolve("runbook.yml");
+    /** Plans a runbook that runs the given steps on all hosts. */
+    public Planner.Result planSteps(String yaml, String... values) throws IOException {
+        var runbook = directory.resolve("runbook.yml");
         Files.writeString(
                 runbook,
                 "name: Sample\nhosts: all\ninputs:\n  snapshot: {type: path, default: /none}\nsteps:\n"
@@ -111,27 +111,27 @@ public final class SamplePlans {
         return plan(runbook, values);
     }
 
-    /** As {@link #steps}, for plans that no problem blocks. */
-    public Plan planned(String yaml) throws IOException {
-        return planned(steps(yaml, "snapshot=" + snapshot));
+    /** Plans the steps as {@link #planSteps} does, and fails if a problem blocks the plan. */
+    public Plan requirePlan(String yaml) throws IOException {
+        return requirePlan(planSteps(yaml, "snapshot=" + snapshot));
     }
 
-    public static Plan planned(Planner.Result result) {
+    public static Plan requirePlan(Planner.Result result) {
         return switch (result) {
             case Planner.Result.Planned(var plan) -> plan;
             case Planner.Result.Refused(var problems) -> throw new AssertionError("refused: " + problems);
         };
     }
 
-    /** The snapshot as an input on the command line. */
-    public String snapshotValue() {
+    /** Returns the snapshot as a command-line input. */
+    public String snapshotInput() {
         return "snapshot=" + snapshot;
     }
 
-    /** Any runbook. */
+    /** Plans the runbook at the given path. */
     public Planner.Result plan(Path runbook, String... values) throws IOException {
         return Planner.plan(
-                loaded(runbook, values),
+                loadRunbook(runbook, values),
                 facts,
                 site,
                 RUN,
@@ -140,68 +140,74 @@ public final class SamplePlans {
                 List.of());
     }
 
-    /** Whether a shipped runbook does without these hosts, given with spaces between them. */
-    public boolean tolerates(String name, String absent, String... values) throws IOException {
-        return AbsentHosts.tolerated(loaded(SHIPPED.resolve(name), values), Set.of(absent.split(" ")));
+    /** Returns whether a bundled runbook can skip the given space-separated hosts. */
+    public boolean canSkipHosts(String name, String absent, String... values) throws IOException {
+        return UnreachableHostPolicy.canSkipHosts(
+                loadRunbook(BUNDLED_RUNBOOKS.resolve(name), values), Set.of(absent.split(" ")));
     }
 
     /**
-     * Whether a shipped runbook is planned when a survey reached these hosts alone.
+     * Decides whether a bundled runbook can proceed when only the given hosts were reachable.
      *
-     * @param declared a pattern of hosts that are declared to be down
+     * @param declared a pattern for the hosts that are declared to be down
      */
-    public AbsentHosts.Decision decided(String name, String declared, ClusterFacts reached, String value)
-            throws IOException {
-        return decided("unreachable", name, declared, reached, value);
+    public UnreachableHostPolicy.Decision decideOnUnreachableHosts(
+            String name, String declared, ClusterFacts reached, String value) throws IOException {
+        return decideOnUnreachableHosts("unreachable", name, declared, reached, value);
     }
 
     /**
-     * The same with another problem.
+     * Decides whether a bundled runbook can proceed when the other hosts have a specific problem.
      *
-     * @param code of the problem of each host that is not reached
+     * @param code the problem code for each host that was not reached
      */
-    public AbsentHosts.Decision decided(String code, String name, String declared, ClusterFacts reached, String value)
-            throws IOException {
+    public UnreachableHostPolicy.Decision decideOnUnreachableHosts(
+            String code, String name, String declared, ClusterFacts reached, String value) throws IOException {
         var unreachable = facts.hosts().keySet().stream()
                 .filter(host -> !reached.hosts().containsKey(host))
-                .map(host -> Problem.on(host, code, "no SSH connection", "try `ssh " + host + "`"))
+                .map(host -> Problem.onHost(host, code, "no SSH connection", "try `ssh " + host + "`"))
                 .toList();
-        return AbsentHosts.decide(
-                loaded(SHIPPED.resolve(name), Optional.of(declared).filter(text -> !text.isEmpty()), value),
+        return UnreachableHostPolicy.decide(
+                loadRunbook(
+                        BUNDLED_RUNBOOKS.resolve(name), Optional.of(declared).filter(text -> !text.isEmpty()), value),
                 reached,
                 unreachable,
                 false);
     }
 
-    /** A shipped runbook on the hosts of other facts alone. */
-    public Planner.Result without(ClusterFacts others, String name, String... values) throws IOException {
+    /** Plans a bundled runbook for only the hosts in the given facts. */
+    public Planner.Result planWithFacts(ClusterFacts others, String name, String... values) throws IOException {
         return Planner.plan(
-                loaded(SHIPPED.resolve(name), values), others, RUN, new EditedSnapshots(), new LocalFileReader());
+                loadRunbook(BUNDLED_RUNBOOKS.resolve(name), values),
+                others,
+                RUN,
+                new EditedSnapshots(),
+                new LocalFileReader());
     }
 
-    private Loaded.Ok loaded(Path runbook, String... values) throws IOException {
-        return loaded(runbook, Optional.empty(), values);
+    private LoadResult.Ok loadRunbook(Path runbook, String... values) throws IOException {
+        return loadRunbook(runbook, Optional.empty(), values);
     }
 
-    private Loaded.Ok loaded(Path runbook, Optional<String> unreachable, String... values) throws IOException {
-        var given = new ArrayList<Request.GivenText>();
+    private LoadResult.Ok loadRunbook(Path runbook, Optional<String> unreachable, String... values) throws IOException {
+        var inputs = new ArrayList<LoadRequest.InputArgument>();
         for (var value : values) {
-            given.add(new Request.GivenText(value, "-e"));
+            inputs.add(new LoadRequest.InputArgument(value, "-e"));
         }
-        var request = new Request(
+        var request = new LoadRequest(
                 runbook,
-                List.of(inventory()),
-                given,
+                List.of(writeInventory()),
+                inputs,
                 Optional.empty(),
                 Set.of(),
-                new Surroundings(folder.toAbsolutePath(), folder.toAbsolutePath(), "me"));
-        return switch (new Loader(StepTypes.ALL).load(request.without(unreachable))) {
-            case Loaded.Failed(var problems, var _) -> throw new AssertionError("not loaded: " + problems);
-            case Loaded.Ok loaded -> loaded;
+                new InvocationEnvironment(directory.toAbsolutePath(), directory.toAbsolutePath(), "me"));
+        return switch (new Loader(StepTypes.ALL).load(request.withUnreachable(unreachable))) {
+            case LoadResult.Failed(var problems, var _) -> throw new AssertionError("not loaded: " + problems);
+            case LoadResult.Ok loaded -> loaded;
         };
     }
 
-    private Path inventory() throws IOException {
+    private Path writeInventory() throws IOException {
         var text = new StringBuilder("all:\n  hosts:\n");
         facts.hosts().keySet().forEach(host -> text.append("    ").append(host).append(":\n"));
         text.append("  children:\n");
@@ -209,10 +215,10 @@ public final class SamplePlans {
             text.append("    ").append(group).append(":\n      hosts:\n");
             hosts.forEach(host -> text.append("        ").append(host).append(":\n"));
         });
-        return Files.writeString(folder.resolve("inventory.yml"), text);
+        return Files.writeString(directory.resolve("inventory.yml"), text);
     }
 
-    /** The real library, with the edits of a case. */
+    /** The real snapshot library with the test's edits applied. */
     private final class EditedSnapshots implements Snapshots {
         private final SnapshotLibrary library = new SnapshotLibrary();
         private long largest;
@@ -235,33 +241,33 @@ public final class SamplePlans {
         }
 
         @Override
-        public Optional<StoredFile> stored(Path path) {
-            return library.stored(path);
+        public Optional<StoredFile> findStoredFile(Path path) {
+            return library.findStoredFile(path);
         }
 
         @Override
-        public List<Path> unread() {
-            return library.unread();
+        public List<Path> remoteOnlyBackups() {
+            return library.remoteOnlyBackups();
         }
 
         @Override
-        public Filling filling(Path path) {
+        public SpaceUsageSummary filling(Path path) {
             return filling.orElseGet(() -> library.filling(path));
         }
 
         @Override
-        public long largest() {
+        public long largestSize() {
             return largest;
         }
 
         @Override
-        public Optional<Instant> youngest(Path path) {
-            return library.youngest(path);
+        public Optional<Instant> newestObjectTime(Path path) {
+            return library.newestObjectTime(path);
         }
 
         @Override
-        public List<String> keysMissing(Path path, Optional<Secret> configuration) {
-            return library.keysMissing(path, configuration);
+        public List<String> findMissingEncryptionKeys(Path path, Optional<Secret> configuration) {
+            return library.findMissingEncryptionKeys(path, configuration);
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.runbook.plan;
 
-import static dev.runbook.plan.FactEdits.everywhere;
-import static dev.runbook.plan.FactEdits.live;
-import static dev.runbook.plan.FactEdits.on;
+import static dev.runbook.plan.FactEdits.editAllHosts;
+import static dev.runbook.plan.FactEdits.editHost;
+import static dev.runbook.plan.FactEdits.editLiveStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.ClusterFacts;
@@ -25,12 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Plans shipped runbooks in faulty states. Every runbook that a problem suggests must be planned in the same state. */
+/**
+ * Plans the bundled runbooks for clusters with various faults. Every runbook that a hint suggests must itself plan
+ * successfully for the same cluster.
+ */
 class SuggestedRunbooksTest {
     private static final Pattern SUGGESTION =
             Pattern.compile("`runbook apply ([a-z-]+)(?: -i INVENTORY)?(?: -e member=([^ `]+))?[^`]*");
 
-    /** The fault of the cluster. Most faults concern the last member. */
+    /** The fault in the cluster. Most faults affect the last member. */
     enum State {
         HEALTHY,
         STOPPED,
@@ -46,19 +49,23 @@ class SuggestedRunbooksTest {
     }
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private static ClusterFacts apply(State state, ClusterFacts facts, String host) {
-        var id = facts.of(host).answer().orElseThrow().memberId();
+    private static ClusterFacts applyFault(State state, ClusterFacts facts, String host) {
+        var id = facts.of(host).memberStatus().orElseThrow().memberId();
         return switch (state) {
             case HEALTHY -> facts;
-            case STOPPED -> on(facts, host, FactEdits.silent());
-            case LOST_DATA -> on(on(facts, host, FactEdits.silent()), host, FactEdits.data(FactEdits::missing));
+            case STOPPED -> editHost(facts, host, FactEdits.withUnreachableMember());
+            case LOST_DATA ->
+                editHost(
+                        editHost(facts, host, FactEdits.withUnreachableMember()),
+                        host,
+                        FactEdits.editData(FactEdits::asMissing));
             case RESTORED_ALONE ->
-                on(
+                editHost(
                         facts,
                         host,
-                        live(answers -> FactEdits.copy(
+                        editLiveStatus(answers -> FactEdits.copy(
                                 answers,
                                 Map.of(
                                         "clusterId",
@@ -74,18 +81,18 @@ class SuggestedRunbooksTest {
                                                 List.of("http://localhost:2380"),
                                                 false))))));
             case LEARNER ->
-                everywhere(
+                editAllHosts(
                         facts,
-                        members(peers -> peers.map(peer -> new Peer(
+                        editMembers(peers -> peers.map(peer -> new Peer(
                                 peer.id(),
                                 peer.name(),
                                 peer.peerUrls(),
                                 peer.id().equals(id)))));
             case NEVER_STARTED, NEVER_STARTED_LEARNER -> {
                 var added = new Peer("abc123", "", List.of("https://10.0.0.99:2380"), state != State.NEVER_STARTED);
-                yield everywhere(facts, members(peers -> Stream.concat(peers, Stream.of(added))));
+                yield editAllHosts(facts, editMembers(peers -> Stream.concat(peers, Stream.of(added))));
             }
-            case HOST_DOWN -> facts.without(Set.of(host));
+            case HOST_DOWN -> facts.withUnreachableHosts(Set.of(host));
             case HOST_REMOVED_FROM_INVENTORY -> {
                 var hosts = new LinkedHashMap<>(facts.hosts());
                 hosts.remove(host);
@@ -93,20 +100,20 @@ class SuggestedRunbooksTest {
                 groups.replaceAll(
                         (_, names) -> names.stream().filter(hosts::containsKey).toList());
                 // The lease of the host's API server has expired.
-                yield everywhere(
+                yield editAllHosts(
                         new ClusterFacts(hosts, groups),
-                        live(answers -> FactEdits.copy(answers, Map.of("apiServers", List.of()))));
+                        editLiveStatus(answers -> FactEdits.copy(answers, Map.of("apiServers", List.of()))));
             }
             case NO_SPACE, CORRUPT ->
-                everywhere(
+                editAllHosts(
                         facts,
-                        live(answers -> FactEdits.copy(
+                        editLiveStatus(answers -> FactEdits.copy(
                                 answers, Map.of("alarms", List.of(state.name().replace("_", "") + " " + id)))));
         };
     }
 
-    private static UnaryOperator<HostFacts> members(UnaryOperator<Stream<Peer>> edit) {
-        return live(answers -> FactEdits.copy(
+    private static UnaryOperator<HostFacts> editMembers(UnaryOperator<Stream<Peer>> edit) {
+        return editLiveStatus(answers -> FactEdits.copy(
                 answers,
                 Map.of("members", edit.apply(answers.members().stream()).toList())));
     }
@@ -117,11 +124,11 @@ class SuggestedRunbooksTest {
         var refused = new TreeSet<String>();
         int suggestions = 0;
         for (var healthy : List.of(
-                everywhere(SampleFacts.external(), FactEdits.tool("etcdctl", "etcdctl version: 3.5.16")),
+                editAllHosts(SampleFacts.external(), FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16")),
                 SampleFacts.stacked())) {
             var hosts = healthy.groups().getOrDefault("etcd", List.of());
-            var facts = apply(state, healthy, hosts.getLast());
-            var plans = new SamplePlans(folder, state == State.HOST_DOWN ? healthy : facts);
+            var facts = applyFault(state, healthy, hosts.getLast());
+            var plans = new SamplePlans(directory, state == State.HOST_DOWN ? healthy : facts);
             var subject = facts.hosts().containsKey(hosts.getLast()) ? hosts.getLast() : hosts.getFirst();
             for (var runbook : List.of("backup", "maintain", "upgrade-etcd", "rejoin", "add-member", "remove-member")) {
                 for (var problem : problems(plan(plans, facts, runbook, subject))) {
@@ -133,11 +140,11 @@ class SuggestedRunbooksTest {
                                 .filter(name -> !name.equals("HOST"))
                                 .orElse(hosts.getLast());
                         if (plan(plans, facts, suggestion.group(1), member)
-                                instanceof Planner.Result.Refused(var why)) {
+                                instanceof Planner.Result.Refused(var causes)) {
                             refused.add(subject + ": " + runbook + " reports " + problem.code() + " and suggests "
                                     + suggestion.group()
                                     + "`, which reports "
-                                    + why.stream()
+                                    + causes.stream()
                                             .filter(Problem::isError)
                                             .map(Problem::code)
                                             .distinct()
@@ -156,11 +163,11 @@ class SuggestedRunbooksTest {
         var values = switch (runbook) {
             case "backup" -> List.of("to=/backups/etcd.db");
             case "upgrade-etcd" -> List.of("version=3.5.30");
-            case "make-room" -> List.of(plans.snapshotValue());
+            case "make-room" -> List.of(plans.snapshotInput());
             case "maintain" -> List.<String>of();
             default -> List.of("member=" + member);
         };
-        return plans.without(facts, runbook + ".yml", values.toArray(String[]::new));
+        return plans.planWithFacts(facts, runbook + ".yml", values.toArray(String[]::new));
     }
 
     private static List<Problem> problems(Planner.Result result) {

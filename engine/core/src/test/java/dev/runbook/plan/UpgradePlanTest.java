@@ -1,7 +1,7 @@
 package dev.runbook.plan;
 
-import static dev.runbook.plan.FactEdits.everywhere;
-import static dev.runbook.plan.FactEdits.on;
+import static dev.runbook.plan.FactEdits.editAllHosts;
+import static dev.runbook.plan.FactEdits.editHost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.ClusterFacts;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plans that change the version of etcd, for members that are not in the usual state. */
+/** Tests plans that change the etcd version of members in unusual states. */
 class UpgradePlanTest {
     private static final String SNAPSHOTS = "/var/lib/etcd/member/snap";
     private static final String WAL = "/var/lib/etcd/member/wal";
@@ -43,22 +43,23 @@ class UpgradePlanTest {
     private Path directory;
 
     @Test
-    void restoreReplacesNewerBinaryThatIsInstalledButNotRunning() throws IOException {
-        var plans =
-                new SamplePlans(directory, everywhere(units("3.5.16"), FactEdits.tool("etcd", "etcd Version: 3.5.30")));
+    void replacesInstalledButInactiveNewerBinaryOnRestore() throws IOException {
+        var plans = new SamplePlans(
+                directory, editAllHosts(systemdCluster("3.5.16"), FactEdits.withTool("etcd", "etcd Version: 3.5.30")));
 
-        var plan = SamplePlans.planned(
-                plans.shipped("restore-before-upgrade.yml", plans.snapshotValue(), "version=3.5.16", binaries()));
+        var plan = SamplePlans.requirePlan(plans.planBundled(
+                "restore-before-upgrade.yml", plans.snapshotInput(), "version=3.5.16", createBinariesInput()));
 
         assertThat(actions(plan, "upgrade-etcd", "etcd1")).hasAtLeastOneElementOfType(FileAction.PlaceFile.class);
     }
 
     @Test
-    void restoreReplacesNewerImageAndVerifiesVersionBeforeCommit() throws IOException {
-        var plans = new SamplePlans(directory, everywhere(pods("3.5.16"), image("3.5.16", "3.5.30")));
+    void replacesNewerImageOnRestoreAndVerifiesVersionBeforeCommit() throws IOException {
+        var plans = new SamplePlans(
+                directory, editAllHosts(staticPodCluster("3.5.16"), withImageVersion("3.5.16", "3.5.30")));
 
-        var plan = SamplePlans.planned(
-                plans.shipped("restore-before-upgrade.yml", plans.snapshotValue(), "version=3.5.16"));
+        var plan = SamplePlans.requirePlan(
+                plans.planBundled("restore-before-upgrade.yml", plans.snapshotInput(), "version=3.5.16"));
 
         assertThat(actions(plan, "upgrade-etcd", "cp1"))
                 .filteredOn(FileAction.ReplaceFile.class::isInstance)
@@ -72,10 +73,10 @@ class UpgradePlanTest {
     }
 
     @Test
-    void rollbackOfRestartWaitsForConfiguredVersion() throws IOException {
-        var facts = everywhere(units("3.5.12"), FactEdits.tool("etcd", "etcd Version: 3.5.16"));
+    void waitsForConfiguredVersionWhenRollingBackRestart() throws IOException {
+        var facts = editAllHosts(systemdCluster("3.5.12"), FactEdits.withTool("etcd", "etcd Version: 3.5.16"));
 
-        var plan = SamplePlans.planned(upgrade(facts, "version=3.5.30", binaries()));
+        var plan = SamplePlans.requirePlan(planUpgrade(facts, "version=3.5.30", createBinariesInput()));
 
         assertThat(awaitedVersions(actions(plan, "upgrade-etcd", "etcd1"), Direction.BACKWARD))
                 .containsExactly("3.5.16");
@@ -84,7 +85,7 @@ class UpgradePlanTest {
     @ParameterizedTest
     @CsvSource({"3.6.8, cp3", "3.6.14, cp3 cp2 cp1"})
     void upgradesOutdatedMemberFirst(String version, String order) throws IOException {
-        var plan = SamplePlans.planned(upgrade(withOutdatedMember(), "version=" + version));
+        var plan = SamplePlans.requirePlan(planUpgrade(withOutdatedMember(), "version=" + version));
 
         assertThat(plan.steps().stream()
                         .filter(step -> step.type().equals("upgrade-etcd"))
@@ -96,8 +97,8 @@ class UpgradePlanTest {
 
     @ParameterizedTest
     @CsvSource({"rejoin.yml, member=cp3", "upgrade-etcd.yml, version=3.7.1"})
-    void namesUpgradeThatRepairsOutdatedMember(String runbook, String input) throws IOException {
-        assertThat(errors(new SamplePlans(directory, withOutdatedMember()).shipped(runbook, input)))
+    void suggestsUpgradeThatRepairsOutdatedMember(String runbook, String input) throws IOException {
+        assertThat(errors(new SamplePlans(directory, withOutdatedMember()).planBundled(runbook, input)))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.code()).isEqualTo("member-version"))
                 .satisfies(problem -> assertThat(problem.next())
@@ -107,11 +108,17 @@ class UpgradePlanTest {
     @ParameterizedTest
     @CsvSource({"3.4.23, member-version", "3.7.1, member-version", "3.5.9,", "3.6.8,"})
     void checksVersionOfMemberThatJoins(String version, String code) throws IOException {
-        var lost = on(on(units("3.5.30"), "etcd3", FactEdits.silent()), "etcd3", FactEdits.data(FactEdits::missing));
-        var facts = on(on(lost, "etcd3", FactEdits.tool("etcdctl", version)), "etcd3", FactEdits.tool("etcd", version));
+        var lost = editHost(
+                editHost(systemdCluster("3.5.30"), "etcd3", FactEdits.withUnreachableMember()),
+                "etcd3",
+                FactEdits.editData(FactEdits::asMissing));
+        var facts = editHost(
+                editHost(lost, "etcd3", FactEdits.withTool("etcdctl", version)),
+                "etcd3",
+                FactEdits.withTool("etcd", version));
 
         for (var runbook : List.of("rejoin.yml", "add-member.yml")) {
-            assertThat(errors(new SamplePlans(directory, facts).shipped(runbook, "member=etcd3")))
+            assertThat(errors(new SamplePlans(directory, facts).planBundled(runbook, "member=etcd3")))
                     .map(Problem::code)
                     .isEqualTo(Stream.ofNullable(code).toList());
         }
@@ -119,51 +126,54 @@ class UpgradePlanTest {
 
     @Test
     void refusesUpgradeWhileMemberIsDownForAnotherReason() throws IOException {
-        assertThat(errors(upgrade(on(pods("3.6.8"), "cp3", FactEdits.silent()), "version=3.6.14")))
+        assertThat(errors(planUpgrade(
+                        editHost(staticPodCluster("3.6.8"), "cp3", FactEdits.withUnreachableMember()),
+                        "version=3.6.14")))
                 .map(Problem::code)
                 .contains("member-silent");
     }
 
     @ParameterizedTest
     @CsvSource({"3.5.30, setting-ignored", "3.6.8,", "3.6.14,"})
-    void acceptsVariableWithoutEffect(String running, String warning) throws IOException {
-        var facts = everywhere(units(running), setting("proxy", "off", "ETCD_PROXY=off"));
+    void acceptsEnvironmentVariableThatHasNoEffect(String running, String warning) throws IOException {
+        var facts = editAllHosts(systemdCluster(running), withSetting("proxy", "off", "ETCD_PROXY=off"));
 
-        var plan = SamplePlans.planned(upgrade(facts, "version=3.6.14", binaries()));
+        var plan = SamplePlans.requirePlan(planUpgrade(facts, "version=3.6.14", createBinariesInput()));
 
         assertThat(plan.warnings().stream().map(Problem::code).distinct())
                 .isEqualTo(Stream.ofNullable(warning).toList());
     }
 
     @Test
-    void refusesToLoseVariableWithEffectUnlessAllowed() throws IOException {
-        var facts = on(units("3.5.30"), "etcd2", setting("enable-v2", "true", "ETCD_ENABLE_V2=true"));
+    void rejectsLosingEffectiveEnvironmentVariableUnlessAllowed() throws IOException {
+        var facts =
+                editHost(systemdCluster("3.5.30"), "etcd2", withSetting("enable-v2", "true", "ETCD_ENABLE_V2=true"));
 
-        assertThat(errors(upgrade(facts, "version=3.6.14", binaries())))
+        assertThat(errors(planUpgrade(facts, "version=3.6.14", createBinariesInput())))
                 .map(Problem::summary)
                 .containsExactly(
                         "etcd 3.6.14 ignores ETCD_ENABLE_V2 in /etc/default/etcd, so the setting would lose its"
                                 + " effect");
-        assertThat(errors(upgrade(facts, "version=3.6.14", binaries(), "allow=flag-lost")))
+        assertThat(errors(planUpgrade(facts, "version=3.6.14", createBinariesInput(), "allow=flag-lost")))
                 .isEmpty();
     }
 
     @Test
     void alwaysRefusesUnknownCommandLineFlag() throws IOException {
-        var facts = on(units("3.5.30"), "etcd2", setting("proxy", "off", "DAEMON_ARGS=--proxy=off"));
+        var facts = editHost(systemdCluster("3.5.30"), "etcd2", withSetting("proxy", "off", "DAEMON_ARGS=--proxy=off"));
 
-        assertThat(errors(upgrade(facts, "version=3.6.14", binaries(), "allow=flag-lost")))
+        assertThat(errors(planUpgrade(facts, "version=3.6.14", createBinariesInput(), "allow=flag-lost")))
                 .map(Problem::summary)
                 .containsExactly("etcd 3.6.14 does not start with --proxy, which only etcd 3.4, 3.5 have");
     }
 
     @Test
     void savesRaftSnapshotOnlyOnMembersThatAreNotReadyFor37() throws IOException {
-        var facts = failing(
-                on(pods("3.6.14"), "cp2", FactEdits.flag("snapshot-count", "500")),
+        var facts = withFailedProbes(
+                editHost(staticPodCluster("3.6.14"), "cp2", FactEdits.withFlag("snapshot-count", "500")),
                 new Probe.RaftSnapshotSaved(SNAPSHOTS, WAL));
 
-        var plan = SamplePlans.planned(upgrade(facts, "version=3.7.1"));
+        var plan = SamplePlans.requirePlan(planUpgrade(facts, "version=3.7.1"));
 
         assertThat(advancedEntries(plan, "cp2")).containsExactly(501L);
         assertThat(advancedEntries(plan, "cp1")).isEmpty();
@@ -171,64 +181,70 @@ class UpgradePlanTest {
 
     @Test
     void refusesUpgradeTo36WithV2Keys() throws IOException {
-        assertThat(errors(upgrade(failing(pods("3.5.30"), new Probe.NoV2Keys(SNAPSHOTS)), "version=3.6.14")))
+        assertThat(errors(planUpgrade(
+                        withFailedProbes(staticPodCluster("3.5.30"), new Probe.NoV2Keys(SNAPSHOTS)), "version=3.6.14")))
                 .map(Problem::code)
                 .containsExactly("v2-data");
     }
 
     @Test
     void checksNewRaftSnapshotWhenV2RequestsMayHaveDeletedKeys() throws IOException {
-        var facts = failing(pods("3.5.30"), new Probe.NoV2Keys(SNAPSHOTS), new Probe.NoV2Requests(WAL));
+        var facts = withFailedProbes(
+                staticPodCluster("3.5.30"), new Probe.NoV2Keys(SNAPSHOTS), new Probe.NoV2Requests(WAL));
 
-        var plan = SamplePlans.planned(upgrade(facts, "version=3.6.14"));
+        var plan = SamplePlans.requirePlan(planUpgrade(facts, "version=3.6.14"));
 
         assertThat(advancedEntries(plan, "cp2")).containsExactly(100_001L);
         assertThat(actions(plan, "stage-etcd", "cp2")).last().asString().contains("NoV2Keys");
     }
 
-    private Planner.Result upgrade(ClusterFacts facts, String... inputs) throws IOException {
-        return new SamplePlans(directory, facts).shipped("upgrade-etcd.yml", inputs);
+    private Planner.Result planUpgrade(ClusterFacts facts, String... inputs) throws IOException {
+        return new SamplePlans(directory, facts).planBundled("upgrade-etcd.yml", inputs);
     }
 
-    private String binaries() throws IOException {
+    private String createBinariesInput() throws IOException {
         var binaries = Files.createDirectories(directory.resolve("binaries"));
         Files.writeString(binaries.resolve("etcd"), "etcd");
         Files.writeString(binaries.resolve("etcdutl"), "etcdutl");
         return "programs=" + binaries;
     }
 
-    private static ClusterFacts units(String version) {
-        return everywhere(
-                everywhere(SampleFacts.external(), running(version)),
-                FactEdits.tool("etcd", "etcd Version: " + version));
+    private static ClusterFacts systemdCluster(String version) {
+        return editAllHosts(
+                editAllHosts(SampleFacts.external(), withRunningVersion(version)),
+                FactEdits.withTool("etcd", "etcd Version: " + version));
     }
 
-    private static ClusterFacts pods(String version) {
-        return everywhere(everywhere(SampleFacts.stacked(), running(version)), image("3.5.16", version));
+    private static ClusterFacts staticPodCluster(String version) {
+        return editAllHosts(
+                editAllHosts(SampleFacts.stacked(), withRunningVersion(version)), withImageVersion("3.5.16", version));
     }
 
     private static ClusterFacts withOutdatedMember() {
-        return on(on(pods("3.6.8"), "cp3", FactEdits.silent()), "cp3", image("3.6.8", "3.5.21"));
+        return editHost(
+                editHost(staticPodCluster("3.6.8"), "cp3", FactEdits.withUnreachableMember()),
+                "cp3",
+                withImageVersion("3.6.8", "3.5.21"));
     }
 
-    private static UnaryOperator<HostFacts> running(String version) {
-        return FactEdits.live(answer -> FactEdits.copy(answer, Map.of("version", version)));
+    private static UnaryOperator<HostFacts> withRunningVersion(String version) {
+        return FactEdits.editLiveStatus(answer -> FactEdits.copy(answer, Map.of("version", version)));
     }
 
-    private static UnaryOperator<HostFacts> image(String from, String to) {
-        return host -> FactEdits.image("registry.k8s.io/etcd:" + to + "-0")
-                .apply(FactEdits.manifests(from, to).apply(host));
+    private static UnaryOperator<HostFacts> withImageVersion(String from, String to) {
+        return host -> FactEdits.withImage("registry.k8s.io/etcd:" + to + "-0")
+                .apply(FactEdits.replaceInManifests(from, to).apply(host));
     }
 
     /** Sets a flag through a line in the unit's environment file. */
-    private static UnaryOperator<HostFacts> setting(String flag, String value, String line) {
+    private static UnaryOperator<HostFacts> withSetting(String flag, String value, String line) {
         var file = new FileFacts("/etc/default/etcd", line + "\n", Attributes.PRIVATE_FILE);
-        return host -> FactEdits.source(new MemberSource.Unit("etcd.service", List.of(file), Optional.empty()))
-                .apply(FactEdits.flag(flag, value).apply(host));
+        return host -> FactEdits.withSource(new MemberSource.Unit("etcd.service", List.of(file), Optional.empty()))
+                .apply(FactEdits.withFlag(flag, value).apply(host));
     }
 
-    /** Adds probes that failed on cp2. */
-    private static ClusterFacts failing(ClusterFacts facts, Probe... probes) {
+    /** Adds probes that failed on cp2 to the facts. */
+    private static ClusterFacts withFailedProbes(ClusterFacts facts, Probe... probes) {
         var failed = new ArrayList<VersionFacts.FailedProbe>();
         for (var probe : probes) {
             failed.add(new VersionFacts.FailedProbe("cp2", probe, "not ready"));
@@ -237,7 +253,7 @@ class UpgradePlanTest {
                 facts.hosts(),
                 facts.groups(),
                 Set.of(),
-                StepFacts.NONE.with(new VersionFacts(failed, new TreeMap<>(), false)));
+                StepFacts.NONE.withVersions(new VersionFacts(failed, new TreeMap<>(), false)));
     }
 
     private static Stream<Long> advancedEntries(Plan plan, String host) {

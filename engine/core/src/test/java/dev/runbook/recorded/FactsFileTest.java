@@ -2,7 +2,7 @@ package dev.runbook.recorded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.AnyRecord;
+import dev.runbook.RecordArbitraries;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.plan.SampleFacts;
@@ -20,39 +20,42 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FactsFileTest {
-    private static final Instant AT = Instant.parse("2026-01-02T03:04:05Z");
+    private static final Instant RECORDED_AT = Instant.parse("2026-01-02T03:04:05Z");
 
     @Property(tries = 200)
     void readsFactsAsWritten(@ForAll("hosts") List<HostFacts> hosts) {
         var byName = new LinkedHashMap<String, HostFacts>();
         hosts.forEach(host -> byName.put(host.host(), host));
         var facts = new ClusterFacts(byName, Map.of("etcd", List.copyOf(byName.keySet())));
-        var text = FactsFile.write(facts, AT);
-        assertThat(FactsFile.read("facts.json", text)).isEqualTo(new FactsFile.Read.Facts(AT, MaskedFacts.of(facts)));
-        assertThat(FactsFile.write(MaskedFacts.of(facts), AT)).isEqualTo(text);
+        var text = FactsFile.write(facts, RECORDED_AT);
+        assertThat(FactsFile.read("facts.json", text))
+                .isEqualTo(new FactsFile.Read.Facts(RECORDED_AT, FactsMasker.mask(facts)));
+        assertThat(FactsFile.write(FactsMasker.mask(facts), RECORDED_AT)).isEqualTo(text);
     }
 
     @Provide
     Arbitrary<List<HostFacts>> hosts() {
-        return AnyRecord.of(HostFacts.class).list().ofMaxSize(3);
+        return RecordArbitraries.of(HostFacts.class).list().ofMaxSize(3);
     }
 
-    /** Facts without secrets are recorded byte by byte, and the hosts keep their order. */
+    /** Facts without secrets are recorded exactly, and the order of the hosts is preserved. */
     @Test
-    void factsWithoutSecretsAreRecordedWhole() {
+    void recordsFactsWithoutSecretsUnchanged() {
         for (var facts : List.of(SampleFacts.stacked(), SampleFacts.external())) {
-            var read = FactsFile.read("facts.json", FactsFile.write(facts, AT));
-            assertThat(read).isEqualTo(new FactsFile.Read.Facts(AT, facts));
+            var read = FactsFile.read("facts.json", FactsFile.write(facts, RECORDED_AT));
+            assertThat(read).isEqualTo(new FactsFile.Read.Facts(RECORDED_AT, facts));
             assertThat(((FactsFile.Read.Facts) read).facts().hosts().keySet())
                     .containsExactlyElementsOf(facts.hosts().keySet());
         }
     }
 
-    /** A secret in any of its usual places. */
+    /** The secret is placed in every location where secrets usually appear. */
     @Property(tries = 100)
-    void noSecretIsRecorded(@ForAll("secrets") String secret) {
-        assertThat(FactsFile.write(SecretsOnHosts.stacked(secret), AT)).doesNotContain(secret);
-        assertThat(FactsFile.write(SecretsOnHosts.external(secret), AT)).doesNotContain(secret);
+    void neverRecordsSecrets(@ForAll("secrets") String secret) {
+        assertThat(FactsFile.write(SampleFactsWithSecrets.stacked(secret), RECORDED_AT))
+                .doesNotContain(secret);
+        assertThat(FactsFile.write(SampleFactsWithSecrets.external(secret), RECORDED_AT))
+                .doesNotContain(secret);
     }
 
     @Provide
@@ -78,7 +81,7 @@ class FactsFileTest {
         {"type": "facts", "version": 1, "recordedAt": "now"} | is no facts file: Cannot deserialize
         {"type": "facts", "version": 1, "recordedAt": "2026-01-02T03:04:05Z", "groups": {}, "hosts": [], "hots": []} | is no facts file: Unrecognized property "hots" (at ["hots"])
         """)
-    void reportsTheProblemOfAFile(String text, String expected) {
+    void reportsWhyFileIsInvalid(String text, String expected) {
         assertThat(FactsFile.read("f.json", text)).isInstanceOfSatisfying(FactsFile.Read.Bad.class, bad -> {
             assertThat(bad.problem().summary()).startsWith("f.json ").contains(expected);
             assertThat(bad.problem().next()).contains("runbook facts -i INVENTORY -o f.json");

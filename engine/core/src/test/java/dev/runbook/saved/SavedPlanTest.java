@@ -2,8 +2,8 @@ package dev.runbook.saved;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.AnyRecord;
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
+import dev.runbook.RecordArbitraries;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.Fingerprint;
 import dev.runbook.facts.HostFacts;
@@ -15,7 +15,7 @@ import dev.runbook.plan.Plan;
 import dev.runbook.plan.PlannedStep;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
-import dev.runbook.plan.Staleness;
+import dev.runbook.plan.StalePlanCheck;
 import dev.runbook.step.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SavedPlanTest {
-    private static final RunEvent.Call CALL = new RunEvent.Call(
+    private static final RunEvent.Invocation CALL = new RunEvent.Invocation(
             "/ops/restore.yml", List.of("/ops/inventory.yml"), Map.of("snapshot", "/backups/etcd.db"), "/artifacts");
     private static final SortedMap<String, String> INVENTORY =
             new TreeMap<>(Map.of("etcd1", "one", "etcd2", "two", "etcd3", "three", "cp1", "four"));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static SavedPlan read(String text) {
         return switch (SavedPlanFile.read("plan.json", text)) {
@@ -50,15 +50,15 @@ class SavedPlanTest {
         };
     }
 
-    private static String refused(String text) {
+    private static String readExpectingRejection(String text) {
         return switch (SavedPlanFile.read("plan.json", text)) {
             case SavedPlanFile.Read.Good _ -> throw new AssertionError("it was read");
             case SavedPlanFile.Read.Bad(var problem) -> problem.summary();
         };
     }
 
-    private Plan small() throws IOException {
-        return new SamplePlans(folder, SampleFacts.external()).planned("""
+    private Plan smallPlan() throws IOException {
+        return new SamplePlans(directory, SampleFacts.external()).requirePlan("""
             - name: Write
               hosts: etcd1
               copy: {content: "ETCD_X=1\n", dest: /etc/default/extra}
@@ -81,13 +81,13 @@ class SavedPlanTest {
 
     @Provide
     Arbitrary<Plan> plans() {
-        var onHosts = AnyRecord.of(HostPlan.class).list().ofMaxSize(2);
-        var hosts = AnyRecord.of(HostFacts.class).list().ofMaxSize(2);
-        var warnings = AnyRecord.of(Problem.class).list().ofMaxSize(2);
-        return Combinators.combine(onHosts.list().ofMaxSize(3), hosts, warnings).as(SavedPlanTest::plan);
+        var onHosts = RecordArbitraries.of(HostPlan.class).list().ofMaxSize(2);
+        var hosts = RecordArbitraries.of(HostFacts.class).list().ofMaxSize(2);
+        var warnings = RecordArbitraries.of(Problem.class).list().ofMaxSize(2);
+        return Combinators.combine(onHosts.list().ofMaxSize(3), hosts, warnings).as(SavedPlanTest::buildPlan);
     }
 
-    private static Plan plan(List<List<HostPlan>> onHosts, List<HostFacts> hosts, List<Problem> warnings) {
+    private static Plan buildPlan(List<List<HostPlan>> onHosts, List<HostFacts> hosts, List<Problem> warnings) {
         var steps = new java.util.ArrayList<PlannedStep>();
         for (var each : onHosts) {
             var byHost = new LinkedHashMap<String, HostPlan>();
@@ -100,30 +100,34 @@ class SavedPlanTest {
         return new Plan(SamplePlans.RUN, "Any", steps, new ClusterFacts(facts, Map.of()), warnings);
     }
 
-    /** A saved plan may be applied by a later version, so a change here needs a new format version. */
+    /** A later version may apply a saved plan, so any change to this output requires a new format version. */
     @Test
-    void theFormatIsStable() throws IOException {
-        Golden.assertMatches(
-                "dev/runbook/saved/plan.json", SavedPlanFile.write(SavedPlan.of(small(), CALL, INVENTORY, List.of())));
+    void keepsFileFormatStable() throws IOException {
+        GoldenFiles.assertMatches(
+                "dev/runbook/saved/plan.json",
+                SavedPlanFile.write(SavedPlan.of(smallPlan(), CALL, INVENTORY, List.of())));
     }
 
-    /** A plan is applied as its actions say, so an edited, truncated or repaired file is refused. */
+    /** A plan's actions are executed exactly as stored, so an edited, truncated or repaired file must be rejected. */
     @Test
-    void onlyACompleteFileIsRead() throws IOException {
-        var text = SavedPlanFile.write(SavedPlan.of(small(), CALL, INVENTORY, List.of()));
-        assertThat(refused(text.replace("/etc/default/extra", "/etc/default/evil")))
+    void rejectsEditedOrTruncatedFile() throws IOException {
+        var text = SavedPlanFile.write(SavedPlan.of(smallPlan(), CALL, INVENTORY, List.of()));
+        assertThat(readExpectingRejection(text.replace("/etc/default/extra", "/etc/default/evil")))
                 .contains("edited after it was saved");
-        assertThat(refused(text.substring(0, text.length() / 2))).contains("truncated");
-        assertThat(refused("{\"type\": \"facts\"}")).contains("no saved plan");
-        assertThat(refused(text + "{}")).contains("damaged");
-        // White space makes no difference.
+        assertThat(readExpectingRejection(text.substring(0, text.length() / 2))).contains("truncated");
+        assertThat(readExpectingRejection("{\"type\": \"facts\"}")).contains("no saved plan");
+        assertThat(readExpectingRejection(text + "{}")).contains("damaged");
+        // Whitespace is ignored.
         assertThat(read(text.replace("\n", "\n\n \t"))).isEqualTo(read(text));
     }
 
-    /** Kinds and names of format 1 have changed since, so its plans are refused and not guessed. */
+    /**
+     * Kinds and names have changed since format 1, so such plans are rejected instead of being interpreted by
+     * guesswork.
+     */
     @Test
-    void anotherFormatIsRefusedWithItsReason() throws IOException {
-        var text = SavedPlanFile.write(SavedPlan.of(small(), CALL, INVENTORY, List.of()));
+    void rejectsOtherFormatVersionWithReason() throws IOException {
+        var text = SavedPlanFile.write(SavedPlan.of(smallPlan(), CALL, INVENTORY, List.of()));
         var read = SavedPlanFile.read("plan.json", text.replace("\"version\" : 2", "\"version\" : 1"));
         assertThat(read).isInstanceOfSatisfying(SavedPlanFile.Read.Bad.class, bad -> {
             assertThat(bad.problem().summary())
@@ -131,31 +135,35 @@ class SavedPlanTest {
             assertThat(bad.problem().next())
                     .isEqualTo("make the plan again with `runbook plan RUNBOOK -i INVENTORY -o FILE`");
         });
-        assertThat(refused(text.replace("\"version\" : 2", "\"version\" : 3"))).contains("format 3; this one reads 2");
-        assertThat(refused(text.replace("\"version\" : 2,", ""))).contains("no format version; this one reads 2");
+        assertThat(readExpectingRejection(text.replace("\"version\" : 2", "\"version\" : 3")))
+                .contains("format 3; this one reads 2");
+        assertThat(readExpectingRejection(text.replace("\"version\" : 2,", "")))
+                .contains("no format version; this one reads 2");
     }
 
     @Property(tries = 300)
-    void aDamagedFileIsRefusedAndNeverAnError(
+    void rejectsCorruptFileWithoutThrowing(
             @ForAll @IntRange(max = 100_000) int at, @ForAll char character, @ForAll boolean cut) {
-        var text = DAMAGED;
-        int place = at % text.length();
-        var damaged = cut ? text.substring(0, place) : text.substring(0, place) + character + text.substring(place + 1);
+        var text = INTACT_TEXT;
+        int position = at % text.length();
+        var damaged = cut
+                ? text.substring(0, position)
+                : text.substring(0, position) + character + text.substring(position + 1);
         var same = damaged.replaceAll("\\s", "").equals(text.replaceAll("\\s", ""));
         if (!same) {
-            assertThat(refused(damaged)).startsWith("plan.json ");
+            assertThat(readExpectingRejection(damaged)).startsWith("plan.json ");
         }
     }
 
-    private static final String DAMAGED = SavedPlanFile.write(SavedPlan.of(
-            plan(List.of(List.of(new HostPlan(List.of(), List.of("a note"), List.of()))), List.of(), List.of()),
+    private static final String INTACT_TEXT = SavedPlanFile.write(SavedPlan.of(
+            buildPlan(List.of(List.of(new HostPlan(List.of(), List.of("a note"), List.of()))), List.of(), List.of()),
             CALL,
             INVENTORY,
             List.of()));
 
     @Test
-    void secretsOfTheFactsStayOut() throws IOException {
-        var facts = FactEdits.on(
+    void omitsSecretsFromSavedFacts() throws IOException {
+        var facts = FactEdits.editHost(
                 SampleFacts.external(),
                 "etcd1",
                 host -> FactEdits.copy(
@@ -168,59 +176,63 @@ class SavedPlanTest {
                                                 "etcd.service",
                                                 Map.of("Environment", "ETCD_PASSWORD=hunter2"),
                                                 false)))));
-        var planned = new SamplePlans(folder, facts).planned("- commit:\n");
+        var planned = new SamplePlans(directory, facts).requirePlan("- commit:\n");
         assertThat(SavedPlanFile.write(SavedPlan.of(planned, CALL, INVENTORY, List.of())))
                 .doesNotContain("hunter2");
-        // The fingerprints are of the facts before masking.
+        // Fingerprints are computed from the facts before secrets are masked.
         var saved = SavedPlan.of(planned, CALL, INVENTORY, List.of());
-        assertThat(Staleness.of(saved.plan(), saved.fingerprints(), facts)).isEmpty();
+        assertThat(StalePlanCheck.findChanges(saved.plan(), saved.fingerprints(), facts))
+                .isEmpty();
     }
 
     @Test
-    void changedFilesAreRefused() throws IOException {
-        var plans = new SamplePlans(folder, SampleFacts.external());
-        var plan = SamplePlans.planned(plans.shipped("restore-external.yml", plans.snapshotValue()));
+    void rejectsPlanWhenLocalFilesChanged() throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.external());
+        var plan = SamplePlans.requirePlan(plans.planBundled("restore-external.yml", plans.snapshotInput()));
         var saved = read(SavedPlanFile.write(SavedPlan.of(plan, CALL, INVENTORY, List.of())));
-        assertThat(saved.changedFiles(new dev.runbook.survey.LocalFileReader())).isEmpty();
-        assertThat(saved.changedFiles(_ -> Optional.of(new LocalFiles.LocalFile(1, "another"))))
+        assertThat(saved.findChangedFiles(new dev.runbook.survey.LocalFileReader()))
+                .isEmpty();
+        assertThat(saved.findChangedFiles(_ -> Optional.of(new LocalFiles.LocalFile(1, "another"))))
                 .extracting(Problem::summary)
                 .satisfiesExactly(
                         sent -> assertThat(sent).contains(".db has changed since"),
                         written -> assertThat(written).contains("snapshot.db is there, and was not when"));
-        assertThat(saved.changedFiles(_ -> Optional.empty()))
+        assertThat(saved.findChangedFiles(_ -> Optional.empty()))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.summary()).contains(".db does not exist"));
     }
 
-    /** A host with another address is another host, even under the same name. */
+    /** A host whose address has changed is a different host, even if its name is the same. */
     @Test
-    void aChangedInventoryIsRefused() throws IOException {
-        var saved = read(SavedPlanFile.write(SavedPlan.of(small(), CALL, INVENTORY, List.of())));
-        assertThat(saved.changedInventory(INVENTORY)).isEmpty();
+    void rejectsPlanWhenInventoryChanged() throws IOException {
+        var saved = read(SavedPlanFile.write(SavedPlan.of(smallPlan(), CALL, INVENTORY, List.of())));
+        assertThat(saved.findInventoryChanges(INVENTORY)).isEmpty();
         var now = new TreeMap<>(INVENTORY);
         now.put("etcd2", "another");
         now.put("cp1", "another, but not of the plan");
-        assertThat(saved.changedInventory(now))
+        assertThat(saved.findInventoryChanges(now))
                 .singleElement()
                 .satisfies(problem -> assertThat(problem.summary())
                         .isEqualTo("the inventory's entry for etcd2 has changed since the plan was made"));
     }
 
-    /** The members may advance meanwhile, but not beyond the revision at which the restored data begins. */
+    /**
+     * The members' revision may advance after planning, but not past the revision at which the restored data starts.
+     */
     @Test
-    void aHigherLiveRevisionIsStale() throws IOException {
-        var plans = new SamplePlans(folder, SampleFacts.external());
-        var plan = SamplePlans.planned(plans.shipped("restore-external.yml", plans.snapshotValue()));
-        var before = Fingerprint.ofAll(plan.facts());
-        assertThat(Staleness.of(plan, before, at(SampleFacts.external(), 900_000)))
+    void becomesStaleWhenLiveRevisionExceedsRestoredRevision() throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.external());
+        var plan = SamplePlans.requirePlan(plans.planBundled("restore-external.yml", plans.snapshotInput()));
+        var before = Fingerprint.forAllHosts(plan.facts());
+        assertThat(StalePlanCheck.findChanges(plan, before, withRevision(SampleFacts.external(), 900_000)))
                 .isEmpty();
-        assertThat(Staleness.of(plan, before, at(SampleFacts.external(), 2_000_000)))
+        assertThat(StalePlanCheck.findChanges(plan, before, withRevision(SampleFacts.external(), 2_000_000)))
                 .hasSize(3)
-                .allSatisfy(change -> assertThat(change.what()).contains("advanced to revision 2000000"));
+                .allSatisfy(change -> assertThat(change.description()).contains("advanced to revision 2000000"));
     }
 
-    private static ClusterFacts at(ClusterFacts facts, long revision) {
-        return FactEdits.everywhere(
-                facts, FactEdits.live(answers -> FactEdits.copy(answers, Map.of("revision", revision))));
+    private static ClusterFacts withRevision(ClusterFacts facts, long revision) {
+        return FactEdits.editAllHosts(
+                facts, FactEdits.editLiveStatus(answers -> FactEdits.copy(answers, Map.of("revision", revision))));
     }
 }

@@ -6,9 +6,9 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import dev.runbook.load.LoadRequest;
 import dev.runbook.load.Loader;
-import dev.runbook.load.Request;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.Problem;
 import dev.runbook.steps.StepTypes;
 import dev.runbook.yaml.Dialect;
@@ -29,21 +29,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The schemas accept what the loader accepts. Each file below {@code schema} is good or bad by its folder, and both must
- * agree; no file has an error that only the loader can find (expressions, references, host patterns, dependencies).
+ * Tests that the schemas accept the same files as the loader. The directory of each file under {@code schema} marks the
+ * file as good or bad. No file contains an error that only the loader can detect (expressions, references, host
+ * patterns, dependencies).
  */
 class SchemaAgreementTest {
     private static final Path FILES = Path.of("src/test/resources/schema").toAbsolutePath();
-    private static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path REPOSITORY_ROOT =
+            Path.of("../..").toAbsolutePath().normalize();
     private static final String CHARACTERS = "{}[]:,-?*&!|>'\"%@`\n\t ${}#.\\=~xé0";
     private static final int RUNS = 1000;
 
     private static final JsonMapper JSON = new JsonMapper();
-    private static final Schema RUNBOOK = schema(SchemaText.of(RunbookSchema.of(StepTypes.ALL)));
-    private static final Schema INVENTORY = schema(SchemaText.of(InventorySchema.of()));
+    private static final Schema RUNBOOK = parseSchema(SchemaFormatter.format(RunbookSchema.build(StepTypes.ALL)));
+    private static final Schema INVENTORY = parseSchema(SchemaFormatter.format(InventorySchema.build()));
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     static Stream<String> files() throws IOException {
         try (var files = Files.walk(FILES)) {
@@ -57,42 +59,46 @@ class SchemaAgreementTest {
     }
 
     @Test
-    void thereAreAtLeastAHundredFiles() throws IOException {
+    void hasAtLeastOneHundredSampleFiles() throws IOException {
         assertThat(files().count()).isGreaterThanOrEqualTo(100);
     }
 
     @ParameterizedTest
     @MethodSource("files")
-    void loaderAndSchemaAgree(String file) throws IOException {
+    void acceptsSameFilesAsLoader(String file) throws IOException {
         var text = Files.readString(FILES.resolve(file));
         var isRunbook = file.startsWith("runbook");
-        var errors = isRunbook ? ofRunbook(text) : ofInventory(text);
-        var refusals =
-                isRunbook ? refusals(RUNBOOK, text, Dialect.RUNBOOK) : refusals(INVENTORY, text, Dialect.INVENTORY);
+        var errors = isRunbook ? loadRunbookErrors(text) : loadInventoryErrors(text);
+        var schemaErrors =
+                isRunbook ? validate(RUNBOOK, text, Dialect.RUNBOOK) : validate(INVENTORY, text, Dialect.INVENTORY);
         if (file.contains("/good/")) {
             assertThat(errors).as("loader").isEmpty();
-            assertThat(refusals).as("schema").isEmpty();
+            assertThat(schemaErrors).as("schema").isEmpty();
         } else {
             assertThat(errors).as("loader").isNotEmpty();
-            assertThat(refusals).as("schema").isNotEmpty();
+            assertThat(schemaErrors).as("schema").isNotEmpty();
         }
     }
 
     @Test
-    void shippedFilesMatchTheirSchema() throws IOException {
+    void acceptsBundledRunbooksAndInventories() throws IOException {
         for (var runbook : List.of("restore.yml", "restore-external.yml", "backup.yml")) {
-            assertThat(refusals(RUNBOOK, Files.readString(TOP.resolve("runbooks/" + runbook)), Dialect.RUNBOOK))
+            assertThat(validate(
+                            RUNBOOK, Files.readString(REPOSITORY_ROOT.resolve("runbooks/" + runbook)), Dialect.RUNBOOK))
                     .isEmpty();
         }
         for (var inventory : List.of("stacked.yml", "external.yml")) {
-            assertThat(refusals(INVENTORY, Files.readString(TOP.resolve("inventory/" + inventory)), Dialect.INVENTORY))
+            assertThat(validate(
+                            INVENTORY,
+                            Files.readString(REPOSITORY_ROOT.resolve("inventory/" + inventory)),
+                            Dialect.INVENTORY))
                     .isEmpty();
         }
     }
 
-    /** The files with some characters changed: an editor never marks a file that the loader accepts. */
+    /** Mutates random characters in valid files to check that an editor never flags a file that the loader accepts. */
     @Test
-    void noFileThatLoadsIsRefused() throws IOException {
+    void acceptsEveryMutatedFileThatLoads() throws IOException {
         List<String> texts = new ArrayList<>();
         for (var file : files().filter(name -> name.startsWith("runbook/good")).toList()) {
             texts.add(Files.readString(FILES.resolve(file)));
@@ -100,51 +106,54 @@ class SchemaAgreementTest {
         var random = new Random(42);
         var loaded = 0;
         for (var run = 0; run < RUNS; run++) {
-            var text = changed(texts.get(random.nextInt(texts.size())), random);
-            if (ofRunbook(text).isEmpty()) {
+            var text = mutate(texts.get(random.nextInt(texts.size())), random);
+            if (loadRunbookErrors(text).isEmpty()) {
                 loaded++;
-                assertThat(refusals(RUNBOOK, text, Dialect.RUNBOOK)).as(text).isEmpty();
+                assertThat(validate(RUNBOOK, text, Dialect.RUNBOOK)).as(text).isEmpty();
             }
         }
         assertThat(loaded).isGreaterThan(RUNS / 20);
     }
 
-    private List<Problem> ofRunbook(String text) throws IOException {
-        return errors(text, List.of());
+    private List<Problem> loadRunbookErrors(String text) throws IOException {
+        return loadErrors(text, List.of());
     }
 
-    private List<Problem> ofInventory(String text) throws IOException {
-        Files.writeString(folder.resolve("inventory.yml"), text);
-        return errors("hosts: all\nsteps:\n  - commit:\n", List.of(Path.of("inventory.yml")));
+    private List<Problem> loadInventoryErrors(String text) throws IOException {
+        Files.writeString(directory.resolve("inventory.yml"), text);
+        return loadErrors("hosts: all\nsteps:\n  - commit:\n", List.of(Path.of("inventory.yml")));
     }
 
-    private List<Problem> errors(String runbook, List<Path> inventories) throws IOException {
-        Files.writeString(folder.resolve("runbook.yml"), runbook);
-        var request = new Request(
+    private List<Problem> loadErrors(String runbook, List<Path> inventories) throws IOException {
+        Files.writeString(directory.resolve("runbook.yml"), runbook);
+        var request = new LoadRequest(
                 Path.of("runbook.yml"),
                 inventories,
                 List.of(),
                 Optional.empty(),
                 Set.of(),
-                new Surroundings(folder, Path.of("/home/me"), "me"));
+                new InvocationEnvironment(directory, Path.of("/home/me"), "me"));
         return new Loader(StepTypes.ALL)
                 .check(request).problems().stream().filter(Problem::isError).toList();
     }
 
-    /** YAML is read as the loader reads it, so that only the schemas differ. */
-    private static List<com.networknt.schema.Error> refusals(Schema schema, String text, Dialect dialect) {
+    /**
+     * Validates the text against a schema. The YAML is parsed with the loader's parser so that only the validation
+     * differs.
+     */
+    private static List<com.networknt.schema.Error> validate(Schema schema, String text, Dialect dialect) {
         return YamlDocument.parse("file", text, dialect)
                 .root()
-                .map(root -> schema.validate(JSON.writeValueAsString(root.plain()), InputFormat.JSON))
+                .map(root -> schema.validate(JSON.writeValueAsString(root.toJavaValue()), InputFormat.JSON))
                 .orElse(List.of());
     }
 
-    private static Schema schema(String text) {
+    private static Schema parseSchema(String text) {
         return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                 .getSchema(text, InputFormat.JSON);
     }
 
-    private static String changed(String text, Random random) {
+    private static String mutate(String text, Random random) {
         var changed = new StringBuilder(text);
         for (var change = 1 + random.nextInt(2); change > 0; change--) {
             var at = random.nextInt(changed.length());

@@ -2,7 +2,7 @@ package dev.runbook.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.load.Vocabulary;
+import dev.runbook.load.RunbookKeywords;
 import dev.runbook.steps.StepTypes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,37 +12,42 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The schemas in docs/ are those of the code; {@code -Dgolden.update=true} regenerates them. */
+/** Tests that the schemas in docs/ match the code. Run with {@code -Dgolden.update=true} to regenerate them. */
 class SchemaFilesTest {
-    private static final Path FOLDER = Path.of("../../docs/schema");
-    private static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path SCHEMA_DIRECTORY = Path.of("../../docs/schema");
+    private static final Path REPOSITORY_ROOT =
+            Path.of("../..").toAbsolutePath().normalize();
 
     @Test
-    void theRunbookSchemaIsInDocs() throws IOException {
-        assertFile("runbook.schema.json", RunbookSchema.of(StepTypes.ALL));
+    void keepsPublishedRunbookSchemaUpToDate() throws IOException {
+        assertFile("runbook.schema.json", RunbookSchema.build(StepTypes.ALL));
     }
 
     @Test
-    void theInventorySchemaIsInDocs() throws IOException {
-        assertFile("inventory.schema.json", InventorySchema.of());
+    void keepsPublishedInventorySchemaUpToDate() throws IOException {
+        assertFile("inventory.schema.json", InventorySchema.build());
     }
 
     @Test
-    void everyKeyOfARunbookIsInItsSchema() {
-        var schema = RunbookSchema.of(StepTypes.ALL);
-        assertThat(names(schema, "properties")).containsExactlyInAnyOrderElementsOf(Vocabulary.runbookKeys());
-        assertThat(names(schema, "$defs", "step", "properties"))
-                .containsAll(Vocabulary.stepKeys())
-                .hasSize(Vocabulary.stepKeys().size() + StepTypes.ALL.types().size());
-        assertThat(names(schema, "$defs", "allow", "items", "properties"))
-                .containsExactlyInAnyOrderElementsOf(Vocabulary.allowanceKeys());
+    void includesEveryRunbookKeyInSchema() {
+        var schema = RunbookSchema.build(StepTypes.ALL);
+        assertThat(keysAt(schema, "properties")).containsExactlyInAnyOrderElementsOf(RunbookKeywords.runbookKeys());
+        assertThat(keysAt(schema, "$defs", "step", "properties"))
+                .containsAll(RunbookKeywords.stepKeys())
+                .hasSize(RunbookKeywords.stepKeys().size()
+                        + StepTypes.ALL.types().size());
+        assertThat(keysAt(schema, "$defs", "allow", "items", "properties"))
+                .containsExactlyInAnyOrderElementsOf(RunbookKeywords.suppressionKeys());
     }
 
-    /** An editor with yaml-language-server checks the shipped files against the schemas in docs/. */
+    /**
+     * The header comment lets editors with yaml-language-server validate the bundled files against the schemas in
+     * docs/.
+     */
     @Test
-    void shippedFilesNameTheirSchema() throws IOException {
+    void declaresSchemaInEveryBundledFile() throws IOException {
         for (var kind : Map.of("runbooks", "runbook", "inventory", "inventory").entrySet()) {
-            try (var files = Files.list(TOP.resolve(kind.getKey()))) {
+            try (var files = Files.list(REPOSITORY_ROOT.resolve(kind.getKey()))) {
                 for (var file :
                         files.filter(path -> path.toString().endsWith(".yml")).toList()) {
                     assertThat(Files.readAllLines(file).getFirst())
@@ -54,19 +59,19 @@ class SchemaFilesTest {
         }
     }
 
-    private static List<String> names(Map<?, ?> schema, String... path) {
-        Map<?, ?> place = schema;
+    private static List<String> keysAt(Map<?, ?> schema, String... path) {
+        Map<?, ?> current = schema;
         for (var name : path) {
-            place = (Map<?, ?>) Objects.requireNonNull(place.get(name), name);
+            current = (Map<?, ?>) Objects.requireNonNull(current.get(name), name);
         }
-        return place.keySet().stream().map(String::valueOf).toList();
+        return current.keySet().stream().map(String::valueOf).toList();
     }
 
     private static void assertFile(String name, Map<String, Object> schema) throws IOException {
-        var file = FOLDER.resolve(name);
-        var fresh = SchemaText.of(schema);
+        var file = SCHEMA_DIRECTORY.resolve(name);
+        var fresh = SchemaFormatter.format(schema);
         if (Boolean.getBoolean("golden.update")) {
-            Files.createDirectories(FOLDER);
+            Files.createDirectories(SCHEMA_DIRECTORY);
             Files.writeString(file, fresh);
         }
         assertThat(Files.readString(file))

@@ -1,4 +1,4 @@
-/** Tests of the schemas: against the files in docs/, and against the loader. */
+/** Tests that compare the schemas with the files in docs/ and with the loader. */
 @NullMarked
 package dev.runbook.schema;
 

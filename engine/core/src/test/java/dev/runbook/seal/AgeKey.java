@@ -8,9 +8,9 @@ import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 
-/** A new identity of age and its public key. */
+/** A newly generated age identity and its public key. */
 record AgeKey(String publicKey, Secret identity) {
-    static AgeKey make() {
+    static AgeKey generate() {
         try {
             var pair = new X25519KeyPairGenerator().generateKeyPair();
             return new AgeKey(
@@ -24,15 +24,15 @@ record AgeKey(String publicKey, Secret identity) {
         return new Identities(List.of(identity), Optional.empty());
     }
 
-    byte[] seal(byte[] plain) throws IOException {
-        return seal(plain, Recipients.of(List.of(publicKey)));
+    byte[] encode(byte[] plain) throws IOException {
+        return encode(plain, Recipients.of(List.of(publicKey)));
     }
 
-    static byte[] seal(byte[] plain, Recipients recipients) throws IOException {
-        var sealed = new ByteArrayOutputStream();
-        try (var out = SealedOutput.to(sealed, recipients)) {
+    static byte[] encode(byte[] plain, Recipients recipients) throws IOException {
+        var encoded = new ByteArrayOutputStream();
+        try (var out = EncodingStreams.open(encoded, recipients)) {
             out.write(plain);
         }
-        return sealed.toByteArray();
+        return encoded.toByteArray();
     }
 }

@@ -14,10 +14,10 @@ import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
-/** Files are read as zstd, pzstd and gzip write them: in one piece or in several, with frames between that hold no data. */
+/** Tests reading the output of zstd, pzstd and gzip, including concatenated streams and skippable frames. */
 class CompressedFilesTest {
-    /** As pzstd writes it before each frame, with the frame's length. */
-    private static final byte[] SKIPPED = {0x50, 0x2a, 0x4d, 0x18, 4, 0, 0, 0, 1, 2, 3, 4};
+    /** A skippable frame like the one that pzstd writes before each data frame to record that frame's length. */
+    private static final byte[] SKIPPABLE_FRAME = {0x50, 0x2a, 0x4d, 0x18, 4, 0, 0, 0, 1, 2, 3, 4};
 
     private static final byte[] NOISE = new byte[400_000];
     private static final byte[] TEXT =
@@ -29,49 +29,54 @@ class CompressedFilesTest {
 
     @FunctionalInterface
     private interface Compressor {
-        OutputStream around(OutputStream target) throws IOException;
+        OutputStream wrap(OutputStream target) throws IOException;
     }
 
-    private static byte[] compressed(byte[] plain, Compressor compressor) throws IOException {
+    private static byte[] compress(byte[] plain, Compressor compressor) throws IOException {
         var bytes = new ByteArrayOutputStream();
-        try (var out = compressor.around(bytes)) {
+        try (var out = compressor.wrap(bytes)) {
             out.write(plain);
         }
         return bytes.toByteArray();
     }
 
-    private static byte[] joined(byte[]... parts) {
+    private static byte[] concatenate(byte[]... parts) {
         var all = new ByteArrayOutputStream();
         Arrays.stream(parts).forEach(all::writeBytes);
         return all.toByteArray();
     }
 
     private static byte[] read(byte[] file) throws IOException {
-        try (InputStream plain = SealedInput.open("file", new ByteArrayInputStream(file), Identities.NONE)) {
+        try (InputStream plain = DecodingStreams.open("file", new ByteArrayInputStream(file), Identities.NONE)) {
             return plain.readAllBytes();
         }
     }
 
     @Test
-    void everyPieceIsRead() throws IOException {
-        var whole = joined(NOISE, TEXT);
-        var noise = compressed(NOISE, ZstdOutputStream::create);
-        var text = compressed(TEXT, ZstdOutputStream::create);
+    void readsAllConcatenatedStreams() throws IOException {
+        var expected = concatenate(NOISE, TEXT);
+        var noise = compress(NOISE, ZstdOutputStream::create);
+        var text = compress(TEXT, ZstdOutputStream::create);
 
-        assertThat(read(joined(noise, text))).isEqualTo(whole);
-        assertThat(read(joined(SKIPPED, noise, SKIPPED, text, SKIPPED))).isEqualTo(whole);
-        assertThat(read(joined(compressed(NOISE, GZIPOutputStream::new), compressed(TEXT, GZIPOutputStream::new))))
-                .isEqualTo(whole);
+        assertThat(read(concatenate(noise, text))).isEqualTo(expected);
+        assertThat(read(concatenate(SKIPPABLE_FRAME, noise, SKIPPABLE_FRAME, text, SKIPPABLE_FRAME)))
+                .isEqualTo(expected);
+        assertThat(read(concatenate(compress(NOISE, GZIPOutputStream::new), compress(TEXT, GZIPOutputStream::new))))
+                .isEqualTo(expected);
     }
 
-    /** The library's decompressor in Java, which runs where native code may not, knows no frames to skip. */
+    /**
+     * The library's pure-Java decompressor, which is used when native code is unavailable, does not support skippable
+     * frames.
+     */
     @Test
-    void theLibraryGetsFramesWithDataOnly() throws IOException {
-        var noise = compressed(NOISE, ZstdOutputStream::create);
-        var text = compressed(TEXT, ZstdOutputStream::create);
+    void removesSkippableFramesBeforeDecompression() throws IOException {
+        var noise = compress(NOISE, ZstdOutputStream::create);
+        var text = compress(TEXT, ZstdOutputStream::create);
 
-        try (var frames = new ZstdFrames(new ByteArrayInputStream(joined(SKIPPED, noise, SKIPPED, text, SKIPPED)))) {
-            assertThat(frames.readAllBytes()).isEqualTo(joined(noise, text));
+        try (var frames = new SkippableFrameFilter(new ByteArrayInputStream(
+                concatenate(SKIPPABLE_FRAME, noise, SKIPPABLE_FRAME, text, SKIPPABLE_FRAME)))) {
+            assertThat(frames.readAllBytes()).isEqualTo(concatenate(noise, text));
         }
     }
 }

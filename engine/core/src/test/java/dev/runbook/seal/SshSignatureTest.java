@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.etcd.client.LocalPrograms;
+import dev.runbook.etcd.client.LocalBinaries;
 import dev.runbook.model.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,31 +20,34 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** We and {@code ssh-keygen -Y} check each other's signatures, and agree on whom an allowed signers file allows. */
+/**
+ * Tests that this implementation and {@code ssh-keygen -Y} accept each other's signatures and interpret allowed signers
+ * files in the same way.
+ */
 class SshSignatureTest {
     private static final String NAMESPACE = "runbook-backup";
     private static final byte[] MESSAGE = "{\"backup\": \"prod\"}".getBytes(UTF_8);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
     void writeMessage() throws IOException {
-        LocalPrograms.require("ssh-keygen");
-        Files.write(folder.resolve("message"), MESSAGE);
+        LocalBinaries.require("ssh-keygen");
+        Files.write(directory.resolve("message"), MESSAGE);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"ed25519", "rsa", "ecdsa", "ecdsa -b 384", "ecdsa -b 521", "rsa -m PEM", "ecdsa -m PKCS8"})
-    void eachChecksTheOthersSignatures(String type) throws IOException, InterruptedException {
-        shell("ssh-keygen -q -N '' -f key -t " + type);
-        Files.writeString(folder.resolve("signers"), "* " + Files.readString(folder.resolve("key.pub")));
+    void interoperatesWithSshKeygenSignatures(String type) throws IOException, InterruptedException {
+        runShell("ssh-keygen -q -N '' -f key -t " + type);
+        Files.writeString(directory.resolve("signers"), "* " + Files.readString(directory.resolve("key.pub")));
 
-        Files.writeString(folder.resolve("message.sig"), signer("key").sign(MESSAGE, NAMESPACE));
-        assertThat(verifiedBySshKeygen("someone")).isTrue();
+        Files.writeString(directory.resolve("message.sig"), loadSigner("key").sign(MESSAGE, NAMESPACE));
+        assertThat(isAcceptedBySshKeygen("someone")).isTrue();
 
-        Files.delete(folder.resolve("message.sig"));
-        shell("ssh-keygen -q -Y sign -f key -n " + NAMESPACE + " message");
+        Files.delete(directory.resolve("message.sig"));
+        runShell("ssh-keygen -q -Y sign -f key -n " + NAMESPACE + " message");
         assertThat(verify("signers", MESSAGE)).isEqualTo("*");
         assertThat(verify("key.pub", MESSAGE)).isEqualTo("*");
     }
@@ -70,39 +73,39 @@ class SshSignatureTest {
         ops@example.com                                                   | false
         # ops@example.com KEY                                             | false
         """)
-    void bothAllowTheSameSigners(String line, boolean allowed) throws IOException, InterruptedException {
-        shell("ssh-keygen -q -N '' -f key -t ed25519");
-        var key = Files.readString(folder.resolve("key.pub")).strip();
-        Files.writeString(folder.resolve("signers"), line.replace("KEY", key) + "\n");
-        Files.writeString(folder.resolve("message.sig"), signer("key").sign(MESSAGE, NAMESPACE));
-        assertThat(verifiedBySshKeygen("ops@example.com")).isEqualTo(allowed);
+    void allowsSameSignersAsSshKeygen(String line, boolean allowed) throws IOException, InterruptedException {
+        runShell("ssh-keygen -q -N '' -f key -t ed25519");
+        var key = Files.readString(directory.resolve("key.pub")).strip();
+        Files.writeString(directory.resolve("signers"), line.replace("KEY", key) + "\n");
+        Files.writeString(directory.resolve("message.sig"), loadSigner("key").sign(MESSAGE, NAMESPACE));
+        assertThat(isAcceptedBySshKeygen("ops@example.com")).isEqualTo(allowed);
         boolean ours;
         try {
-            AllowedSigners.read(folder.resolve("signers"))
-                    .named("ops@example.com")
-                    .verify("message", MESSAGE, signature(), NAMESPACE, Instant.now());
+            AllowedSigners.read(directory.resolve("signers"))
+                    .filterByPrincipal("ops@example.com")
+                    .verify("message", MESSAGE, readSignature(), NAMESPACE, Instant.now());
             ours = true;
-        } catch (SealFailure e) {
+        } catch (BackupCryptoException e) {
             ours = false;
         }
         assertThat(ours).isEqualTo(allowed);
     }
 
     @Test
-    void failuresSayWhatIsWrong() throws IOException, InterruptedException {
-        shell("ssh-keygen -q -N '' -f key -t ed25519; ssh-keygen -q -N '' -f other -t ed25519");
-        var signature = signer("key").sign(MESSAGE, NAMESPACE);
-        Files.writeString(folder.resolve("message.sig"), signature);
+    void explainsWhyVerificationFailed() throws IOException, InterruptedException {
+        runShell("ssh-keygen -q -N '' -f key -t ed25519; ssh-keygen -q -N '' -f other -t ed25519");
+        var signature = loadSigner("key").sign(MESSAGE, NAMESPACE);
+        Files.writeString(directory.resolve("message.sig"), signature);
 
         assertThatThrownBy(() -> verify("key.pub", "{}".getBytes(UTF_8))).hasMessageContaining("is not what SHA256:");
         assertThatThrownBy(() -> verify("other.pub", MESSAGE))
                 .hasMessageMatching("message is signed by SHA256:\\S+, which is not among the allowed signers .*")
-                .extracting(failure -> ((SealFailure) failure).next())
+                .extracting(failure -> ((BackupCryptoException) failure).hint())
                 .asString()
-                .contains(Files.readString(folder.resolve("key.pub")).split(" ", -1)[1]);
-        Files.writeString(folder.resolve("message.sig"), signer("key").sign(MESSAGE, "file"));
+                .contains(Files.readString(directory.resolve("key.pub")).split(" ", -1)[1]);
+        Files.writeString(directory.resolve("message.sig"), loadSigner("key").sign(MESSAGE, "file"));
         assertThatThrownBy(() -> verify("key.pub", MESSAGE)).hasMessageContaining("for the namespace file, not");
-        Files.writeString(folder.resolve("message.sig"), signature.substring(9));
+        Files.writeString(directory.resolve("message.sig"), signature.substring(9));
         assertThatThrownBy(() -> verify("key.pub", MESSAGE)).hasMessageContaining("is damaged, or no SSH signature");
     }
 
@@ -112,26 +115,26 @@ class SshSignatureTest {
                 .isEmpty();
     }
 
-    /** Any changed character is refused, unless it changes no bit of the signature. */
+    /** Any modified character must be rejected, unless the change does not affect the decoded signature. */
     @Test
-    void aDamagedSignatureIsRefused() throws IOException, InterruptedException {
-        shell("ssh-keygen -q -N '' -f key -t ed25519");
-        var signature = signer("key").sign(MESSAGE, NAMESPACE);
-        for (int place = 0; place < signature.length(); place++) {
+    void rejectsCorruptSignature() throws IOException, InterruptedException {
+        runShell("ssh-keygen -q -N '' -f key -t ed25519");
+        var signature = loadSigner("key").sign(MESSAGE, NAMESPACE);
+        for (int position = 0; position < signature.length(); position++) {
             var damaged = new StringBuilder(signature);
-            damaged.setCharAt(place, signature.charAt(place) == 'A' ? 'B' : 'A');
-            if (bits(damaged.toString()).equals(bits(signature))) {
+            damaged.setCharAt(position, signature.charAt(position) == 'A' ? 'B' : 'A');
+            if (decodeForComparison(damaged.toString()).equals(decodeForComparison(signature))) {
                 continue;
             }
-            Files.writeString(folder.resolve("message.sig"), damaged);
+            Files.writeString(directory.resolve("message.sig"), damaged);
             assertThatThrownBy(() -> verify("key.pub", MESSAGE))
                     .as(damaged.toString())
-                    .isInstanceOf(SealFailure.class);
+                    .isInstanceOf(BackupCryptoException.class);
         }
     }
 
-    /** Base64 has unused bits in its last character. */
-    private static String bits(String armored) {
+    /** Returns the decoded content for comparison, because the last Base64 character has unused bits. */
+    private static String decodeForComparison(String armored) {
         try {
             var lines = armored.lines().toList();
             var body = String.join("", lines.subList(1, lines.size() - 1));
@@ -145,42 +148,43 @@ class SshSignatureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ed25519", "rsa -m PEM"})
-    void aKeyWithAPassphrase(String type) throws IOException, InterruptedException {
-        shell("ssh-keygen -q -N secret -f key -t " + type);
-        var key = folder.resolve("key");
+    void signsWithPassphraseProtectedKey(String type) throws IOException, InterruptedException {
+        runShell("ssh-keygen -q -N secret -f key -t " + type);
+        var key = directory.resolve("key");
         Files.writeString(
-                folder.resolve("message.sig"),
+                directory.resolve("message.sig"),
                 SshSigner.read(key, Optional.of(new Secret("secret"))).sign(MESSAGE, NAMESPACE));
         verify("key.pub", MESSAGE);
         assertThatThrownBy(() -> SshSigner.read(key, Optional.of(new Secret("wrong"))))
                 .hasMessageContaining("the passphrase is not that of");
-        assertThatThrownBy(() -> signer("key")).hasMessageContaining("has a passphrase, and none was given");
-        assertThatThrownBy(() -> signer("key.pub")).hasMessageContaining("is no private SSH key");
+        assertThatThrownBy(() -> loadSigner("key")).hasMessageContaining("has a passphrase, and none was given");
+        assertThatThrownBy(() -> loadSigner("key.pub")).hasMessageContaining("is no private SSH key");
     }
 
-    private SshSigner signer(String key) throws SealFailure {
-        return SshSigner.read(folder.resolve(key), Optional.empty());
+    private SshSigner loadSigner(String key) throws BackupCryptoException {
+        return SshSigner.read(directory.resolve(key), Optional.empty());
     }
 
-    private String signature() throws IOException {
-        return Files.readString(folder.resolve("message.sig"));
+    private String readSignature() throws IOException {
+        return Files.readString(directory.resolve("message.sig"));
     }
 
     private String verify(String signers, byte[] message) throws IOException {
-        return AllowedSigners.read(folder.resolve(signers))
-                .verify("message", message, signature(), NAMESPACE, Instant.now());
+        return AllowedSigners.read(directory.resolve(signers))
+                .verify("message", message, readSignature(), NAMESPACE, Instant.now());
     }
 
-    private boolean verifiedBySshKeygen(String principal) throws InterruptedException {
+    private boolean isAcceptedBySshKeygen(String principal) throws InterruptedException {
         try {
-            shell("ssh-keygen -Y verify -f signers -I " + principal + " -n " + NAMESPACE + " -s message.sig <message");
+            runShell("ssh-keygen -Y verify -f signers -I " + principal + " -n " + NAMESPACE
+                    + " -s message.sig <message");
             return true;
         } catch (IOException e) {
             return false;
         }
     }
 
-    private void shell(String command) throws IOException, InterruptedException {
-        LocalPrograms.run(folder, "sh", "-c", command);
+    private void runShell(String command) throws IOException, InterruptedException {
+        LocalBinaries.run(directory, "sh", "-c", command);
     }
 }

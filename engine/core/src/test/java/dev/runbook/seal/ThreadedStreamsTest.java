@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Streams whose other end is a thread of its own: nothing is lost between both, no failure either, and no thread stays. */
+/** Tests that streams with a background thread lose no data, propagate failures and leave no thread running. */
 @Timeout(30)
 class ThreadedStreamsTest {
     private static final byte[] BYTES = new byte[5_000_003];
@@ -25,7 +25,7 @@ class ThreadedStreamsTest {
     }
 
     @Test
-    void everyByteArrivesInOrder() throws IOException {
+    void deliversEveryByteInOrder() throws IOException {
         var written = new ByteArrayOutputStream();
         try (var out = new ThreadedOutput("test", written);
                 var in = new ThreadedInput("test", new ByteArrayInputStream(BYTES))) {
@@ -36,7 +36,7 @@ class ThreadedStreamsTest {
     }
 
     @Test
-    void nothingWrittenIsNothing() throws IOException {
+    void handlesEmptyStreams() throws IOException {
         var written = new ByteArrayOutputStream();
         new ThreadedOutput("test", written).close();
         assertThat(written.size()).isZero();
@@ -47,7 +47,7 @@ class ThreadedStreamsTest {
     }
 
     @Test
-    void aFailureOfTheTargetIsThrownOnce() {
+    void throwsTargetFailureOnlyOnce() {
         var failure = new IOException("the disk is full");
         var full = new OutputStream() {
             @Override
@@ -70,7 +70,7 @@ class ThreadedStreamsTest {
     }
 
     @Test
-    void aFailureOfTheSourceFollowsWhatCameBefore() throws IOException {
+    void throwsSourceFailureAfterDeliveringEarlierData() throws IOException {
         var failure = new IOException("the connection is lost");
         var broken = new FilterInputStream(new ByteArrayInputStream(BYTES, 0, 700_000)) {
             @Override
@@ -90,7 +90,7 @@ class ThreadedStreamsTest {
     }
 
     @Test
-    void closedEarlyItClosesItsSource() throws IOException {
+    void closesSourceWhenClosedEarly() throws IOException {
         var closed = new AtomicBoolean();
         var source = new FilterInputStream(new ByteArrayInputStream(BYTES)) {
             @Override

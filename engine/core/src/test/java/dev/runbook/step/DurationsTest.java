@@ -18,12 +18,12 @@ class DurationsTest {
 
     @ParameterizedTest
     @CsvSource({"''", "90", "5 minutes", "m", "-1s", "1.5h", "1s1m", "PT1S"})
-    void refusesOtherTexts(String text) {
+    void rejectsInvalidDurations(String text) {
         assertThat(Durations.parse(text)).isEmpty();
     }
 
     @Property
-    void readsWhatItWrites(@ForAll @LongRange(min = 0, max = 1_000_000_000_000L) long milliseconds) {
+    void parsesEveryFormattedDuration(@ForAll @LongRange(min = 0, max = 1_000_000_000_000L) long milliseconds) {
         var duration = Duration.ofMillis(milliseconds);
         assertThat(Durations.parse(Durations.format(duration))).contains(duration);
     }

@@ -1,4 +1,4 @@
-/** Tests of {@code step}. */
+/** Tests for the {@code step} package. */
 @NullMarked
 package dev.runbook.step;
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.backup.bundle.HostArchive;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.HostFacts;
-import dev.runbook.facts.ManifestFolder;
+import dev.runbook.facts.ManifestDirectory;
 import dev.runbook.model.ActionResult;
-import dev.runbook.model.Answer;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.model.Connection.Become;
+import dev.runbook.model.QueryResult;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.BackupAction;
 import dev.runbook.model.action.Compensation;
@@ -18,11 +18,11 @@ import dev.runbook.node.BackupWriter;
 import dev.runbook.node.Batch;
 import dev.runbook.node.Claim;
 import dev.runbook.node.ClaimResult;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.local.LocalTransport;
-import dev.runbook.node.shell.NoMembers;
-import dev.runbook.node.shell.SharedFiles;
+import dev.runbook.node.shell.SharedFileRegistry;
 import dev.runbook.node.shell.ShellNode;
+import dev.runbook.node.shell.UnreachableMemberDialer;
 import dev.runbook.node.shell.script.ShellSettings;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
@@ -49,40 +49,40 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files of a host that are backed up, lost and restored, by a real shell on this machine. */
+/** Tests backing up, losing and restoring a host's files, using a real local shell. */
 class PkiRoundTripTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Claim CLAIM = new Claim(SamplePlans.RUN.id(), 1, "me@here", SampleFacts.NOW);
 
     @TempDir
     private Path temporary;
 
     private Path host = Path.of("/nonexistent");
-    private ShellNode node = node("/nonexistent", BackupWriter.NONE);
+    private ShellNode node = createNode("/nonexistent", BackupWriter.NONE);
     private long number = 1;
 
-    private static ShellNode node(String state, BackupWriter writer) {
+    private static ShellNode createNode(String state, BackupWriter writer) {
         return new ShellNode(
                 "cp1",
                 "root",
                 new Become.No(),
                 LocalTransport::new,
-                new ShellSettings(state, List.of(), SOON, SOON),
-                NoMembers.INSTANCE,
+                new ShellSettings(state, List.of(), TIMEOUT, TIMEOUT),
+                UnreachableMemberDialer.INSTANCE,
                 writer,
-                new SharedFiles());
+                new SharedFileRegistry());
     }
 
     @BeforeEach
-    void makeHost() throws Exception {
+    void createHost() throws Exception {
         host = temporary.toRealPath().resolve("host");
-        file("etc/kubernetes/pki/ca.key", "rw-------");
-        file("etc/kubernetes/pki/etcd/it's $HOME.crt", "rw-r--r--");
-        file("etc/kubernetes/manifests/etcd.yaml", "rw-------");
-        file("srv/encryption.yaml", "r--------");
-        link("etc/kubernetes/encryption.yaml", host + "/srv/encryption.yaml");
-        link("etc/kubernetes/pki/current.key", "ca.key");
-        node = node(temporary + "/state", new ToFile());
+        createFile("etc/kubernetes/pki/ca.key", "rw-------");
+        createFile("etc/kubernetes/pki/etcd/it's $HOME.crt", "rw-r--r--");
+        createFile("etc/kubernetes/manifests/etcd.yaml", "rw-------");
+        createFile("srv/encryption.yaml", "r--------");
+        createLink("etc/kubernetes/encryption.yaml", host + "/srv/encryption.yaml");
+        createLink("etc/kubernetes/pki/current.key", "ca.key");
+        node = createNode(temporary + "/state", new PlainFileBackupWriter());
         assertThat(node.claim(CLAIM)).isEqualTo(new ClaimResult.Granted());
     }
 
@@ -91,26 +91,27 @@ class PkiRoundTripTest {
         node.close();
     }
 
-    private void file(String path, String mode) throws IOException {
+    private void createFile(String path, String mode) throws IOException {
         var file = host.resolve(path);
         Files.createDirectories(file.getParent());
         Files.writeString(file, "content of " + path + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
     }
 
-    private void link(String path, String target) throws IOException {
+    private void createLink(String path, String target) throws IOException {
         Files.createSymbolicLink(host.resolve(path), Path.of(target));
     }
 
-    /** Keeps the archive as a backup that was fetched and decrypted. */
-    private final class ToFile implements BackupWriter {
+    /** A backup writer that stores the archive as a plain file, like a backup that has been fetched and decrypted. */
+    private final class PlainFileBackupWriter implements BackupWriter {
         @Override
         public String write(BackupAction.BackUpSnapshot action, Source source) {
             throw new AssertionError("no snapshot is taken here");
         }
 
         @Override
-        public String write(BackupAction.BackUpFiles action, FileSource source) throws IOException, NodeUnreachable {
+        public String write(BackupAction.BackUpFiles action, FileSource source)
+                throws IOException, NodeUnreachableException {
             try (var out = Files.newOutputStream(temporary.resolve("cp1.tar"))) {
                 source.stream(out);
             }
@@ -118,27 +119,27 @@ class PkiRoundTripTest {
         }
     }
 
-    private ActionResult backUp(List<String> needed, List<String> optional) {
+    private ActionResult backUp(List<String> required, List<String> optional) {
         var target = new BackupTarget("/store/prod", "prod", "cp1", List.of(), Optional.empty());
-        return perform(List.of(new BackupAction.BackUpFiles("kubeadm", needed, optional, target, SOON)))
+        return execute(List.of(new BackupAction.BackUpFiles("kubeadm", required, optional, target, TIMEOUT)))
                 .getLast();
     }
 
-    private List<ActionResult> perform(List<Action> actions) {
+    private List<ActionResult> execute(List<Action> actions) {
         var batch = new Batch(SamplePlans.RUN.id(), 1, number, actions);
         number += actions.size();
-        return node.perform(batch, (_, _) -> {}).results();
+        return node.execute(batch, (_, _) -> {}).results();
     }
 
-    /** Everything on the host: mode and content, or where it leads. */
-    private SortedMap<String, String> seen() throws IOException {
-        var seen = new TreeMap<String, String>();
+    /** Returns the mode of every path on the host, together with its content or link target. */
+    private SortedMap<String, String> listHostFiles() throws IOException {
+        var files = new TreeMap<String, String>();
         try (var paths = Files.walk(host)) {
             paths.filter(path -> !path.toString().contains("/.runbook-")).forEach(path -> {
                 try {
                     var mode = PosixFilePermissions.toString(
                             Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS));
-                    seen.put(
+                    files.put(
                             host.relativize(path).toString(),
                             mode
                                     + (Files.isSymbolicLink(path)
@@ -149,19 +150,19 @@ class PkiRoundTripTest {
                 }
             });
         }
-        return seen;
+        return files;
     }
 
     @Test
-    void aHostThatLostItsFilesGetsThemBackAndARollbackTakesThemAway() throws Exception {
-        var before = seen();
+    void restoresLostFilesAndRemovesThemOnRollback() throws Exception {
+        var before = listHostFiles();
         var specialBits = List.of(host.resolve("etc/kubernetes/pki/ca.key"), host.resolve("etc/kubernetes/pki/etcd"));
         for (var path : specialBits) {
             Files.setAttribute(path, "unix:mode", (int) Files.getAttribute(path, "unix:mode") | 06000);
         }
         Files.createDirectories(host.resolve("etc/kubernetes/pki/.runbook-earlier"));
         Files.writeString(host.resolve("etc/kubernetes/pki/.runbook-earlier/old.key"), "retained");
-        link("etc/kubernetes/pki/dangling", "nowhere");
+        createLink("etc/kubernetes/pki/dangling", "nowhere");
         try (var socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(host.resolve("etc/kubernetes/pki/s")));
             assertThat(backUp(List.of(host + "/etc/kubernetes"), List.of(host + "/etc/none")))
@@ -180,25 +181,25 @@ class PkiRoundTripTest {
         Files.move(host, temporary.resolve("lost"));
         Files.createDirectories(host.resolve("etc/kubernetes/pki"));
         Files.writeString(host.resolve("etc/kubernetes/pki/ca.key"), "of another cluster");
-        var anew = seen();
-        var actions = restore();
-        assertThat(perform(actions)).hasSize(actions.size()).allMatch(ActionResult::succeeded);
-        assertThat(seen()).isEqualTo(before);
+        var beforeRestore = listHostFiles();
+        var actions = planRestore();
+        assertThat(execute(actions)).hasSize(actions.size()).allMatch(ActionResult::succeeded);
+        assertThat(listHostFiles()).isEqualTo(before);
         for (var path : specialBits) {
             assertThat((int) Files.getAttribute(path, "unix:mode") & 06000)
                     .as("setuid and setgid bits of %s", path)
                     .isZero();
         }
 
-        var undone = new ArrayList<Action>();
+        var undoActions = new ArrayList<Action>();
         for (var action : actions.reversed()) {
             if (action.compensation() instanceof Compensation.By(var compensations)) {
-                undone.addAll(compensations);
+                undoActions.addAll(compensations);
             }
         }
-        assertThat(perform(undone)).hasSize(undone.size()).allMatch(ActionResult::succeeded);
-        assertThat(seen().get("etc/kubernetes/pki/ca.key")).endsWith("of another cluster");
-        assertThat(seen()).doesNotContainKey("srv/encryption.yaml").containsAllEntriesOf(anew);
+        assertThat(execute(undoActions)).hasSize(undoActions.size()).allMatch(ActionResult::succeeded);
+        assertThat(listHostFiles().get("etc/kubernetes/pki/ca.key")).endsWith("of another cluster");
+        assertThat(listHostFiles()).doesNotContainKey("srv/encryption.yaml").containsAllEntriesOf(beforeRestore);
 
         var retained = actions.stream()
                 .flatMap(action ->
@@ -210,13 +211,13 @@ class PkiRoundTripTest {
         assertThat(retained).isNotEmpty().noneMatch(path -> Files.exists(Path.of(path)));
     }
 
-    private List<Action> restore() throws IOException {
+    private List<Action> planRestore() throws IOException {
         var lost = new HostFacts(
                 "cp1",
-                new Answer.Identity("root", 0, "cp1", SampleFacts.NOW),
+                new QueryResult.Identity("root", 0, "cp1", SampleFacts.NOW),
                 Duration.ZERO,
                 Map.of(),
-                Optional.of(new ManifestFolder(host + "/etc/kubernetes/manifests", List.of(), List.of())),
+                Optional.of(new ManifestDirectory(host + "/etc/kubernetes/manifests", List.of(), List.of())),
                 Map.of(),
                 List.of(),
                 Optional.empty(),
@@ -229,12 +230,12 @@ class PkiRoundTripTest {
                 Optional.empty());
         var facts = new ClusterFacts(new LinkedHashMap<>(Map.of("cp1", lost)), Map.of());
         var plan = new SamplePlans(Files.createDirectories(temporary.resolve("plans")), facts)
-                .planned("- restore-pki: {allow: [unsigned-host-files], from: " + temporary + "}\n");
+                .requirePlan("- restore-pki: {allow: [unsigned-host-files], from: " + temporary + "}\n");
         return plan.steps().getFirst().hosts().values().iterator().next().actions();
     }
 
     @Test
-    void aBackupWithoutANeededFileIsNotMade() {
+    void failsBackupWhenRequiredFileIsMissing() {
         assertThat(backUp(List.of(host + "/etc/kubernetes", host + "/etc/kubernetes/pki/ca.crt"), List.of()))
                 .isInstanceOfSatisfying(
                         ActionResult.Failed.class,

@@ -3,7 +3,7 @@ package dev.runbook.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import dev.runbook.store.StoreFailure.Kind;
+import dev.runbook.store.StoreException.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What every store does, seen through its interface alone. */
+/** Tests the contract that every store must satisfy, using only the store interface. */
 @Timeout(120)
 public abstract class StoreContractTest {
     private Store store;
 
-    /** Opens a store that has no object. */
+    /** Opens an empty store. */
     protected abstract Store open() throws Exception;
 
     @BeforeEach
@@ -43,131 +43,132 @@ public abstract class StoreContractTest {
     }
 
     @Test
-    void anObjectIsThereWholeOnceItIsPublished() throws Exception {
+    void exposesObjectOnlyAfterPublish() throws Exception {
         assertThat(store.list("")).isEmpty();
         try (var upload = store.create("prod-1.db")) {
-            upload.bytes().write("snapshot".getBytes(StandardCharsets.UTF_8));
-            upload.bytes().flush();
+            upload.outputStream().write("snapshot".getBytes(StandardCharsets.UTF_8));
+            upload.outputStream().flush();
             assertThat(store.list("")).isEmpty();
             upload.publish();
         }
-        assertThat(text("prod-1.db")).isEqualTo("snapshot");
+        assertThat(readText("prod-1.db")).isEqualTo("snapshot");
         assertThat(store.list("")).singleElement().satisfies(object -> {
             assertThat(object.name()).isEqualTo("prod-1.db");
             assertThat(object.size()).isEqualTo(8);
-            assertThat(object.modified()).isBetween(ago(Duration.ofMinutes(5)), ago(Duration.ofMinutes(-5)));
+            assertThat(object.modified())
+                    .isBetween(instantBeforeNow(Duration.ofMinutes(5)), instantBeforeNow(Duration.ofMinutes(-5)));
         });
     }
 
     @Test
-    void objectsAreListedByTheBeginningOfTheirNames() throws Exception {
+    void listsObjectsByPrefix() throws Exception {
         for (var name : List.of("b/two.json", "b/one.json", "a-1", "a-2", "b-c/three")) {
             write(name, name);
         }
-        assertThat(names("")).containsExactly("a-1", "a-2", "b-c/three", "b/one.json", "b/two.json");
-        assertThat(names("a-")).containsExactly("a-1", "a-2");
-        assertThat(names("b/")).containsExactly("b/one.json", "b/two.json");
-        assertThat(names("b/t")).containsExactly("b/two.json");
-        assertThat(names("none/")).isEmpty();
-        assertThat(text("b/one.json")).isEqualTo("b/one.json");
+        assertThat(listNames("")).containsExactly("a-1", "a-2", "b-c/three", "b/one.json", "b/two.json");
+        assertThat(listNames("a-")).containsExactly("a-1", "a-2");
+        assertThat(listNames("b/")).containsExactly("b/one.json", "b/two.json");
+        assertThat(listNames("b/t")).containsExactly("b/two.json");
+        assertThat(listNames("none/")).isEmpty();
+        assertThat(readText("b/one.json")).isEqualTo("b/one.json");
     }
 
     @Test
-    void nothingIsReplaced() throws Exception {
+    void neverReplacesExistingObject() throws Exception {
         write("name", "first");
-        assertThat(kind(() -> write("name", "second"))).isEqualTo(Kind.ALREADY_THERE);
-        assertThat(text("name")).isEqualTo("first");
+        assertThat(failureKindOf(() -> write("name", "second"))).isEqualTo(Kind.ALREADY_THERE);
+        assertThat(readText("name")).isEqualTo("first");
     }
 
     @Test
-    void ofTwoWritersOfOneNameTheFirstToPublishHasIt() throws Exception {
+    void keepsFirstPublishedOfTwoUploadsWithSameName() throws Exception {
         try (var one = store.create("name");
                 var other = store.create("name")) {
-            one.bytes().write("one".getBytes(StandardCharsets.UTF_8));
-            other.bytes().write("other".getBytes(StandardCharsets.UTF_8));
+            one.outputStream().write("one".getBytes(StandardCharsets.UTF_8));
+            other.outputStream().write("other".getBytes(StandardCharsets.UTF_8));
             other.publish();
-            assertThat(kind(one::publish)).isEqualTo(Kind.ALREADY_THERE);
+            assertThat(failureKindOf(one::publish)).isEqualTo(Kind.ALREADY_THERE);
         }
-        assertThat(text("name")).isEqualTo("other");
-        assertThat(names("")).containsExactly("name");
+        assertThat(readText("name")).isEqualTo("other");
+        assertThat(listNames("")).containsExactly("name");
     }
 
     @Test
-    void anUploadThatIsNotPublishedLeavesNothing() throws Exception {
+    void discardsUnpublishedUpload() throws Exception {
         try (var upload = store.create("folder/name")) {
-            copy(random(1, 20 << 20), upload.bytes());
+            copy(randomStream(1, 20 << 20), upload.outputStream());
         }
         assertThat(store.list("")).isEmpty();
         write("folder/name", "later");
-        assertThat(text("folder/name")).isEqualTo("later");
+        assertThat(readText("folder/name")).isEqualTo("later");
     }
 
     @Test
-    void whatIsDeletedIsNotThere() throws Exception {
+    void deletesObjectIdempotently() throws Exception {
         write("one", "1");
         write("two", "2");
         store.delete("one");
         store.delete("one");
-        assertThat(names("")).containsExactly("two");
-        assertThat(kind(() -> store.read("one").close())).isEqualTo(Kind.MISSING);
+        assertThat(listNames("")).containsExactly("two");
+        assertThat(failureKindOf(() -> store.read("one").close())).isEqualTo(Kind.MISSING);
     }
 
     @Test
-    void anObjectMayBeEmpty() throws Exception {
+    void storesEmptyObject() throws Exception {
         write("empty", "");
         assertThat(store.read("empty")).isEmpty();
         assertThat(store.list("")).extracting(StoredObject::size).containsExactly(0L);
     }
 
     @Test
-    void namesCannotLeaveTheStore() {
+    void rejectsNamesThatEscapeTheStore() {
         for (var name : List.of("../name", "/etc/passwd", "a//b", "a/../b", ".hidden", "a b", "")) {
-            assertThat(kind(() -> store.read(name).close())).as(name).isEqualTo(Kind.INVALID);
-            assertThat(kind(() -> store.create(name).close())).as(name).isEqualTo(Kind.INVALID);
-            assertThat(kind(() -> store.delete(name))).as(name).isEqualTo(Kind.INVALID);
+            assertThat(failureKindOf(() -> store.read(name).close())).as(name).isEqualTo(Kind.INVALID);
+            assertThat(failureKindOf(() -> store.create(name).close())).as(name).isEqualTo(Kind.INVALID);
+            assertThat(failureKindOf(() -> store.delete(name))).as(name).isEqualTo(Kind.INVALID);
         }
     }
 
     @Test
-    void aLongStreamComesBackAsItWas() throws Exception {
+    void readsLargeObjectBackUnchanged() throws Exception {
         var length = (50 << 20) + 12345;
         try (var upload = store.create("large")) {
-            copy(random(7, length), upload.bytes());
+            copy(randomStream(7, length), upload.outputStream());
             upload.publish();
         }
         assertThat(store.list("")).extracting(StoredObject::size).containsExactly((long) length);
-        assertThat(hash(store.read("large"))).isEqualTo(hash(random(7, length)));
+        assertThat(hash(store.read("large"))).isEqualTo(hash(randomStream(7, length)));
     }
 
     @Test
-    void severalThreadsUseOneStore() throws Exception {
+    void supportsConcurrentUse() throws Exception {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var hashes = new ArrayList<Future<String>>();
             for (var number = 0; number < 4; number++) {
                 var seed = number;
                 hashes.add(threads.submit(() -> {
                     try (var upload = store.create("thread-" + seed)) {
-                        copy(random(seed, 3 << 20), upload.bytes());
+                        copy(randomStream(seed, 3 << 20), upload.outputStream());
                         upload.publish();
                     }
                     return hash(store.read("thread-" + seed));
                 }));
             }
             for (var seed = 0; seed < hashes.size(); seed++) {
-                assertThat(hashes.get(seed).get()).isEqualTo(hash(random(seed, 3 << 20)));
+                assertThat(hashes.get(seed).get()).isEqualTo(hash(randomStream(seed, 3 << 20)));
             }
         }
     }
 
-    /** A call that may fail. */
+    /** A store operation that may throw an exception. */
     protected interface Call {
         void run() throws IOException;
     }
 
-    protected static Kind kind(Call call) {
-        var failure = catchThrowableOfType(StoreFailure.class, call::run);
+    protected static Kind failureKindOf(Call call) {
+        var failure = catchThrowableOfType(StoreException.class, call::run);
         assertThat(failure).as("it succeeded").isNotNull();
-        assertThat(failure.next()).isNotBlank();
+        assertThat(failure.hint()).isNotBlank();
         return failure.kind();
     }
 
@@ -177,37 +178,37 @@ public abstract class StoreContractTest {
 
     public static void write(Store store, String name, String text) throws IOException {
         try (var upload = store.create(name)) {
-            upload.bytes().write(text.getBytes(StandardCharsets.UTF_8));
+            upload.outputStream().write(text.getBytes(StandardCharsets.UTF_8));
             upload.publish();
         }
     }
 
-    private String text(String name) throws IOException {
+    private String readText(String name) throws IOException {
         try (var stream = store.read(name)) {
             return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    private List<String> names(String prefix) throws IOException {
+    private List<String> listNames(String prefix) throws IOException {
         return store.list(prefix).stream().map(StoredObject::name).toList();
     }
 
-    private static Instant ago(Duration time) {
+    private static Instant instantBeforeNow(Duration time) {
         return Instant.now().minus(time);
     }
 
-    /** Bytes that no compression and no shifted part would survive unnoticed. */
-    public static InputStream random(long seed, int length) {
+    /** Returns random bytes, so that accidental compression or a misplaced part changes the hash. */
+    public static InputStream randomStream(long seed, int length) {
         var bytes = new byte[length];
         new Random(seed).nextBytes(bytes);
         return new ByteArrayInputStream(bytes);
     }
 
-    /** In pieces of odd lengths, as compression and encryption write them. */
+    /** Copies a stream in chunks of an odd length, as compression and encryption streams do. */
     public static void copy(InputStream from, OutputStream to) throws IOException {
-        var piece = new byte[70_001];
-        for (var read = from.read(piece); read >= 0; read = from.read(piece)) {
-            to.write(piece, 0, read);
+        var chunk = new byte[70_001];
+        for (var read = from.read(chunk); read >= 0; read = from.read(chunk)) {
+            to.write(chunk, 0, read);
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Distributions that restore etcd themselves are named, with their own tool. */
+/** Tests that distributions with their own etcd restore are detected, and that the hint names their restore tool. */
 class DistributionTest {
     @ParameterizedTest
     @CsvSource({
@@ -24,10 +24,10 @@ class DistributionTest {
         "/opt/kops/bin, kOps, etcd-manager-ctl",
         "/etc/eks, managed cluster, provider"
     })
-    void isKnownByWhatLiesOnTheHost(String path, String name, String tool) {
-        var host = new SurveyedHost(Map.of(path, ""), Map.of(), List.of(), Map.of());
+    void detectsDistributionByMarkerPath(String path, String name, String tool) {
+        var host = new FakeHost(Map.of(path, ""), Map.of(), List.of(), Map.of());
 
-        assertThat(host.survey().problems()).singleElement().satisfies(problem -> {
+        assertThat(host.collectFacts().problems()).singleElement().satisfies(problem -> {
             assertThat(problem.code()).isEqualTo("other-distribution");
             assertThat(problem.summary()).contains(name);
             assertThat(problem.next()).contains(tool);

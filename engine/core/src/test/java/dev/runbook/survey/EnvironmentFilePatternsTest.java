@@ -3,7 +3,7 @@ package dev.runbook.survey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.HostFacts;
-import dev.runbook.facts.StartNeed;
+import dev.runbook.facts.StartupPrerequisite;
 import dev.runbook.model.Problem;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -11,8 +11,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EnvironmentFilePatternsTest {
-    private static HostFacts survey(String entry) {
-        return SurveyedHost.external(
+    private static HostFacts collectFacts(String entry) {
+        return FakeHost.external(
                         """
                         ActiveState=active
                         ExecStart={ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd ; ignore_errors=no ; }
@@ -24,7 +24,7 @@ class EnvironmentFilePatternsTest {
                                 "/etc/etcd/conf.d/20-name.conf", "ETCD_NAME=late\n",
                                 "/etc/etcd/conf.d/30-name.bak", "ETCD_NAME=unused\n",
                                 "/etc/etcd/README", ""))
-                .survey();
+                .collectFacts();
     }
 
     @ParameterizedTest
@@ -35,17 +35,19 @@ class EnvironmentFilePatternsTest {
                 "/etc/etcd/*/[12]?-*.conf (ignore_errors=no)"
             })
     void readsMatchingFilesInOrder(String entry) {
-        var host = survey(entry);
+        var host = collectFacts(entry);
 
         assertThat(host.problems()).isEmpty();
         assertThat(host.member().orElseThrow().name()).isEqualTo("late");
         assertThat(host.member().orElseThrow().data().path()).isEqualTo("/var/lib/etcd/data");
-        assertThat(host.start().orElseThrow()).map(StartNeed::toString).noneMatch(need -> need.contains("*"));
+        assertThat(host.start().orElseThrow())
+                .map(StartupPrerequisite::toString)
+                .noneMatch(need -> need.contains("*"));
     }
 
     @Test
     void reportsRequiredPatternWithoutMatch() {
-        assertThat(survey("/etc/etcd/conf.d/*.env (ignore_errors=no)").problems())
+        assertThat(collectFacts("/etc/etcd/conf.d/*.env (ignore_errors=no)").problems())
                 .map(Problem::summary)
                 .anyMatch(summary -> summary.contains("/etc/etcd/conf.d/*.env"));
     }

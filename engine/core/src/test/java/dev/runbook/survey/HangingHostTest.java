@@ -3,13 +3,13 @@ package dev.runbook.survey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.facts.HostFacts;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Query;
-import dev.runbook.node.LoginRefused;
+import dev.runbook.model.QueryResult;
+import dev.runbook.node.LoginRejectedException;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
@@ -19,45 +19,45 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A host that cannot be used, and answers: it is not absent. */
+/** Tests that a host that responds but cannot be used is not reported as unreachable. */
 class HangingHostTest {
-    private static Node host(InvocationHandler asked) {
+    private static Node fakeNode(InvocationHandler handler) {
         return (Node) Proxy.newProxyInstance(
                 HangingHostTest.class.getClassLoader(),
                 new Class<?>[] {Node.class},
                 (node, method, arguments) ->
-                        method.getName().equals("name") ? "cp1" : asked.invoke(node, method, arguments));
+                        method.getName().equals("name") ? "cp1" : handler.invoke(node, method, arguments));
     }
 
     @Test
-    void isNamedAsOneThatHangs() {
-        var hangs = host((_, _, arguments) -> {
+    void reportsHangingHost() {
+        var hangs = fakeNode((_, _, arguments) -> {
             if (List.of(new Query.WhoAmI()).equals(arguments[0])) {
-                return List.of(new Answer.Identity("root", 0, "cp1", Instant.EPOCH));
+                return List.of(new QueryResult.Identity("root", 0, "cp1", Instant.EPOCH));
             }
-            throw new NodeUnreachable("cp1: no answer within 30 s", "");
+            throw new NodeUnreachableException("cp1: no answer within 30 s", "");
         });
-        assertThat(codes(hangs)).containsExactly(HostFacts.HANGS);
+        assertThat(collectProblemCodes(hangs)).containsExactly(HostFacts.HOST_HANGS);
     }
 
     @Test
-    void isNamedAsOneThatLetsNobodyIn() {
-        var refused = new LoginRefused("cp1 does not let root in", "");
-        assertThat(codes(host((_, _, _) -> {
+    void reportsRejectedLogin() {
+        var refused = new LoginRejectedException("cp1 does not let root in", "");
+        assertThat(collectProblemCodes(fakeNode((_, _, _) -> {
                     throw refused;
                 })))
-                .containsExactly(HostFacts.REFUSES);
-        assertThat(codes(host((_, _, _) -> {
-                    throw refused.onTheWay();
+                .containsExactly(HostFacts.LOGIN_REFUSED);
+        assertThat(collectProblemCodes(fakeNode((_, _, _) -> {
+                    throw refused.asJumpHostRejection();
                 })))
                 .containsExactly("unreachable");
     }
 
-    private static List<String> codes(Node host) {
+    private static List<String> collectProblemCodes(Node host) {
         var hosts = new LinkedHashMap<String, Node>(Map.of("cp1", host));
-        return switch (ClusterSurvey.survey(new NodeSet(hosts), Map.of(), Clock.systemUTC())) {
-            case ClusterSurvey.Result.Surveyed _ -> List.of();
-            case ClusterSurvey.Result.Unreachable(var problems, var _) ->
+        return switch (ClusterFactCollector.collect(new NodeSet(hosts), Map.of(), Clock.systemUTC())) {
+            case ClusterFactCollector.Result.Collected _ -> List.of();
+            case ClusterFactCollector.Result.Unreachable(var problems, var _) ->
                 problems.stream().map(Problem::code).toList();
         };
     }

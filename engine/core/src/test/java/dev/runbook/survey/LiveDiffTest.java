@@ -24,31 +24,32 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running cluster is compared by its keys alone; only pods that may be static ones are read. */
+/** Tests that a running cluster is compared by its keys only. Values are read only for pods that may be mirror pods. */
 class LiveDiffTest {
-    private static final TreeMap<String, String> NOW = new TreeMap<>(Map.of(
+    private static final TreeMap<String, String> LIVE_KEYS = new TreeMap<>(Map.of(
             "/registry/minions/cp3", "node",
             "/registry/pods/kube-system/etcd-cp3", "{..kubernetes.io/config.mirror..}",
             "/registry/pods/shop/debug-cp3", "{}",
             "/registry/pods/shop/web-0", "not read"));
 
     @SuppressWarnings("unchecked")
-    private static Object reader(String method, Object[] arguments) {
+    private static Object handleReaderCall(String method, Object[] arguments) {
         return switch (method) {
             case "visitKeys" -> {
-                NOW.keySet()
+                LIVE_KEYS
+                        .keySet()
                         .forEach(key -> ((Consumer<KeyEntry>) arguments[2])
                                 .accept(new KeyEntry(
                                         ByteString.copyFrom(key, UTF_8), ByteString.EMPTY, 900_000, 900_000, 1, 0)));
                 yield 900_000L;
             }
             case "keys" ->
-                NOW.keySet().stream()
+                LIVE_KEYS.keySet().stream()
                         .filter(key -> key.startsWith((String) arguments[0]))
                         .toList();
             case "value" -> {
                 assertThat(arguments[0]).isNotEqualTo("/registry/pods/shop/web-0");
-                yield Optional.ofNullable(NOW.get((String) arguments[0])).map(text -> text.getBytes(UTF_8));
+                yield Optional.ofNullable(LIVE_KEYS.get((String) arguments[0])).map(text -> text.getBytes(UTF_8));
             }
             case "close" -> Optional.empty();
             default -> throw new UnsupportedOperationException(method);
@@ -60,15 +61,17 @@ class LiveDiffTest {
     }
 
     @Test
-    void staticPodsAreToldFromOthersThatEnd(@TempDir Path folder) throws Exception {
+    void distinguishesMirrorPodsFromOtherDeletedPods(@TempDir Path directory) throws Exception {
         var facts = SampleFacts.stacked();
         var node = proxy(
                 Node.class,
-                (_, _, _) -> proxy(MemberReader.class, (_, method, given) -> reader(method.getName(), given)));
+                (_, _, _) -> proxy(
+                        MemberReader.class,
+                        (_, method, callArguments) -> handleReaderCall(method.getName(), callArguments)));
         var nodes = new LinkedHashMap<String, Node>();
         facts.hosts().keySet().forEach(host -> nodes.put(host, node));
 
-        try (var file = SnapshotFile.open(SampleSnapshots.file("etcd-3.5.16-mixed", folder))) {
+        try (var file = SnapshotFile.open(SampleSnapshots.writeTo("etcd-3.5.16-mixed", directory))) {
             var read = new LongAdder();
             var before = StoreView.latest(file);
             assertThat(LiveDiff.compare(new NodeSet(nodes), facts, before, read, _ -> {}))

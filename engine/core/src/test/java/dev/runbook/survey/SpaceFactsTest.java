@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.etcd.client.LocalEtcd;
 import dev.runbook.model.Connection;
-import dev.runbook.node.etcd.JetcdMembers;
+import dev.runbook.node.etcd.JetcdMemberDialer;
 import dev.runbook.node.open.NodeFactory;
 import dev.runbook.node.shell.script.ShellSettings;
 import dev.runbook.node.ssh.SshSettings;
@@ -15,21 +15,22 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Facts about what takes space in a database and on its disk. */
+/** Tests the facts about space usage in a database and on its disk. */
 class SpaceFactsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void findsTheTemporaryDatabaseOfADefragmentation() throws Exception {
-        var data = folder.toRealPath().resolve("data");
+        var data = directory.toRealPath().resolve("data");
         var snap = Files.createDirectories(data.resolve("member/snap"));
         Files.writeString(snap.resolve("db"), "database");
         var leftover = Files.writeString(snap.resolve("db.tmp.123"), "part");
-        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        try (var node = new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())
-                .node("here", new Connection.Local(new Connection.Become.No()))) {
-            var facts = new DataSurvey(new QueryingNode(node)).survey(data.toString(), "member", data + "/member/wal");
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        try (var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
+                .createNode("here", new Connection.Local(new Connection.Become.No()))) {
+            var facts = new DataDirectoryFactCollector(new QueryingNode(node))
+                    .collect(data.toString(), "member", data + "/member/wal");
 
             assertThat(facts.temporaryDatabases().orElseThrow()).containsOnlyKeys(leftover.toString());
         }
@@ -37,9 +38,9 @@ class SpaceFactsTest {
 
     @Test
     void findsThePrefixOfTheResourceWithTheLargestCurrentObjects() throws Exception {
-        var snapshot = folder.resolve("snapshot.db");
-        try (var etcd =
-                LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "space").ready()) {
+        var snapshot = directory.resolve("snapshot.db");
+        try (var etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "space")
+                .awaitReady()) {
             etcd.etcdctl("put", "/registry/events/scan/history", "x".repeat(5000));
             etcd.etcdctl("put", "/registry/events/scan/history", "x");
             etcd.etcdctl("put", "/registry/example.org/reports/scan/r1", "x".repeat(1000));

@@ -43,31 +43,31 @@ class YamlDocumentTest {
         é𝄞: }                      | 1:6 yaml-syntax: a value is expected here
         """)
     void reportsProblemsWithTheirPositions(String text, String expected) {
-        var document = YamlDocument.parse("f", unescaped(text), Dialect.RUNBOOK);
+        var document = YamlDocument.parse("f", unescape(text), Dialect.RUNBOOK);
         assertThat(document.problems()).hasSize(1);
-        assertThat(shown(document.problems().getFirst())).isEqualTo(expected);
+        assertThat(formatProblem(document.problems().getFirst())).isEqualTo(expected);
     }
 
     @Test
     void refusesControlCharacters() {
         var document = YamlDocument.parse("f", "a: b\nc: \u0007d", Dialect.RUNBOOK);
-        assertThat(shown(document.problems().getFirst()))
+        assertThat(formatProblem(document.problems().getFirst()))
                 .isEqualTo("2:4 yaml-syntax: the character U+0007 is not allowed in YAML");
     }
 
-    /** A parser that reads piece by piece must not split a character of two halves, wherever a piece ends. */
+    /** A parser that reads in chunks must not split a surrogate pair, wherever a chunk ends. */
     @Test
-    void readsACharacterOfTwoHalvesAnywhere() {
+    void readsSurrogatePairAtAnyOffset() {
         for (int before = 1000; before < 1100; before++) {
             var document = YamlDocument.parse("f", "#" + "-".repeat(before) + "\uD83D\uDE00\na: b", Dialect.RUNBOOK);
             assertThat(document.problems()).as("after %s characters", before).isEmpty();
         }
     }
 
-    /** An inventory that a program wrote is one line; it took a minute. */
+    /** A generated inventory can be a single line, which once took a minute to parse. */
     @Test
     @Timeout(10)
-    void aLongLineIsNotSearchedForEachValue() {
+    void parsesLongLineQuickly() {
         var hosts = IntStream.range(0, 4000)
                 .mapToObj(host -> "\"node" + host + "\": {\"ansible_host\": \"10.0.0." + host + "\", \"rack\": 1}")
                 .collect(Collectors.joining(", ", "{", "}"));
@@ -77,9 +77,9 @@ class YamlDocumentTest {
     }
 
     @Test
-    void boundsDepthAndAliases() {
+    void limitsNestingDepthAndAliasExpansion() {
         var deep = YamlDocument.parse("f", "[".repeat(1000) + "]".repeat(1000), Dialect.RUNBOOK);
-        assertThat(shown(deep.problems().getFirst())).isEqualTo("1:65 yaml-syntax: this is nested too deeply");
+        assertThat(formatProblem(deep.problems().getFirst())).isEqualTo("1:65 yaml-syntax: this is nested too deeply");
 
         var laughs = new StringBuilder("a0: &a0 [x, x, x, x, x, x, x, x, x]\n");
         for (var i = 1; i < 10; i++) {
@@ -92,7 +92,7 @@ class YamlDocumentTest {
 
     @Test
     void readsTheCoreSchema() {
-        assertThat(plain(
+        assertThat(parseToString(
                         "{a: 1, b: 0x1f, c: 1.5, d: true, e: yes, f: ~, g: '1', h: 99999999999999999999}",
                         Dialect.RUNBOOK))
                 .isEqualTo("{a=1, b=31, c=1.5, d=true, e=yes, f=null, g=1, h=99999999999999999999}");
@@ -100,7 +100,7 @@ class YamlDocumentTest {
 
     @Test
     void readsInventoriesLikeAnsible() {
-        assertThat(plain("a: yes\nb: Off\nc: 'no'\nd: &d {x: 1, y: 2}\ne: {<<: *d, y: 3}\n", Dialect.INVENTORY))
+        assertThat(parseToString("a: yes\nb: Off\nc: 'no'\nd: &d {x: 1, y: 2}\ne: {<<: *d, y: 3}\n", Dialect.INVENTORY))
                 .isEqualTo("{a=true, b=false, c=no, d={x=1, y=2}, e={y=3, x=1}}");
         var opaque = (Mapping) YamlDocument.parse("f", "a: !vault |\n  AES\nb: '{{ c }}'\n", Dialect.INVENTORY)
                 .root()
@@ -120,46 +120,46 @@ class YamlDocumentTest {
         a: "xx\\\\\\n  yy foo"             ; 2:6
         𝄞: é𝄞 foo                      ; 1:9
         """)
-    void findsPartsOfScalars(String text, String expected) {
-        var document = YamlDocument.parse("f", unescaped(text), Dialect.RUNBOOK);
-        var scalar = deepest(document.root().orElseThrow());
-        var part = scalar.within(scalar.text().indexOf("foo"), 3);
+    void locatesSubstringsOfScalars(String text, String expected) {
+        var document = YamlDocument.parse("f", unescape(text), Dialect.RUNBOOK);
+        var scalar = firstScalar(document.root().orElseThrow());
+        var part = scalar.positionOf(scalar.text().indexOf("foo"), 3);
         assertThat(part.line() + ":" + part.column()).isEqualTo(expected);
         assertThat(part.lineText().substring(part.column() - 1, part.column() - 1 + part.length()))
                 .isEqualTo("foo");
     }
 
     @Test
-    void anEmptyTextIsNothing() {
+    void parsesEmptyDocumentAsNull() {
         assertThat(YamlDocument.parse("f", "# only a comment\n", Dialect.RUNBOOK)
                         .root())
-                .hasValueSatisfying(value -> assertThat(value.plain()).isNull());
+                .hasValueSatisfying(value -> assertThat(value.toJavaValue()).isNull());
     }
 
-    private static Scalar deepest(YamlValue value) {
+    private static Scalar firstScalar(YamlValue value) {
         return switch (value) {
             case Scalar scalar -> scalar;
-            case Mapping mapping -> deepest(mapping.entries().getFirst().value());
-            case YamlValue.Sequence sequence -> deepest(sequence.items().getFirst());
+            case Mapping mapping -> firstScalar(mapping.entries().getFirst().value());
+            case YamlValue.Sequence sequence -> firstScalar(sequence.items().getFirst());
         };
     }
 
-    private static String plain(String text, Dialect dialect) {
+    private static String parseToString(String text, Dialect dialect) {
         var document = YamlDocument.parse("f", text, dialect);
         assertThat(document.problems()).isEmpty();
-        return String.valueOf(document.root().orElseThrow().plain());
+        return String.valueOf(document.root().orElseThrow().toJavaValue());
     }
 
-    private static String shown(Problem problem) {
+    private static String formatProblem(Problem problem) {
         return switch (problem.where()) {
-            case Problem.Where.InText(var position) ->
+            case Problem.Location.InText(var position) ->
                 position.line() + ":" + position.column() + " " + problem.code() + ": " + problem.summary();
-            case Problem.Where.OnHost host -> host.toString();
-            case Problem.Where.InCall call -> call.toString();
+            case Problem.Location.OnHost host -> host.toString();
+            case Problem.Location.InCall call -> call.toString();
         };
     }
 
-    private static String unescaped(String text) {
+    private static String unescape(String text) {
         List<String> parts = Arrays.asList(text.split("\\\\\\\\", -1));
         return String.join(
                 "\\",

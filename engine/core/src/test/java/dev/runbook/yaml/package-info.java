@@ -1,4 +1,4 @@
-/** Tests of the located YAML tree. */
+/** Tests for the YAML tree and its source positions. */
 @NullMarked
 package dev.runbook.yaml;
 

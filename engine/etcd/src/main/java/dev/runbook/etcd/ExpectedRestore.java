@@ -7,20 +7,22 @@ import dev.runbook.etcd.snapshot.RestoredStore;
 import java.util.OptionalLong;
 
 /**
- * The prediction of a restore: what a restored cluster must report, known before a node is changed.
+ * The state that a restored cluster must report, predicted before any node is changed.
  *
  * @param cluster the value of {@code --initial-cluster}
- * @param membership member and cluster IDs
- * @param hash revision and HashKV
+ * @param membership the member IDs and the cluster ID
+ * @param hash the revision and its HashKV
  */
 public record ExpectedRestore(InitialCluster cluster, Membership membership, HashPrediction hash) {
 
     /**
-     * Predicts a restore of the same snapshot on every member.
+     * Predicts the result of restoring the same snapshot on every member.
      *
-     * @param clusterToken {@code --initial-cluster-token}, the same on all members and new for every restore
-     * @param bump revisions to add ({@code --bump-revision} with {@code --mark-compacted}), or empty for neither
-     * @throws IllegalArgumentException when the bump is not positive
+     * @param clusterToken the value of {@code --initial-cluster-token}, which is the same on all members and new for
+     *     every restore
+     * @param bump the number of revisions to add ({@code --bump-revision} with {@code --mark-compacted}), or empty to
+     *     use neither flag
+     * @throws IllegalArgumentException if the bump is not positive
      */
     public static ExpectedRestore of(
             RestoredStore store, InitialCluster cluster, String clusterToken, OptionalLong bump) {

@@ -1,9 +1,9 @@
 /**
- * etcd without the rest of the engine: snapshot files, the configuration of members, a read-only client, and the prediction of
- * a restore.
+ * Standalone etcd support: snapshot files, member configuration, a read-only client, and the prediction of restore
+ * results.
  *
- * <p>May touch its own subpackages and the JDK, but nothing else of the engine. Among them: {@code snapshot} may touch
- * {@code store}, which may touch {@code bbolt}.
+ * <p>May depend on its own subpackages and the JDK, but not on the rest of the engine. Within this package,
+ * {@code snapshot} may depend on {@code store}, which may depend on {@code bbolt}.
  */
 @NullMarked
 package dev.runbook.etcd;

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ExpectedRestoreTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** Expected IDs and hash are those of the members in the README.md of the snapshots. */
+    /** The expected IDs and hash come from the real members described in the README.md of the sample snapshots. */
     @Test
     void predictsIdsRevisionAndHash() throws Exception {
-        try (SnapshotFile snapshot = SnapshotFile.open(SampleSnapshots.file("etcd-3.5.16-mixed", folder))) {
+        try (SnapshotFile snapshot = SnapshotFile.open(SampleSnapshots.writeTo("etcd-3.5.16-mixed", directory))) {
             ExpectedRestore expected = ExpectedRestore.of(
                     RestoredStore.read(snapshot),
                     InitialCluster.parse("m1=http://127.0.0.1:33380"),

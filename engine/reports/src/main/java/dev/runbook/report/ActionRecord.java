@@ -5,25 +5,26 @@ import dev.runbook.model.action.Action;
 import java.util.Optional;
 
 /**
- * An action of the plan with what became of it.
+ * A planned action and its results.
  *
- * @param result the last one on the way forward; empty when the run did not reach it, or it is in doubt
- * @param undo the last result of its undo
+ * @param result the latest result of executing the action, or empty if the run did not reach the action or the action
+ *     is in doubt
+ * @param undo the latest result of undoing the action
  */
 public record ActionRecord(Action action, Optional<ActionResult> result, Optional<ActionResult> undo) {
-    static ActionRecord planned(Action action) {
+    static ActionRecord pending(Action action) {
         return new ActionRecord(action, Optional.empty(), Optional.empty());
     }
 
-    ActionRecord with(ActionResult now) {
-        return new ActionRecord(action, Optional.of(now), undo);
+    ActionRecord withResult(ActionResult latest) {
+        return new ActionRecord(action, Optional.of(latest), undo);
     }
 
-    ActionRecord undone(ActionResult now) {
-        return now instanceof ActionResult.NotBegun ? this : new ActionRecord(action, result, Optional.of(now));
+    ActionRecord withUndoResult(ActionResult latest) {
+        return latest instanceof ActionResult.NotBegun ? this : new ActionRecord(action, result, Optional.of(latest));
     }
 
-    /** A word of a few letters, which is also the name of its style. */
+    /** Returns a short label for the action's state, which is also used as its style name. */
     public String state() {
         if (undo.isPresent()) {
             return undo.get().succeeded() ? "undone" : "not undone";

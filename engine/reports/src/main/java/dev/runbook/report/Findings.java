@@ -4,32 +4,32 @@ import dev.runbook.execute.RunOutcome;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.model.Problem;
 import dev.runbook.plan.Plan;
-import dev.runbook.prove.Proof;
+import dev.runbook.prove.SimulationResults;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Everything that one invocation found and did; the input of its reports.
+ * The results of one CLI invocation, from which its reports are generated.
  *
- * @param command such as {@code apply}
- * @param subject what the command applies to, as the command line names it, such as a runbook's file
- * @param problems in the order in which they were found
- * @param plan if one was made
- * @param events of the run, if one began
- * @param proof of the plan, if it was run on simulated nodes
+ * @param command the command name, such as {@code apply}
+ * @param subject the command's target as given on the command line, such as a runbook file
+ * @param problems the problems in the order in which they were found
+ * @param plan the plan, if one was built
+ * @param events the events of the run, if a run started
+ * @param simulation the simulation results, if the plan was run on simulated nodes
  */
 public record Findings(
         String command,
         String subject,
-        Instant began,
-        Duration took,
+        Instant startTime,
+        Duration duration,
         List<Problem> problems,
         Optional<Plan> plan,
         List<RunEvent> events,
         Optional<RunOutcome> outcome,
-        Optional<Proof> proof) {
+        Optional<SimulationResults> simulation) {
     public Findings {
         problems = List.copyOf(problems);
         events = List.copyOf(events);
@@ -43,7 +43,7 @@ public record Findings(
         return problems.stream().filter(problem -> !problem.isError()).toList();
     }
 
-    /** Results by step and host: as planned, and as far as the run got. */
+    /** Returns the results by step and host, combining the plan with the progress of the run. */
     public List<StepResult> steps() {
         return StepResult.of(plan, events);
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Decides which commands apply to a run in the state that its journal shows. Every output format takes its suggestions
- * from here, so that none of them suggests a command that would refuse the run.
+ * Determines which commands apply to a run, based on the state in its journal. All output formats take their
+ * suggestions from this class, so that none suggests a command that would be rejected.
  */
 public record NextSteps(String run, List<RunEvent> events) {
     public NextSteps {
@@ -19,9 +19,9 @@ public record NextSteps(String run, List<RunEvent> events) {
     }
 
     /**
-     * A command to suggest.
+     * A suggested command.
      *
-     * @param condition what the operator has to do or check first; may be empty
+     * @param condition what the operator must do or check first, or an empty string
      * @param purpose an infinitive phrase, such as "to continue"
      */
     public record Step(String condition, String command, String purpose) {}
@@ -30,35 +30,37 @@ public record NextSteps(String run, List<RunEvent> events) {
         return events.stream().anyMatch(RunEvent.Committed.class::isInstance);
     }
 
-    /** Returns whether the run is committed and either changed the version of etcd or saved the data that it replaced. */
+    /**
+     * Returns whether the run is committed and either changed the version of etcd or saved the data that it replaced.
+     */
     public boolean canRevert() {
         return isCommitted() && (hasActions("upgrade-etcd") || (hasActions("restore") && hasActions("snapshot")));
     }
 
     /** Returns whether the plan has a step of this type that acts on at least one host. */
     public boolean hasActions(String stepType) {
-        return JournalFile.fold(events).plan().map(RunPlan::steps).orElse(List.of()).stream()
+        return JournalFile.replay(events).plan().map(RunPlan::steps).orElse(List.of()).stream()
                 .filter(step -> step.type().equals(stepType))
                 .flatMap(step -> step.actions().values().stream())
                 .anyMatch(actions -> !actions.isEmpty());
     }
 
-    /** Returns the commands that end an unfinished run, as part of a sentence. */
+    /** Returns the commands that finish an incomplete run, formatted for use in a sentence. */
     public String commandsToFinish(String options) {
         return "`runbook resume " + run + options + "`"
                 + (isCommitted() ? "" : " or `runbook rollback " + run + options + "`");
     }
 
-    /** Returns the suggestions for an outcome, the usual one first. */
-    public List<Step> after(RunOutcome outcome) {
+    /** Returns the suggestions for an outcome, with the most common one first. */
+    public List<Step> suggestFor(RunOutcome outcome) {
         var resume = "runbook resume " + run;
         var steps = new ArrayList<Step>();
         switch (outcome) {
-            case RunOutcome.Succeeded _, RunOutcome.RolledBack _, RunOutcome.NotBegun _ -> {}
+            case RunOutcome.Succeeded _, RunOutcome.RolledBack _, RunOutcome.NotStarted _ -> {}
             case RunOutcome.Interrupted interrupted -> {
                 steps.add(new Step("", resume, isRollingBack() ? "to continue the rollback" : "to continue"));
-                if (interrupted.onlyForward().isEmpty()) {
-                    steps.addAll(rollback());
+                if (interrupted.rollbackBlocker().isEmpty()) {
+                    steps.addAll(suggestRollback());
                 }
             }
             case RunOutcome.TakenOver _ ->
@@ -71,7 +73,7 @@ public record NextSteps(String run, List<RunEvent> events) {
                         "repair what is listed above, then",
                         resume,
                         stuck.committed() ? "to complete it" : "to continue the rollback"));
-                steps.addAll(stuck.committed() ? revert() : withoutHosts(stuck));
+                steps.addAll(stuck.committed() ? suggestRevert() : suggestSkippingHosts(stuck));
             }
             case RunOutcome.Undecided(var inDoubt) -> {
                 var decisions = inDoubt.stream()
@@ -82,32 +84,32 @@ public record NextSteps(String run, List<RunEvent> events) {
                         "check the hosts, use --assume-not-done for each action that did not complete, then",
                         resume + decisions,
                         "to continue"));
-                steps.addAll(rollback());
+                steps.addAll(suggestRollback());
             }
         }
-        // Simulated nodes end with their process, so a simulated run cannot be continued.
+        // Simulated nodes are lost when their process exits, so a simulated run cannot be continued.
         return run.endsWith("-sim") ? List.of() : steps;
     }
 
-    /** Returns the outcome "interrupted" in one line, for summaries. */
+    /** Returns a one-line description of an interrupted run, for use in summaries. */
     public static String describe(RunOutcome.Interrupted interrupted, List<RunEvent> events) {
         return new NextSteps("", events).isCommitted()
-                        || interrupted.onlyForward().isPresent()
+                        || interrupted.rollbackBlocker().isPresent()
                 ? "the run can only be resumed"
                 : "the run can be resumed or rolled back";
     }
 
     private boolean isRollingBack() {
-        return JournalFile.fold(events).phase() == RunState.Phase.BACKWARD;
+        return JournalFile.replay(events).phase() == RunState.Phase.BACKWARD;
     }
 
-    private List<Step> rollback() {
+    private List<Step> suggestRollback() {
         return isCommitted() || isRollingBack()
                 ? List.of()
                 : List.of(new Step("", "runbook rollback " + run, "to roll every host back"));
     }
 
-    private List<Step> revert() {
+    private List<Step> suggestRevert() {
         return canRevert() ? List.of(new Step("", "runbook revert " + run, revertPurpose())) : List.of();
     }
 
@@ -118,9 +120,9 @@ public record NextSteps(String run, List<RunEvent> events) {
                 : "to return to the previous version of etcd";
     }
 
-    private static List<Step> withoutHosts(RunOutcome.Stuck stuck) {
-        var hosts = stuck.leftovers().stream()
-                .map(RunOutcome.Leftover::host)
+    private static List<Step> suggestSkippingHosts(RunOutcome.Stuck stuck) {
+        var hosts = stuck.unresolvedActions().stream()
+                .map(RunOutcome.UnresolvedAction::host)
                 .filter(stuck.unreachable()::contains)
                 .distinct()
                 .collect(Collectors.joining(","));

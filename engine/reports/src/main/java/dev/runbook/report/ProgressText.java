@@ -11,38 +11,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Progress of a run: a line per step, and one per host when it has finished the step. */
+/** Renders the progress of a run, with one line for each step and one line for each host that finishes the step. */
 public final class ProgressText {
     private final Style style;
     private int steps;
     private final Map<String, Progress> hosts = new HashMap<>();
     private final Map<Integer, String> names = new HashMap<>();
 
-    /** Progress of a host in the current step. */
-    private record Progress(int ended, int total, Duration took) {}
+    /** The progress of a host in the current step. */
+    private record Progress(int finished, int total, Duration elapsed) {}
 
     public ProgressText(Style style, int steps) {
         this.style = style;
         this.steps = steps;
     }
 
-    /** Lines to print for an event; often none. */
-    public List<String> lines(RunEvent event) {
+    /** Returns the lines to print for an event. Many events produce no output. */
+    public List<String> render(RunEvent event) {
         return switch (event) {
             case RunEvent.RunBegan began -> List.of(style.bold("Run " + began.run()) + ": " + began.runbook());
             case RunEvent.RunPlanned planned -> {
-                use(planned.plan());
+                loadPlan(planned.plan());
                 yield List.of();
             }
-            case RunEvent.StepIntended intended -> begun(intended);
-            case RunEvent.StepResumed resumed -> resumed(resumed);
-            case RunEvent.InDoubtResolved learned ->
-                List.of(heading(learned.step()) + learned.host() + ": " + known(learned) + ", according to "
-                        + learned.by());
+            case RunEvent.StepIntended intended -> renderStepStart(intended);
+            case RunEvent.StepResumed resumed -> renderStepResumed(resumed);
+            case RunEvent.InDoubtResolved resolved ->
+                List.of(heading(resolved.step()) + resolved.host() + ": " + describeResolvedStatus(resolved)
+                        + ", according to " + resolved.by());
             case RunEvent.ActionEnded ended -> {
                 var lines = new ArrayList<String>();
-                note(ended).ifPresent(lines::add);
-                ended(ended).ifPresent(lines::add);
+                renderNote(ended).ifPresent(lines::add);
+                renderActionResult(ended).ifPresent(lines::add);
                 yield lines;
             }
             case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> List.of();
@@ -50,39 +50,40 @@ public final class ProgressText {
             case RunEvent.CommitBegan commit ->
                 List.of(heading(commit.step()) + style.yellow("commit: from here on the run only continues forward"));
             case RunEvent.StepUndoBegan began ->
-                List.of(heading(began.step()) + style.yellow("rolling back") + name(began.step()));
-            case RunEvent.UndoEnded ended -> undone(ended).map(List::of).orElse(List.of());
+                List.of(heading(began.step()) + style.yellow("rolling back") + stepNameSuffix(began.step()));
+            case RunEvent.UndoEnded ended ->
+                renderUndoResult(ended).map(List::of).orElse(List.of());
             case RunEvent.RollbackBegan began -> {
-                var lines = new ArrayList<String>(new FailureText(style).cause(began.cause()));
+                var lines = new ArrayList<String>(new FailureText(style).renderCause(began.cause()));
                 lines.add(style.yellow("Rolling back: every host returns to its state before the run."));
                 yield lines;
             }
         };
     }
 
-    private List<String> begun(RunEvent.StepIntended intended) {
+    private List<String> renderStepStart(RunEvent.StepIntended intended) {
         hosts.clear();
         names.put(intended.step(), intended.name());
         intended.actions().forEach((host, actions) -> hosts.put(host, new Progress(0, actions.size(), Duration.ZERO)));
         var idle = intended.actions().values().stream().allMatch(List::isEmpty);
-        var why = intended.actions().isEmpty() ? "  (runs on no host)" : "  (nothing to do)";
-        return List.of(heading(intended.step()) + intended.name() + (idle ? style.dim(why) : ""));
+        var idleNote = intended.actions().isEmpty() ? "  (runs on no host)" : "  (nothing to do)";
+        return List.of(heading(intended.step()) + intended.name() + (idle ? style.dim(idleNote) : ""));
     }
 
-    /** A controller that resumes a run has the plan from the journal. */
-    private void use(RunPlan plan) {
+    /** Loads the step names from the plan. A controller that resumes a run reads the plan from the journal. */
+    private void loadPlan(RunPlan plan) {
         steps = plan.steps().size();
         plan.steps().forEach(step -> names.put(step.index(), step.name()));
     }
 
-    private List<String> resumed(RunEvent.StepResumed resumed) {
+    private List<String> renderStepResumed(RunEvent.StepResumed resumed) {
         hosts.clear();
         resumed.actions().forEach((host, actions) -> hosts.put(host, new Progress(0, actions.size(), Duration.ZERO)));
         return List.of(heading(resumed.step()) + names.getOrDefault(resumed.step(), "") + style.dim("  (resumed)"));
     }
 
-    private static String known(RunEvent.InDoubtResolved learned) {
-        return switch (learned.status()) {
+    private static String describeResolvedStatus(RunEvent.InDoubtResolved resolved) {
+        return switch (resolved.status()) {
             case DONE -> "it is done";
             case ALREADY_DONE -> "it was in place before the run";
             case FAILED -> "it failed";
@@ -92,53 +93,57 @@ public final class ProgressText {
         };
     }
 
-    /** Without a known plan the number of steps is left out. */
+    /** Returns the heading of a step. The total number of steps is omitted if the plan is unknown. */
     private String heading(int step) {
         return style.bold("[" + (step < 9 ? " " : "") + (step + 1) + (steps == 0 ? "" : "/" + steps) + "]") + " ";
     }
 
-    private String name(int step) {
+    private String stepNameSuffix(int step) {
         var name = names.get(step);
         return name == null ? "" : ": " + name;
     }
 
-    private Optional<String> undone(RunEvent.UndoEnded ended) {
+    private Optional<String> renderUndoResult(RunEvent.UndoEnded ended) {
         return ended.result().succeeded() || ended.result() instanceof ActionResult.NotBegun
                 ? Optional.empty()
-                : Optional.of(hostLine(
+                : Optional.of(formatHostLine(
                         ended.host(), style.red("not undone"), ended.result().took()));
     }
 
-    private Optional<String> note(RunEvent.ActionEnded ended) {
+    private Optional<String> renderNote(RunEvent.ActionEnded ended) {
         return ended.result() instanceof ActionResult.Done(var _, var note)
                 ? note.map(text -> "        " + ended.host() + ": " + style.yellow(text))
                 : Optional.empty();
     }
 
-    private Optional<String> ended(RunEvent.ActionEnded ended) {
+    private Optional<String> renderActionResult(RunEvent.ActionEnded ended) {
         var before = hosts.get(ended.host());
         if (before == null) {
             return Optional.empty();
         }
         var now = new Progress(
-                before.ended() + 1,
+                before.finished() + 1,
                 before.total(),
-                before.took().plus(ended.result().took()));
+                before.elapsed().plus(ended.result().took()));
         hosts.put(ended.host(), now);
         return switch (ended.result()) {
             case ActionResult.Done _, ActionResult.AlreadyDone _ ->
-                now.ended() == now.total()
-                        ? Optional.of(hostLine(ended.host(), style.green("ok"), now.took()))
+                now.finished() == now.total()
+                        ? Optional.of(formatHostLine(ended.host(), style.green("ok"), now.elapsed()))
                         : Optional.empty();
             case ActionResult.Failed _, ActionResult.Refused _, ActionResult.Barred _, ActionResult.Fenced _ ->
-                Optional.of(hostLine(ended.host(), style.red("failed"), now.took()));
-            case ActionResult.InDoubt _ -> Optional.of(hostLine(ended.host(), style.red("in doubt"), now.took()));
+                Optional.of(formatHostLine(ended.host(), style.red("failed"), now.elapsed()));
+            case ActionResult.InDoubt _ ->
+                Optional.of(formatHostLine(ended.host(), style.red("in doubt"), now.elapsed()));
             case ActionResult.NotBegun _ -> Optional.empty();
         };
     }
 
-    /** Without a format, which would be read anew for each of thousands of lines. */
-    private static String hostLine(String host, String result, Duration took) {
+    /**
+     * Formats a host's result line. String.format is avoided because it would parse the format again for each of
+     * thousands of lines.
+     */
+    private static String formatHostLine(String host, String result, Duration took) {
         long tenths = (took.toMillis() + 50) / 100;
         return "        " + host + " ".repeat(Math.max(0, 20 - host.length())) + " " + result + "  " + tenths / 10 + "."
                 + tenths % 10 + "s";

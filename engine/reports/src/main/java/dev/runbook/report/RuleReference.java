@@ -5,16 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Markdown reference of a lint rule, from the rule itself. A test generates the page in docs/ from it. */
+/**
+ * Generates the Markdown reference of a lint rule from the rule's definition. A test uses this class to generate the
+ * page in docs/.
+ */
 public final class RuleReference {
     private RuleReference() {}
 
-    public static List<String> of(Rule rule) {
+    public static List<String> render(Rule rule) {
         var lines = new ArrayList<String>();
         lines.add("## " + rule.code() + " " + rule.slug());
         lines.add("");
-        lines.add("*" + capital(rule.severity().name().toLowerCase(Locale.ROOT)) + ": " + rule.title() + "."
-                + switch (rule.knows()) {
+        lines.add("*" + capitalize(rule.severity().name().toLowerCase(Locale.ROOT)) + ": " + rule.title() + "."
+                + switch (rule.requiredInput()) {
                     case RUNBOOK -> "*";
                     case INVENTORY -> " Checked with an inventory.*";
                     case NO_INVENTORY -> " Checked when no inventory is given.*";
@@ -24,13 +27,13 @@ public final class RuleReference {
         return lines;
     }
 
-    /** One line of a list of rules. */
-    public static String line(Rule rule) {
+    /** Renders a rule as one line of the rule list. */
+    public static String renderListEntry(Rule rule) {
         return "%-6s %-26s %-8s %s"
                 .formatted(rule.code(), rule.slug(), rule.severity().name().toLowerCase(Locale.ROOT), rule.title());
     }
 
-    private static String capital(String word) {
+    private static String capitalize(String word) {
         return word.substring(0, 1).toUpperCase(Locale.ROOT) + word.substring(1);
     }
 }

@@ -4,7 +4,7 @@ import dev.runbook.journal.RunEvent;
 import dev.runbook.journal.RunPlan;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.action.Await;
-import dev.runbook.report.HostWork.Kind;
+import dev.runbook.report.HostActivity.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,9 +18,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** What each host did when, and what became of each action: a run's events, folded once for all reports. */
+/**
+ * The timeline of each host and the result of each action, computed once from a run's events and shared by all reports.
+ */
 public final class RunHistory {
-    private final Map<String, List<HostWork>> work = new LinkedHashMap<>();
+    private final Map<String, List<HostActivity>> activities = new LinkedHashMap<>();
     private final List<StepTime> steps = new ArrayList<>();
     private final Map<Integer, Map<String, List<ActionRecord>>> actions = new TreeMap<>();
     private final Map<Integer, RunPlan.Step> plan = new TreeMap<>();
@@ -31,24 +33,28 @@ public final class RunHistory {
         return of(List.of(), events);
     }
 
-    /** @param hosts in the order in which they are shown, where no event says it */
+    /**
+     * Builds the history from a run's events.
+     *
+     * @param hosts the hosts in display order, for cases in which no event specifies the order
+     */
     static RunHistory of(Collection<String> hosts, List<RunEvent> events) {
         var history = new RunHistory();
-        hosts.forEach(host -> history.work.put(host, new ArrayList<>()));
+        hosts.forEach(host -> history.activities.put(host, new ArrayList<>()));
         events.forEach(history::accept);
         return history;
     }
 
-    /** By host, in the order of time. */
-    public Map<String, List<HostWork>> work() {
-        return work;
+    /** Returns the activity of each host in chronological order. */
+    public Map<String, List<HostActivity>> activities() {
+        return activities;
     }
 
     public List<StepTime> steps() {
         return steps;
     }
 
-    /** Of the plan, or those that were begun where its events are not among these. */
+    /** Returns the steps of the plan, or only the started steps if the events do not include the plan. */
     public List<RunPlan.Step> plan() {
         return List.copyOf(plan.values());
     }
@@ -57,16 +63,16 @@ public final class RunHistory {
         return planned.flatMap(RunEvent.RunPlanned::review);
     }
 
-    /** Of one step, by host. */
+    /** Returns the action records of a step by host. */
     public Map<String, List<ActionRecord>> actions(int step) {
         return actions.getOrDefault(step, Map.of());
     }
 
-    /** Time of one step on the way forward; empty when it was not begun. */
-    public Optional<Duration> took(int step) {
+    /** Returns the duration of a step, excluding its rollback, or empty if the step was not started. */
+    public Optional<Duration> durationOf(int step) {
         return steps.stream()
                 .filter(time -> time.step() == step && !time.undo())
-                .map(StepTime::took)
+                .map(StepTime::duration)
                 .reduce(Duration::plus);
     }
 
@@ -76,31 +82,33 @@ public final class RunHistory {
 
     private void accept(RunEvent event) {
         switch (event) {
-            case RunEvent.RunBegan began -> began.hosts().forEach(host -> work.putIfAbsent(host, new ArrayList<>()));
-            case RunEvent.RunPlanned now -> {
-                planned = Optional.of(now);
-                now.plan().steps().forEach(this::records);
+            case RunEvent.RunBegan began ->
+                began.hosts().forEach(host -> activities.putIfAbsent(host, new ArrayList<>()));
+            case RunEvent.RunPlanned runPlanned -> {
+                planned = Optional.of(runPlanned);
+                runPlanned.plan().steps().forEach(this::addStepRecords);
             }
             case RunEvent.StepIntended step -> {
                 if (!plan.containsKey(step.step())) {
-                    records(new RunPlan.Step(
+                    addStepRecords(new RunPlan.Step(
                             step.step(), step.name(), step.type(), step.actions(), false, true, Optional.empty()));
                 }
                 steps.add(new StepTime(step.step(), false, step.at(), step.at()));
             }
             case RunEvent.StepResumed step -> steps.add(new StepTime(step.step(), false, step.at(), step.at()));
             case RunEvent.ActionEnded ended -> {
-                change(ended.step(), ended.host(), ended.index(), record -> record.with(ended.result()));
-                worked(ended.step(), ended.host(), kind(ended), ended.at(), ended.result());
+                updateRecord(ended.step(), ended.host(), ended.index(), record -> record.withResult(ended.result()));
+                recordActivity(ended.step(), ended.host(), activityKind(ended), ended.at(), ended.result());
             }
-            case RunEvent.StepEnded step -> finished(step.step(), step.at());
+            case RunEvent.StepEnded step -> markFinished(step.step(), step.at());
             case RunEvent.CommitBegan step -> steps.add(new StepTime(step.step(), false, step.at(), step.at()));
-            case RunEvent.Committed step -> finished(step.step(), step.at());
+            case RunEvent.Committed step -> markFinished(step.step(), step.at());
             case RunEvent.StepUndoBegan step -> steps.add(new StepTime(step.step(), true, step.at(), step.at()));
             case RunEvent.UndoEnded ended -> {
-                change(ended.step(), ended.host(), ended.index(), record -> record.undone(ended.result()));
+                updateRecord(
+                        ended.step(), ended.host(), ended.index(), record -> record.withUndoResult(ended.result()));
                 if (!(ended.result() instanceof ActionResult.NotBegun)) {
-                    worked(ended.step(), ended.host(), Kind.UNDO, ended.at(), ended.result());
+                    recordActivity(ended.step(), ended.host(), Kind.UNDO, ended.at(), ended.result());
                 }
             }
             case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> {}
@@ -108,58 +116,58 @@ public final class RunHistory {
         }
     }
 
-    private void records(RunPlan.Step step) {
+    private void addStepRecords(RunPlan.Step step) {
         var records = new LinkedHashMap<String, List<ActionRecord>>();
-        work.keySet().stream()
+        activities.keySet().stream()
                 .filter(step.actions()::containsKey)
                 .forEach(host -> records.put(host, new ArrayList<>()));
         step.actions()
                 .forEach((host, list) -> records.computeIfAbsent(host, _ -> new ArrayList<>())
-                        .addAll(list.stream().map(ActionRecord::planned).toList()));
+                        .addAll(list.stream().map(ActionRecord::pending).toList()));
         plan.put(step.index(), step);
         actions.put(step.index(), records);
     }
 
-    private void change(int step, String host, int index, UnaryOperator<ActionRecord> change) {
+    private void updateRecord(int step, String host, int index, UnaryOperator<ActionRecord> change) {
         var records = actions(step).getOrDefault(host, List.of());
         if (index < records.size()) {
             records.set(index, change.apply(records.get(index)));
         }
     }
 
-    private Kind kind(RunEvent.ActionEnded ended) {
+    private Kind activityKind(RunEvent.ActionEnded ended) {
         var records = actions(ended.step()).getOrDefault(ended.host(), List.of());
         return ended.index() < records.size() && records.get(ended.index()).action() instanceof Await
                 ? Kind.WAIT
                 : Kind.WORK;
     }
 
-    /** A failure is a mark at the end of what was tried. */
-    private void worked(int step, String host, Kind kind, Instant at, ActionResult result) {
-        lasts(step, at);
-        var before = work.computeIfAbsent(host, _ -> new ArrayList<>());
+    /** Records a host's activity. A failure is recorded as a marker at the end of the attempt. */
+    private void recordActivity(int step, String host, Kind kind, Instant at, ActionResult result) {
+        extendStepTime(step, at);
+        var timeline = activities.computeIfAbsent(host, _ -> new ArrayList<>());
         if (!result.took().isZero()) {
-            var now = new HostWork(step, kind, at.minus(result.took()), at);
-            if (!before.isEmpty() && now.continues(before.getLast())) {
-                before.set(before.size() - 1, before.getLast().until(at));
+            var activity = new HostActivity(step, kind, at.minus(result.took()), at);
+            if (!timeline.isEmpty() && activity.canMergeWith(timeline.getLast())) {
+                timeline.set(timeline.size() - 1, timeline.getLast().extendTo(at));
             } else {
-                before.add(now);
+                timeline.add(activity);
             }
         }
-        if (result.why().isPresent()) {
-            before.add(new HostWork(step, Kind.FAILED, at, at));
+        if (result.findFailure().isPresent()) {
+            timeline.add(new HostActivity(step, Kind.FAILED, at, at));
         }
     }
 
-    private void finished(int step, Instant at) {
+    private void markFinished(int step, Instant at) {
         finished.add(step);
-        lasts(step, at);
+        extendStepTime(step, at);
     }
 
-    private void lasts(int step, Instant at) {
+    private void extendStepTime(int step, Instant at) {
         for (int index = steps.size() - 1; index >= 0; index--) {
             if (steps.get(index).step() == step) {
-                steps.set(index, steps.get(index).until(at));
+                steps.set(index, steps.get(index).extendTo(at));
                 return;
             }
         }

@@ -9,29 +9,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Where a run is by its journal: the step at work, and what each host does or waits for in it. */
+/**
+ * Describes the current position of a run from its journal, including the active step and what each host is doing or
+ * waiting for.
+ */
 public final class RunPosition {
     private RunPosition() {}
 
-    /** In a sentence after "run X is", such as {@code at step 3, stop-etcd: etcd1: wait until ...}. */
-    public static String of(List<RunEvent> events) {
-        var state = JournalFile.fold(events);
-        var begun = state.steps().keySet().stream()
+    /** Returns a phrase that completes "run X is", such as {@code at step 3, stop-etcd: etcd1: wait until ...}. */
+    public static String describe(List<RunEvent> events) {
+        var state = JournalFile.replay(events);
+        var activeStep = state.steps().keySet().stream()
                 .filter(step -> !state.finished().contains(step))
                 .reduce((_, later) -> later);
         return switch (state.phase()) {
             case NEW -> "at its beginning";
             case ENDED -> "at its end, releasing its hosts";
-            case BACKWARD -> "rolling back" + undoing(events);
+            case BACKWARD -> "rolling back" + describeRollbackStep(events);
             case FORWARD, COMMITTING, COMMITTED ->
-                begun.map(step -> "at step " + (step + 1) + ", "
-                                + working(Optional.ofNullable(state.steps().get(step))
-                                        .orElseThrow()))
-                        .orElseGet(() -> before(state));
+                activeStep
+                        .map(step -> "at step " + (step + 1) + ", "
+                                + describeActiveStep(
+                                        Optional.ofNullable(state.steps().get(step))
+                                                .orElseThrow()))
+                        .orElseGet(() -> describeNextStep(state));
         };
     }
 
-    private static String undoing(List<RunEvent> events) {
+    private static String describeRollbackStep(List<RunEvent> events) {
         return events.reversed().stream()
                 .filter(RunEvent.StepUndoBegan.class::isInstance)
                 .findFirst()
@@ -40,12 +45,12 @@ public final class RunPosition {
                 .orElse("");
     }
 
-    private static String working(StepState step) {
+    private static String describeActiveStep(StepState step) {
         var text = new StringBuilder(step.name());
         new TreeMap<>(step.actions()).forEach((host, actions) -> {
             for (int index = 0; index < actions.size(); index++) {
                 if (step.status(host, index) == ActionStatus.IN_DOUBT
-                        && actions.get(index).direction().forward()) {
+                        && actions.get(index).direction().includesForward()) {
                     text.append("; ")
                             .append(host)
                             .append(": ")
@@ -57,7 +62,7 @@ public final class RunPosition {
         return text.toString();
     }
 
-    private static String before(RunState state) {
+    private static String describeNextStep(RunState state) {
         return state.plan().stream()
                 .flatMap(plan -> plan.steps().stream())
                 .filter(step -> !state.finished().contains(step.index()))

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Text of an earlier run, from its journal. */
+/** Renders a past run as text from its journal. */
 public final class RunText {
     private final Style style;
 
@@ -17,13 +17,15 @@ public final class RunText {
         this.style = style;
     }
 
-    /** One line of a list. */
-    public static String summary(String run, List<RunEvent> events) {
-        return summary(run, status(events), events);
+    /** Renders a run as one line of the run list. */
+    public static String renderSummary(String run, List<RunEvent> events) {
+        return renderSummary(run, status(events), events);
     }
 
-    /** With the run's end as it is known elsewhere than in these events. */
-    public static String summary(String run, String status, List<RunEvent> events) {
+    /**
+     * Renders a run as one line of the run list, with a status that was determined from another source than the events.
+     */
+    public static String renderSummary(String run, String status, List<RunEvent> events) {
         var name = events.stream()
                 .filter(RunEvent.RunBegan.class::isInstance)
                 .map(event -> ((RunEvent.RunBegan) event).runbook() + " on "
@@ -33,9 +35,9 @@ public final class RunText {
         return "%-24s %-12s %s".formatted(run, status, name);
     }
 
-    /** How the run ended, in one or two words. */
+    /** Returns the final status of the run in one or two words. */
     public static String status(List<RunEvent> events) {
-        return ending(events)
+        return findExitState(events)
                 .map(ending -> switch (ending) {
                     case SUCCEEDED -> "succeeded";
                     case ROLLED_BACK -> "rolled back";
@@ -45,32 +47,32 @@ public final class RunText {
                 .orElse("unfinished");
     }
 
-    /** The last ending in the journal; empty when no controller reached one. */
-    public static Optional<RunEvent.Ending> ending(List<RunEvent> events) {
+    /** Returns the last exit state in the journal, or empty if no controller has recorded one. */
+    public static Optional<RunEvent.ExitState> findExitState(List<RunEvent> events) {
         return events.reversed().stream()
                 .filter(RunEvent.RunEnded.class::isInstance)
                 .map(event -> ((RunEvent.RunEnded) event).ending())
                 .findFirst();
     }
 
-    /** The whole run, step by step and host by host. */
-    public List<String> lines(String run, List<RunEvent> events, RunState state) {
+    /** Renders the complete run by step and host. */
+    public List<String> render(String run, List<RunEvent> events, RunState state) {
         var lines = new ArrayList<String>();
-        lines.add(summary(run, events));
+        lines.add(renderSummary(run, events));
         new TreeMap<>(state.steps()).forEach((index, step) -> {
             lines.add(style.bold("%2d. %s".formatted(index + 1, step.name())) + "  "
                     + style.dim("[" + step.type() + "]"));
             new TreeMap<>(step.actions()).forEach((host, actions) -> {
                 lines.add("    " + style.cyan(host));
                 for (int number = 0; number < actions.size(); number++) {
-                    // An action of rollbacks alone counts as done from the beginning, which would read as if it had
-                    // been performed.
-                    if (!actions.get(number).direction().forward()) {
+                    // Skip rollback-only actions. They count as done from the start, which would wrongly suggest that
+                    // they were executed.
+                    if (!actions.get(number).direction().includesForward()) {
                         continue;
                     }
                     lines.add("      %-10s %s"
                             .formatted(
-                                    state(step.status(host, number)),
+                                    formatActionStatus(step.status(host, number)),
                                     actions.get(number).describe()));
                 }
             });
@@ -78,32 +80,32 @@ public final class RunText {
         var failures = new FailureText(style);
         for (var event : events) {
             if (event instanceof RunEvent.RollbackBegan began) {
-                lines.addAll(failures.cause(began.cause()));
+                lines.addAll(failures.renderCause(began.cause()));
             } else if (event instanceof RunEvent.UndoEnded ended) {
-                notUndone(ended, state).ifPresent(left -> lines.addAll(failures.leftover(left)));
+                findFailedUndo(ended, state).ifPresent(left -> lines.addAll(failures.renderLeftover(left)));
             }
         }
         return lines;
     }
 
-    private static Optional<RunOutcome.Leftover> notUndone(RunEvent.UndoEnded ended, RunState state) {
+    private static Optional<RunOutcome.UnresolvedAction> findFailedUndo(RunEvent.UndoEnded ended, RunState state) {
         var step = state.steps().get(ended.step());
         return step == null
                 ? Optional.empty()
                 : ended.result()
-                        .why()
-                        .map(why -> new RunOutcome.Leftover(
+                        .findFailure()
+                        .map(failure -> new RunOutcome.UnresolvedAction(
                                 ended.host(),
                                 step.name(),
                                 "undo: "
-                                        + step.of(ended.host())
+                                        + step.actionsOn(ended.host())
                                                 .get(ended.index())
                                                 .describe(),
-                                why));
+                                failure));
     }
 
-    private static String state(RunState.ActionStatus standing) {
-        return switch (standing) {
+    private static String formatActionStatus(RunState.ActionStatus actionStatus) {
+        return switch (actionStatus) {
             case IN_DOUBT -> "in doubt";
             case DONE -> "done";
             case ALREADY_DONE -> "in place";

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Markdown reference of a step type, from the type itself. A test generates the page in docs/ from it. */
+/**
+ * Generates the Markdown reference of a step type from the type's definition. A test uses this class to generate the
+ * page in docs/.
+ */
 public final class StepReference {
     private StepReference() {}
 
-    public static List<String> of(StepType<?> type) {
+    public static List<String> render(StepType<?> type) {
         var lines = new ArrayList<String>();
         lines.add("## " + type.name());
         lines.add("");
@@ -26,7 +29,7 @@ public final class StepReference {
             lines.add("");
             lines.add("| field | type | default | meaning |");
             lines.add("|---|---|---|---|");
-            fields.stream().map(StepReference::row).forEach(lines::add);
+            fields.stream().map(StepReference::renderRow).forEach(lines::add);
         }
         if (!type.outputs().isEmpty()) {
             lines.add("");
@@ -40,38 +43,39 @@ public final class StepReference {
     }
 
     /**
-     * A field of a step as it is written in a runbook.
+     * A step field as it is written in a runbook.
      *
-     * @param type in words, such as {@code list of string}
-     * @param fallback its value when a runbook leaves it out
+     * @param type the type in words, such as {@code list of string}
+     * @param defaultValue the default value that applies if a runbook omits the field
      */
-    public record Field(String name, String type, boolean required, Optional<String> fallback, String doc) {}
+    public record Field(String name, String type, boolean required, Optional<String> defaultValue, String doc) {}
 
-    /** In the order in which the type declares them. */
+    /** Returns the fields of a step type in declaration order. */
     public static List<Field> fields(StepType<?> type) {
         return Arrays.stream(type.parameters().getRecordComponents())
-                .map(StepReference::field)
+                .map(StepReference::toField)
                 .toList();
     }
 
-    private static Field field(RecordComponent component) {
+    private static Field toField(RecordComponent component) {
         var doc = Optional.ofNullable(component.getAnnotation(Doc.class)).map(Doc::value);
-        var fallback =
+        var defaultValue =
                 Optional.ofNullable(component.getAnnotation(Default.class)).map(Default::value);
         return new Field(
-                snakeCase(component.getName()),
+                toSnakeCase(component.getName()),
                 typeName(component.getGenericType()),
-                fallback.isEmpty() && required(component),
-                fallback,
+                defaultValue.isEmpty() && isRequired(component),
+                defaultValue,
                 doc.orElse(""));
     }
 
-    private static String row(Field field) {
-        var fallback = field.fallback().map(value -> "`" + value + "`").orElse(field.required() ? "required" : "");
-        return "| `%s` | %s | %s | %s |".formatted(field.name(), field.type(), fallback, field.doc());
+    private static String renderRow(Field field) {
+        var defaultValue =
+                field.defaultValue().map(value -> "`" + value + "`").orElse(field.required() ? "required" : "");
+        return "| `%s` | %s | %s | %s |".formatted(field.name(), field.type(), defaultValue, field.doc());
     }
 
-    private static boolean required(RecordComponent field) {
+    private static boolean isRequired(RecordComponent field) {
         return !(field.getGenericType() instanceof ParameterizedType);
     }
 
@@ -104,7 +108,7 @@ public final class StepReference {
         };
     }
 
-    private static String snakeCase(String name) {
+    private static String toSnakeCase(String name) {
         return name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT);
     }
 }

@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Result of one step.
+ * The result of one step.
  *
- * @param index from 0
- * @param type such as {@code stop-etcd}
- * @param hosts in the order of the plan
+ * @param index the zero-based position in the plan
+ * @param type the step type, such as {@code stop-etcd}
+ * @param hosts the result for each host, in plan order
  */
-public record StepResult(int index, String name, String type, SequencedMap<String, OnHost> hosts) {
-    /** How far a host got with a step. */
+public record StepResult(int index, String name, String type, SequencedMap<String, HostResult> hosts) {
+    /** The progress of a host through a step. */
     public enum Progress {
         NOT_REACHED,
         IN_PART,
@@ -30,26 +30,26 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
     }
 
     /**
-     * One host.
+     * The result of a step on one host.
      *
-     * @param actions number of actions in the plan
-     * @param took time of its actions together
+     * @param actions the number of planned actions
+     * @param duration the total duration of the host's actions
      * @param failed the action that failed
-     * @param rolledBack whether any action of it was undone
-     * @param notUndone the action that could not be undone
+     * @param rolledBack whether any of the host's actions was undone
+     * @param failedUndo the action that could not be undone
      */
-    public record OnHost(
+    public record HostResult(
             int actions,
             Progress progress,
-            Duration took,
+            Duration duration,
             Optional<FailedAction> failed,
             boolean rolledBack,
-            Optional<FailedAction> notUndone) {}
+            Optional<FailedAction> failedUndo) {}
 
     /**
      * An action that failed.
      *
-     * @param action in one line
+     * @param action a one-line description of the action
      */
     public record FailedAction(String action, Failure failure) {}
 
@@ -57,7 +57,10 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
         hosts = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(hosts));
     }
 
-    /** The steps of a plan, as far as a run of it got; without a plan those that the run has begun. */
+    /**
+     * Returns the results of all planned steps, reflecting the progress of the run. Without a plan, returns only the
+     * steps that the run started.
+     */
     static List<StepResult> of(Optional<Plan> plan, List<RunEvent> run) {
         var events = new ArrayList<RunEvent>();
         plan.map(known -> JournaledPlan.of(known, known.run().planned())).ifPresent(events::add);
@@ -66,29 +69,30 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
                 RunHistory.of(plan.map(known -> List.copyOf(known.hosts())).orElse(List.of()), events);
         return history.plan().stream()
                 .map(step -> {
-                    var hosts = new LinkedHashMap<String, OnHost>();
+                    var hosts = new LinkedHashMap<String, HostResult>();
                     history.actions(step.index())
-                            .forEach((host, records) -> hosts.put(host, on(host, step.index(), records, history, run)));
+                            .forEach((host, records) ->
+                                    hosts.put(host, buildHostResult(host, step.index(), records, history, run)));
                     return new StepResult(step.index(), step.name(), step.type(), hosts);
                 })
                 .toList();
     }
 
-    private static OnHost on(
+    private static HostResult buildHostResult(
             String host, int step, List<ActionRecord> records, RunHistory history, List<RunEvent> run) {
         var failed = records.stream()
-                .flatMap(record -> failure("", record, record.result()).stream())
+                .flatMap(record -> findFailure("", record, record.result()).stream())
                 .findFirst()
-                .or(() -> lost(host, step, run));
-        return new OnHost(
+                .or(() -> findConnectionLoss(host, step, run));
+        return new HostResult(
                 (int) records.stream()
-                        .filter(record -> record.action().direction().forward())
+                        .filter(record -> record.action().direction().includesForward())
                         .count(),
                 failed.isPresent()
                         ? Progress.FAILED
                         : history.isFinished(step)
                                 ? Progress.DONE
-                                : history.took(step).isPresent() ? Progress.IN_PART : Progress.NOT_REACHED,
+                                : history.durationOf(step).isPresent() ? Progress.IN_PART : Progress.NOT_REACHED,
                 records.stream()
                         .flatMap(record -> record.result().stream())
                         .map(ActionResult::took)
@@ -96,22 +100,23 @@ public record StepResult(int index, String name, String type, SequencedMap<Strin
                 failed,
                 records.stream().anyMatch(record -> record.undo().isPresent()),
                 records.stream()
-                        .flatMap(record -> failure("undo: ", record, record.undo()).stream())
+                        .flatMap(record -> findFailure("undo: ", record, record.undo()).stream())
                         .findFirst());
     }
 
-    private static Optional<FailedAction> failure(String prefix, ActionRecord record, Optional<ActionResult> result) {
-        return result.flatMap(ActionResult::why)
-                .map(why -> new FailedAction(prefix + record.action().describe(), why));
+    private static Optional<FailedAction> findFailure(
+            String prefix, ActionRecord record, Optional<ActionResult> result) {
+        return result.flatMap(ActionResult::findFailure)
+                .map(reason -> new FailedAction(prefix + record.action().describe(), reason));
     }
 
-    private static Optional<FailedAction> lost(String host, int step, List<RunEvent> run) {
+    private static Optional<FailedAction> findConnectionLoss(String host, int step, List<RunEvent> run) {
         return run.stream()
                 .filter(event -> event instanceof RunEvent.RollbackBegan(var _, RunEvent.Cause.HostLost lost)
                         && lost.host().equals(host)
                         && lost.step() == step)
                 .map(event -> ((RunEvent.Cause.HostLost) ((RunEvent.RollbackBegan) event).cause()).why())
-                .map(why -> new FailedAction("reach the host", Failure.of(why)))
+                .map(reason -> new FailedAction("reach the host", Failure.of(reason)))
                 .findFirst();
     }
 }

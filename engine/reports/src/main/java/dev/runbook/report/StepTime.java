@@ -3,13 +3,13 @@ package dev.runbook.report;
 import java.time.Duration;
 import java.time.Instant;
 
-/** When a step was performed, on all its hosts; a step that was rolled back has a second time. */
+/** The time interval in which a step ran on all its hosts. A step that was rolled back has a second interval. */
 public record StepTime(int step, boolean undo, Instant from, Instant to) {
-    public Duration took() {
+    public Duration duration() {
         return Duration.between(from, to);
     }
 
-    StepTime until(Instant end) {
+    StepTime extendTo(Instant end) {
         return new StepTime(step, undo, from, end.isAfter(to) ? end : to);
     }
 }

@@ -12,39 +12,42 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /**
- * Time of a run by step: on the slowest host of each step the time of waits and programs, and that of changes to files, which
- * are on the disk when they end; then what the engine added to both.
+ * Breaks down the duration of a run by step. For the slowest host of each step, the report shows the time spent in
+ * waits and external commands, the time spent changing files and syncing them to disk, and the remaining engine
+ * overhead.
  */
 public final class Timings {
     private Timings() {}
 
-    /** One host's time. */
-    private record Share(Duration external, Duration files) {
-        static final Share NONE = new Share(Duration.ZERO, Duration.ZERO);
+    /** The time that one host spent on external work and on file changes. */
+    private record TimeBreakdown(Duration external, Duration files) {
+        static final TimeBreakdown NONE = new TimeBreakdown(Duration.ZERO, Duration.ZERO);
 
-        Share plus(Share other) {
-            return new Share(external.plus(other.external), files.plus(other.files));
+        TimeBreakdown plus(TimeBreakdown other) {
+            return new TimeBreakdown(external.plus(other.external), files.plus(other.files));
         }
 
-        static Share of(List<ActionRecord> actions) {
-            var share = NONE;
+        static TimeBreakdown of(List<ActionRecord> actions) {
+            var breakdown = NONE;
             for (var each : actions) {
-                var took = each.result().map(ActionResult::took).orElse(Duration.ZERO);
-                share = share.plus(
-                        each.action().worksOutside() ? new Share(took, Duration.ZERO) : new Share(Duration.ZERO, took));
+                var duration = each.result().map(ActionResult::took).orElse(Duration.ZERO);
+                breakdown = breakdown.plus(
+                        each.action().spendsTimeExternally()
+                                ? new TimeBreakdown(duration, Duration.ZERO)
+                                : new TimeBreakdown(Duration.ZERO, duration));
             }
-            return share;
+            return breakdown;
         }
 
-        static Share slowest(Collection<List<ActionRecord>> hosts) {
+        static TimeBreakdown slowest(Collection<List<ActionRecord>> hosts) {
             return hosts.stream()
-                    .map(Share::of)
-                    .max(Comparator.comparing(share -> share.external().plus(share.files())))
+                    .map(TimeBreakdown::of)
+                    .max(Comparator.comparing(breakdown -> breakdown.external().plus(breakdown.files())))
                     .orElse(NONE);
         }
     }
 
-    public static List<String> lines(List<RunEvent> events) {
+    public static List<String> render(List<RunEvent> events) {
         var history = RunHistory.of(events);
         var names = new TreeMap<Integer, String>();
         for (var event : events) {
@@ -55,16 +58,16 @@ public final class Timings {
         var lines = new ArrayList<String>();
         lines.add(String.format(Locale.ROOT, "%9s %9s %9s %9s  %s", "wall", "external", "files", "engine", "step"));
         var wall = Duration.ZERO;
-        var all = Share.NONE;
+        var total = TimeBreakdown.NONE;
         for (var step : names.entrySet()) {
-            var took = history.took(step.getKey()).orElse(Duration.ZERO);
-            var slowest = Share.slowest(history.actions(step.getKey()).values());
-            wall = wall.plus(took);
-            all = all.plus(slowest);
-            lines.add(line(took, slowest, step.getValue()));
+            var duration = history.durationOf(step.getKey()).orElse(Duration.ZERO);
+            var slowest = TimeBreakdown.slowest(history.actions(step.getKey()).values());
+            wall = wall.plus(duration);
+            total = total.plus(slowest);
+            lines.add(formatRow(duration, slowest, step.getValue()));
         }
-        lines.add(line(wall, all, "all steps"));
-        // It begins and ends within a step.
+        lines.add(formatRow(wall, total, "all steps"));
+        // The outage is listed separately because it starts and ends in the middle of a step.
         Outage.of(events)
                 .length()
                 .ifPresent(length -> lines.add(String.format(
@@ -78,15 +81,15 @@ public final class Timings {
         return lines;
     }
 
-    private static String line(Duration wall, Share share, String name) {
+    private static String formatRow(Duration wall, TimeBreakdown breakdown, String name) {
         return String.format(
                 Locale.ROOT,
                 "%8.3fs %8.3fs %8.3fs %8.3fs  %s",
                 seconds(wall),
-                seconds(share.external()),
-                seconds(share.files()),
-                // A step that hosts began before the last one had ended has more time of its own than the run's.
-                Math.max(0, seconds(wall.minus(share.external()).minus(share.files()))),
+                seconds(breakdown.external()),
+                seconds(breakdown.files()),
+                // If hosts started a step before the previous step ended, the step's own time can exceed its wall time.
+                Math.max(0, seconds(wall.minus(breakdown.external()).minus(breakdown.files()))),
                 name);
     }
 

@@ -1,7 +1,8 @@
 /**
- * Reports, as text and as files for people and programs: pure functions of records.
+ * Generates text and file reports for people and programs. All reports are pure functions of records, and this package
+ * prints nothing.
  *
- * <p>Depends on {@code model} and on the packages that it reports on; prints nothing itself.
+ * <p>May depend on {@code model} and on the packages that it reports on.
  */
 @NullMarked
 package dev.runbook.report;

@@ -2,8 +2,8 @@ package dev.runbook.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.AnyRecord;
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
+import dev.runbook.RecordArbitraries;
 import dev.runbook.execute.RunOutcome;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.model.Position;
@@ -11,10 +11,10 @@ import dev.runbook.model.Problem;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
-import dev.runbook.prove.Proof;
 import dev.runbook.prove.Prover;
-import dev.runbook.report.junit.FindingsSuites;
+import dev.runbook.prove.SimulationResults;
 import dev.runbook.report.junit.JunitSuite;
+import dev.runbook.report.junit.JunitSuiteBuilder;
 import dev.runbook.report.junit.JunitXml;
 import dev.runbook.report.line.LineSchema;
 import dev.runbook.report.line.LineWriter;
@@ -40,15 +40,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xml.sax.SAXException;
 
-/** Reports for CI servers: JUnit's XML and a page of Markdown, of a validation, a plan, a run that succeeds and one that fails. */
+/**
+ * Tests the JUnit XML and Markdown reports for CI servers with a validation, a plan, a successful run and a failed run.
+ */
 class FindingsTest {
     private static final Instant BEGAN = Instant.parse("2026-01-02T03:04:05Z");
-    private static final Schema JUNIT = schema();
+    private static final Schema JUNIT = loadSchema();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private static Schema schema() {
+    private static Schema loadSchema() {
         try {
             return SchemaFactory.newInstance(XMLConstants.W3C_XML_SCHEMA_NS_URI)
                     .newSchema(Path.of("src/test/resources/report/junit.xsd").toFile());
@@ -68,10 +70,10 @@ class FindingsTest {
     }
 
     private static void assertReports(String name, Findings findings) throws IOException {
-        var xml = JunitXml.write(FindingsSuites.of(findings), "ci-7");
+        var xml = JunitXml.write(JunitSuiteBuilder.build(findings), "ci-7");
         assertValid(xml);
-        Golden.assertMatches("report/findings/" + name + ".xml", xml);
-        Golden.assertMatches("report/findings/" + name + ".md", MarkdownSummary.of(findings));
+        GoldenFiles.assertMatches("report/findings/" + name + ".xml", xml);
+        GoldenFiles.assertMatches("report/findings/" + name + ".md", MarkdownSummary.render(findings));
     }
 
     private static Findings findings(
@@ -95,19 +97,19 @@ class FindingsTest {
                         "unknown-step",
                         "there is no step type \"stopp-etcd\"",
                         "did you mean stop-etcd?"),
-                Problem.on("cp1", "no-space", "<1 GiB is free | of 4", "").asWarning(),
-                Problem.ofCall("unknown-tag", "no step has the tag \"x\"", "known: a, b"));
+                Problem.onHost("cp1", "no-space", "<1 GiB is free | of 4", "").asWarning(),
+                Problem.onCommandLine("unknown-tag", "no step has the tag \"x\"", "known: a, b"));
     }
 
     @Test
-    void aValidation() throws IOException {
+    void reportsValidation() throws IOException {
         assertReports("problems", findings("validate", problems(), List.of(), Optional.empty()));
         assertReports("no-problem", findings("validate", List.of(), List.of(), Optional.empty()));
     }
 
     @Test
-    void aPlan() throws IOException {
-        var plan = new SamplePlans(folder, SampleFacts.stacked()).planned("""
+    void reportsPlan() throws IOException {
+        var plan = new SamplePlans(directory, SampleFacts.stacked()).requirePlan("""
             - name: Turn | it *up*
               hosts: cp1
               patch-manifest: {part: kube-apiserver, flags: {v: "2"}}
@@ -129,26 +131,29 @@ class FindingsTest {
     }
 
     @Test
-    void runs() throws IOException {
+    void reportsSuccessfulAndFailedRuns() throws IOException {
         assertReports(
                 "succeeding",
-                findings("apply", List.of(), SampleRuns.succeeding(), Optional.of(new RunOutcome.Succeeded())));
+                findings("apply", List.of(), SampleRuns.successfulRun(), Optional.of(new RunOutcome.Succeeded())));
         var cause = new RunEvent.Cause.ActionFailed(
                 1, "Stop every member", "etcd2", "stop etcd.service", SampleRuns.FAILURE);
-        var left = new RunOutcome.Leftover("etcd1", "Stop every member", "start etcd.service", SampleRuns.FAILURE);
+        var left =
+                new RunOutcome.UnresolvedAction("etcd1", "Stop every member", "start etcd.service", SampleRuns.FAILURE);
         assertReports(
                 "failing",
                 findings(
                         "apply",
                         List.of(),
-                        SampleRuns.failing(),
+                        SampleRuns.failedRun(),
                         Optional.of(new RunOutcome.Stuck(cause, false, List.of(left)))));
     }
 
-    /** A plan that violates an invariant in some scenarios: the undo of a command leaves its file. */
+    /**
+     * The plan violates an invariant in some scenarios, because the undo of a command leaves the command's file behind.
+     */
     @Test
-    void aProof() throws IOException {
-        var plan = new SamplePlans(folder, SampleFacts.external()).planned("""
+    void reportsSimulationWithViolations() throws IOException {
+        var plan = new SamplePlans(directory, SampleFacts.external()).requirePlan("""
             - name: Touch it without an undo
               hosts: etcd1
               command: {argv: [touch, /etc/kubernetes/left], undo: ["true"]}
@@ -159,15 +164,15 @@ class FindingsTest {
             """);
         var proof = new Prover(1).prove(plan, _ -> {});
         assertThat(proof.failed()).isNotEmpty();
-        assertReports("proof", proved(plan, proof));
+        assertReports("proof", simulationFindings(plan, proof));
         var lines = ProofLineMapper.of("restore.yml", proof, Duration.ofMillis(1500)).stream()
                 .map(LineWriter::write)
                 .toList();
-        lines.forEach(LineSchema::assertFits);
-        Golden.assertMatches("report/findings/proof.jsonl", String.join("\n", lines) + "\n");
+        lines.forEach(LineSchema::assertMatchesSchema);
+        GoldenFiles.assertMatches("report/findings/proof.jsonl", String.join("\n", lines) + "\n");
     }
 
-    private static Findings proved(Plan plan, Proof proof) {
+    private static Findings simulationFindings(Plan plan, SimulationResults proof) {
         return new Findings(
                 "prove",
                 "restore.yml",
@@ -180,9 +185,9 @@ class FindingsTest {
                 Optional.of(proof));
     }
 
-    /** Any text, control characters included, gives valid XML with all cases. */
+    /** Any text, including control characters, must produce valid XML that contains all test cases. */
     @Property(tries = 200)
-    void anySuiteIsValid(@ForAll("suites") List<JunitSuite> suites) {
+    void writesValidXmlForAnySuite(@ForAll("suites") List<JunitSuite> suites) {
         var xml = JunitXml.write(suites, "ci-7");
         assertValid(xml);
         assertThat(xml.split("<testcase ", -1))
@@ -194,6 +199,6 @@ class FindingsTest {
 
     @Provide
     Arbitrary<List<JunitSuite>> suites() {
-        return AnyRecord.of(JunitSuite.class).list().ofMaxSize(3);
+        return RecordArbitraries.of(JunitSuite.class).list().ofMaxSize(3);
     }
 }

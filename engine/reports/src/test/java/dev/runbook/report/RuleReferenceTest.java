@@ -9,19 +9,21 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
-/** The page of rules in docs/ matches the rules; {@code -Dgolden.update=true} regenerates it. */
+/**
+ * Tests that the lint rule page in docs/ is up to date. Run with {@code -Dgolden.update=true} to regenerate the page.
+ */
 class RuleReferenceTest {
     private static final Path PAGE = Path.of("../../docs/lint-rules.md");
     private static final String BEGIN = "see RuleReferenceTest -->\n";
 
     @Test
-    void thePageHasEveryRuleAsItIs() throws IOException {
+    void keepsRulePageUpToDate() throws IOException {
         var page = Files.readString(PAGE);
         var reference = new StringBuilder();
         for (var rule : Rule.values()) {
             reference
                     .append("\n")
-                    .append(String.join("\n", RuleReference.of(rule)))
+                    .append(String.join("\n", RuleReference.render(rule)))
                     .append("\n");
         }
         var fresh = page.substring(0, page.indexOf(BEGIN) + BEGIN.length()) + reference;
@@ -34,7 +36,7 @@ class RuleReferenceTest {
     }
 
     @Test
-    void codesAreUniqueAndInOrder() {
+    void hasUniqueSortedRuleCodes() {
         var codes = Arrays.stream(Rule.values()).map(Rule::code).toList();
         assertThat(codes).doesNotHaveDuplicates().isSorted().allMatch(code -> code.matches("RB[1-9]\\d\\d"));
     }

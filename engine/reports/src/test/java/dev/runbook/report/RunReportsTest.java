@@ -1,6 +1,6 @@
 package dev.runbook.report;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import dev.runbook.execute.RunOutcome;
 import dev.runbook.journal.JournalFile;
 import dev.runbook.journal.RunEvent;
@@ -10,38 +10,39 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Text reports of a run that succeeds, and of one that fails and is rolled back but for one action. */
+/** Tests the text reports of a successful run, and of a failed run whose rollback cannot undo one action. */
 class RunReportsTest {
-    private static String shown(List<RunEvent> events) {
+    private static String renderReports(List<RunEvent> events) {
         var progress = new ProgressText(Style.PLAIN, 4);
         var lines = new ArrayList<String>();
         lines.add("--- progress");
-        events.forEach(event -> lines.addAll(progress.lines(event)));
+        events.forEach(event -> lines.addAll(progress.render(event)));
         lines.add("--- timings");
-        lines.addAll(Timings.lines(events));
+        lines.addAll(Timings.render(events));
         lines.add("--- afterwards");
-        lines.addAll(new RunText(Style.PLAIN).lines("20260102-030405-abcd", events, JournalFile.fold(events)));
+        lines.addAll(new RunText(Style.PLAIN).render("20260102-030405-abcd", events, JournalFile.replay(events)));
         return String.join("\n", lines) + "\n";
     }
 
     @Test
-    void aRunThatSucceeds() throws IOException {
-        Golden.assertMatches("report/succeeding.txt", shown(SampleRuns.succeeding()));
+    void rendersSuccessfulRun() throws IOException {
+        GoldenFiles.assertMatches("report/succeeding.txt", renderReports(SampleRuns.successfulRun()));
     }
 
     @Test
-    void aRunThatFails() throws IOException {
-        Golden.assertMatches("report/failing.txt", shown(SampleRuns.failing()));
+    void rendersFailedRun() throws IOException {
+        GoldenFiles.assertMatches("report/failing.txt", renderReports(SampleRuns.failedRun()));
     }
 
     @Test
-    void leftoversAndCauses() throws IOException {
+    void rendersLeftoverActionsAndFailureCauses() throws IOException {
         var failures = new FailureText(Style.PLAIN);
         var lines = new ArrayList<String>();
-        lines.addAll(failures.leftover(
-                new RunOutcome.Leftover("etcd1", "Stop every member", "start etcd.service", SampleRuns.FAILURE)));
-        lines.addAll(failures.cause(new RunEvent.Cause.HostLost(1, "Stop every member", "etcd1", "no route to host")));
-        lines.addAll(failures.cause(new RunEvent.Cause.Requested("Ctrl-C")));
-        Golden.assertMatches("report/failures.txt", String.join("\n", lines) + "\n");
+        lines.addAll(failures.renderLeftover(new RunOutcome.UnresolvedAction(
+                "etcd1", "Stop every member", "start etcd.service", SampleRuns.FAILURE)));
+        lines.addAll(
+                failures.renderCause(new RunEvent.Cause.HostLost(1, "Stop every member", "etcd1", "no route to host")));
+        lines.addAll(failures.renderCause(new RunEvent.Cause.Requested("Ctrl-C")));
+        GoldenFiles.assertMatches("report/failures.txt", String.join("\n", lines) + "\n");
     }
 }

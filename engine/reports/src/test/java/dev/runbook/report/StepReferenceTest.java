@@ -8,21 +8,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The reference in docs/ matches the step types; {@code -Dgolden.update=true} regenerates it. */
+/**
+ * Tests that the step reference in docs/ is up to date. Run with {@code -Dgolden.update=true} to regenerate the page.
+ */
 class StepReferenceTest {
     private static final Path PAGE = Path.of("../../docs/runbook-format.md");
     private static final String BEGIN = "see StepReferenceTest -->\n";
     private static final String END = "<!-- end of steps -->";
 
     @Test
-    void thePageHasEveryStepTypeAsItIs() throws IOException {
+    void keepsStepReferenceUpToDate() throws IOException {
         var page = Files.readString(PAGE);
         var reference = new StringBuilder("\n");
         for (var type : StepTypes.ALL.types()) {
-            // One level below the headings of the page.
+            // Demote each heading so that it is one level below the headings of the page.
             reference
                     .append("#")
-                    .append(String.join("\n", StepReference.of(type)))
+                    .append(String.join("\n", StepReference.render(type)))
                     .append("\n\n");
         }
         var fresh =
@@ -36,9 +38,9 @@ class StepReferenceTest {
     }
 
     @Test
-    void everyFieldIsExplained() {
+    void documentsEveryField() {
         for (var type : StepTypes.ALL.types()) {
-            assertThat(StepReference.of(type)).as(type.name()).noneMatch(line -> line.endsWith("|  |"));
+            assertThat(StepReference.render(type)).as(type.name()).noneMatch(line -> line.endsWith("|  |"));
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Tests of {@code report}. */
+/** Tests for the {@code report} package. */
 @NullMarked
 package dev.runbook.report;
 

@@ -3,10 +3,10 @@ package dev.runbook.prove;
 import dev.runbook.node.sim.Fault;
 
 /**
- * A fault injected into one action.
+ * A fault that is injected into one action.
  *
- * @param inRollback whether the action is an undo of the rollback
- * @param number of the action on this host, from 0, in the order in which the host receives them
+ * @param inRollback whether the action is a compensation during the rollback
+ * @param number the zero-based index of the action, in the order in which the host receives its actions
  */
 public record Injection(String host, boolean inRollback, int number, Fault fault) {
     static Injection forward(String host, int number, Fault fault) {

@@ -4,7 +4,7 @@ import dev.runbook.execute.RunOutcome;
 import dev.runbook.model.Problem;
 import dev.runbook.node.sim.Fault;
 import dev.runbook.node.sim.SimAvailability;
-import dev.runbook.node.sim.SimView;
+import dev.runbook.node.sim.SimNodeState;
 import dev.runbook.plan.AvailabilityCheck;
 import dev.runbook.step.StepType;
 import dev.runbook.steps.StepTypes;
@@ -15,75 +15,81 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The invariants of every scenario: safe at each point, and at the end either restored or as before. */
+/**
+ * The invariants that every failure scenario must satisfy. The cluster must be safe at all times, and must end up
+ * either restored or unchanged.
+ */
 final class Invariants {
     static final String PARTLY_RESTORED = "partly restored";
 
-    private static final int DIFFERENCES = 3;
+    private static final int MAX_DIFFERENCES = 3;
 
-    private final Map<String, SimView> restored;
+    private final Map<String, SimNodeState> restored;
 
     /**
-     * Invariants with the state that a run without faults reaches.
+     * Creates the invariants for a plan.
      *
-     * @param restored the state of every node after it
+     * @param restored the state of every node after a run without faults
      */
-    Invariants(Map<String, SimView> restored) {
+    Invariants(Map<String, SimNodeState> restored) {
         this.restored = withoutInodes(restored);
     }
 
-    Verdict check(ScenarioRun run) {
+    ScenarioResult check(ScenarioRun run) {
         var violations = new ArrayList<>(run.nodes().cluster().violations());
-        violations.addAll(undeclaredOutages(run));
+        violations.addAll(findUndeclaredOutages(run));
         var view = run.view();
-        boolean asBefore = view.equals(run.viewBefore());
-        boolean done = withoutInodes(view).equals(restored);
+        boolean unchanged = view.equals(run.viewBefore());
+        boolean isRestored = withoutInodes(view).equals(restored);
         var last = run.outcomes().getLast();
-        var end = done && last instanceof RunOutcome.Succeeded
+        var end = isRestored && last instanceof RunOutcome.Succeeded
                 ? "restored"
-                : asBefore ? "as before" : done ? "restored" : PARTLY_RESTORED;
+                : unchanged ? "as before" : isRestored ? "restored" : PARTLY_RESTORED;
         switch (last) {
             case RunOutcome.Succeeded _ -> {
-                if (!done) {
-                    violations.add("the run reports success, but " + difference(restored, withoutInodes(view)));
+                if (!isRestored) {
+                    violations.add(
+                            "the run reports success, but " + describeDifferences(restored, withoutInodes(view)));
                 }
             }
             case RunOutcome.RolledBack rolledBack -> {
-                if (!asBefore) {
-                    violations.add("the run reports a rollback, but " + difference(run.viewBefore(), view));
+                if (!unchanged) {
+                    violations.add("the run reports a rollback, but " + describeDifferences(run.viewBefore(), view));
                 }
                 run.nodes()
                         .cluster()
-                        .lists()
+                        .memberLists()
                         .added()
                         .forEach(id -> violations.add("the run reports a rollback, but member " + id
                                 + ", which it added, is still in the member list"));
-                run.nodes().cluster().lists().removed().stream()
-                        .filter(id -> rolledBack.remains().stream().noneMatch(what -> what.contains(id)))
+                run.nodes().cluster().memberLists().removed().stream()
+                        .filter(id -> rolledBack.remainingChanges().stream()
+                                .noneMatch(description -> description.contains(id)))
                         .forEach(id -> violations.add("the run reports a rollback, and not that member " + id
                                 + ", which it removed, is no longer in the member list"));
             }
-            case RunOutcome.NotBegun _ ->
+            case RunOutcome.NotStarted _ ->
                 violations.add("a new controller could not continue although every node was reachable");
             case RunOutcome.Stuck _, RunOutcome.Interrupted _, RunOutcome.TakenOver _, RunOutcome.Undecided _ ->
-                violations.add("manual intervention required: " + Trace.outcome(last));
+                violations.add("manual intervention required: " + Trace.describeOutcome(last));
         }
         if (run.outcomes().getFirst() instanceof RunOutcome.Stuck stuck && !stuck.committed() && mustRollBack(run)) {
-            violations.add("a single fault before the commit could not be rolled back: " + Trace.outcome(stuck));
+            violations.add(
+                    "a single fault before the commit could not be rolled back: " + Trace.describeOutcome(stuck));
         }
         boolean aNodeWasUnreachable =
                 run.scenario().injections().stream().anyMatch(injection -> injection.fault() == Fault.DIES);
-        // The lock on a host that was unreachable when the run ended is released by `unlock`.
-        if (run.nodes().locked() && !aNodeWasUnreachable) {
+        // If a host was unreachable when the run ended, its lock must be released with `unlock`.
+        if (run.nodes().isLocked() && !aNodeWasUnreachable) {
             violations.add("a lock was not released");
         }
-        violations.addAll(lostMemberData(run));
-        return new Verdict(
-                run.scenario(), end, violations, violations.isEmpty() ? List.of() : Trace.of(run, end, violations));
+        violations.addAll(findLostMemberData(run));
+        return new ScenarioResult(
+                run.scenario(), end, violations, violations.isEmpty() ? List.of() : Trace.render(run, end, violations));
     }
 
-    /** Returns the losses of the quorum or of every API server that the plan neither declares nor warns about. */
-    private static List<String> undeclaredOutages(ScenarioRun run) {
+    /** Returns the losses of quorum or of all API servers that the plan neither declares nor warns about. */
+    private static List<String> findUndeclaredOutages(ScenarioRun run) {
         var plan = run.plan();
         var warnings = plan.warnings().stream().map(Problem::code).toList();
         return run.nodes().cluster().availability().losses().stream()
@@ -99,26 +105,33 @@ final class Invariants {
                 .toList();
     }
 
-    private static Map<String, SimView> withoutInodes(Map<String, SimView> views) {
-        var plain = new TreeMap<String, SimView>();
+    private static Map<String, SimNodeState> withoutInodes(Map<String, SimNodeState> views) {
+        var plain = new TreeMap<String, SimNodeState>();
         views.forEach((host, view) -> plain.put(host, view.withoutInodes()));
         return plain;
     }
 
-    /** At most one fault, on a node that stays reachable. */
+    /**
+     * Returns whether the scenario has at most one fault and all nodes stay reachable, in which case the rollback must
+     * succeed.
+     */
     private static boolean mustRollBack(ScenarioRun run) {
         var injections = run.scenario().injections();
         return run.scenario().kills().isEmpty()
                 && injections.size() <= 1
-                && injections.stream().noneMatch(one -> one.inRollback() || one.fault() == Fault.DIES);
+                && injections.stream()
+                        .noneMatch(injection -> injection.inRollback() || injection.fault() == Fault.DIES);
     }
 
-    /** Member data that existed before the run and exists nowhere after it. */
-    private static List<String> lostMemberData(ScenarioRun run) {
+    /**
+     * Returns a violation for each member data file that existed before the run and no longer exists anywhere on its
+     * host.
+     */
+    private static List<String> findLostMemberData(ScenarioRun run) {
         var lost = new ArrayList<String>();
         run.viewBefore().forEach((host, before) -> {
             var present = new TreeSet<String>();
-            run.nodes().node(host).tree().all().values().forEach(entry -> present.add(entry.content()));
+            run.nodes().node(host).tree().copyEntries().values().forEach(entry -> present.add(entry.content()));
             before.paths().forEach((path, entry) -> {
                 if (entry.isMemberData() && !present.contains(entry.content())) {
                     lost.add(host + ": the member data of " + path + " is lost");
@@ -128,33 +141,33 @@ final class Invariants {
         return lost;
     }
 
-    private static String difference(Map<String, SimView> expected, Map<String, SimView> found) {
+    private static String describeDifferences(Map<String, SimNodeState> expected, Map<String, SimNodeState> found) {
         var differences = new ArrayList<String>();
         expected.forEach((host, view) -> {
-            var now = Objects.requireNonNull(found.get(host));
+            var actual = Objects.requireNonNull(found.get(host));
             var paths = new TreeSet<>(view.paths().keySet());
-            paths.addAll(now.paths().keySet());
-            paths.removeIf(
-                    path -> Objects.equals(view.paths().get(path), now.paths().get(path)));
+            paths.addAll(actual.paths().keySet());
+            paths.removeIf(path ->
+                    Objects.equals(view.paths().get(path), actual.paths().get(path)));
             paths.forEach(path -> differences.add(
-                    host + ":" + path + " is " + describe(now, path) + " instead of " + describe(view, path)));
-            if (!view.units().equals(now.units())) {
-                differences.add(host + " has units " + now.units() + " instead of " + view.units());
+                    host + ":" + path + " is " + describe(actual, path) + " instead of " + describe(view, path)));
+            if (!view.units().equals(actual.units())) {
+                differences.add(host + " has units " + actual.units() + " instead of " + view.units());
             }
-            if (!view.containers().equals(now.containers())) {
-                differences.add(host + " runs containers " + now.containers() + " instead of " + view.containers());
+            if (!view.containers().equals(actual.containers())) {
+                differences.add(host + " runs containers " + actual.containers() + " instead of " + view.containers());
             }
-            if (!view.member().equals(now.member())) {
-                differences.add(host + " runs member " + now.member() + " instead of " + view.member());
+            if (!view.member().equals(actual.member())) {
+                differences.add(host + " runs member " + actual.member() + " instead of " + view.member());
             }
         });
-        int more = differences.size() - DIFFERENCES;
-        return String.join("; ", differences.subList(0, Math.min(DIFFERENCES, differences.size())))
-                + (more > 0 ? "; and " + more + " more" : "");
+        int omitted = differences.size() - MAX_DIFFERENCES;
+        return String.join("; ", differences.subList(0, Math.min(MAX_DIFFERENCES, differences.size())))
+                + (omitted > 0 ? "; and " + omitted + " more" : "");
     }
 
-    private static String describe(SimView view, String path) {
+    private static String describe(SimNodeState view, String path) {
         var entry = view.paths().get(path);
-        return entry == null ? "absent" : entry.folder() ? "a folder" : "another file";
+        return entry == null ? "absent" : entry.isDirectory() ? "a folder" : "another file";
     }
 }

@@ -5,10 +5,10 @@ import dev.runbook.journal.RunEvent;
 import java.util.List;
 import java.util.Optional;
 
-/** A journal in memory whose controller may be killed while it writes. */
+/** An in-memory journal that can simulate the controller being killed during a write. */
 final class KillableJournal implements Journal {
-    /** Ends the work of a killed controller. */
-    static final class ControllerKilled extends RuntimeException {
+    /** Thrown to abort the work of a controller whose death is being simulated. */
+    static final class ControllerKilledException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -30,14 +30,14 @@ final class KillableJournal implements Journal {
         }
         boolean endedOnNode = event instanceof RunEvent.ActionEnded || event instanceof RunEvent.UndoEnded;
         if (!(kill.get().nodesContinue() && endedOnNode)) {
-            throw new ControllerKilled();
+            throw new ControllerKilledException();
         }
     }
 
-    /** Whether work ended because the controller was killed; rethrows any other exception. */
+    /** Returns true if the exception was caused by a simulated controller kill. Any other exception is rethrown. */
     static boolean isKill(RuntimeException thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
-            if (cause instanceof ControllerKilled) {
+            if (cause instanceof ControllerKilledException) {
                 return true;
             }
         }

@@ -10,14 +10,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
 
-/** Runs a plan in every scenario with one fault, and in some scenarios with two. */
+/** Runs a plan in every single-fault scenario and in a sample of scenarios with two faults. */
 public final class Prover {
     private final int threads;
 
     /**
-     * A prover that runs scenarios in parallel.
+     * Creates a prover that runs scenarios in parallel.
      *
-     * @param threads number of scenarios at once, 1 or more
+     * @param threads the number of concurrent scenarios, at least 1
      */
     public Prover(int threads) {
         this.threads = threads;
@@ -26,42 +26,42 @@ public final class Prover {
     /**
      * Runs the plan in all scenarios.
      *
-     * @param progress accepts the number of finished scenarios, from the calling thread
+     * @param progress receives the number of finished scenarios, on the calling thread
      */
-    public Proof prove(Plan plan, IntConsumer progress) {
-        var snapshots = SimSnapshots.unwritten();
+    public SimulationResults prove(Plan plan, IntConsumer progress) {
+        var snapshots = SimSnapshots.withoutFileOutput();
         var faultFree = new ScenarioRun(plan, Scenario.FAULT_FREE, snapshots).run();
         var invariants = new Invariants(faultFree.view());
-        var verdicts = new ArrayList<Verdict>();
+        var verdicts = new ArrayList<ScenarioResult>();
         verdicts.add(invariants.check(faultFree));
         if (!(faultFree.outcomes().getFirst() instanceof RunOutcome.Succeeded)) {
-            // Without a successful run there is no restored state to compare with.
-            return Proof.of(List.of(failedWithoutFault(faultFree)));
+            // Without a successful run, there is no restored state to compare against.
+            return SimulationResults.of(List.of(faultFreeFailureResult(faultFree)));
         }
         try (var pool = Executors.newFixedThreadPool(threads)) {
-            var running = new ArrayList<Future<Verdict>>();
-            for (var scenario : Scenarios.of(plan, faultFree, snapshots)) {
+            var running = new ArrayList<Future<ScenarioResult>>();
+            for (var scenario : ScenarioGenerator.generate(plan, faultFree, snapshots)) {
                 running.add(pool.submit(() -> invariants.check(new ScenarioRun(plan, scenario, snapshots).run())));
             }
             for (var future : running) {
-                verdicts.add(finished(future));
+                verdicts.add(awaitResult(future));
                 progress.accept(verdicts.size());
             }
         }
-        return Proof.of(verdicts);
+        return SimulationResults.of(verdicts);
     }
 
-    private static Verdict failedWithoutFault(ScenarioRun faultFree) {
+    private static ScenarioResult faultFreeFailureResult(ScenarioRun faultFree) {
         var violations = new ArrayList<>(faultFree.nodes().cluster().violations());
         violations.add("the run fails even without a fault");
-        return new Verdict(
+        return new ScenarioResult(
                 Scenario.FAULT_FREE,
                 Invariants.PARTLY_RESTORED,
                 violations,
-                Trace.of(faultFree, Invariants.PARTLY_RESTORED, violations));
+                Trace.render(faultFree, Invariants.PARTLY_RESTORED, violations));
     }
 
-    private static Verdict finished(Future<Verdict> future) {
+    private static ScenarioResult awaitResult(Future<ScenarioResult> future) {
         try {
             return future.get();
         } catch (ExecutionException e) {

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The faults of one run.
+ * The faults to inject into one simulated run.
  *
- * @param kills of controllers, one after the other; the next controller takes the run over
- * @param declined numbers of the questions, from 0, that the operator declines
+ * @param kills the controller kills, in order. After each kill, a new controller takes over the run.
+ * @param declined the zero-based indexes of the prompts that the operator declines
  */
 public record Scenario(List<Injection> injections, List<Kill> kills, List<Integer> declined) {
     public Scenario {
@@ -18,12 +18,12 @@ public record Scenario(List<Injection> injections, List<Kill> kills, List<Intege
     }
 
     /**
-     * A controller that is killed.
+     * A simulated kill of the controller.
      *
-     * @param records that it wrote into its journal before
-     * @param nodesContinue whether nodes finish the actions that they received, or stop where they are
-     * @param next command given to the next controller
-     * @param journalLost whether the next controller has to reconstruct the journal from its nodes
+     * @param records the number of journal records that the controller writes before it is killed
+     * @param nodesContinue whether the nodes finish the actions that they have received instead of stopping immediately
+     * @param next the command that the next controller runs
+     * @param journalLost whether the next controller must reconstruct the journal from the nodes
      */
     public record Kill(int records, boolean nodesContinue, NextCommand next, boolean journalLost) {
         Kill(int records, boolean nodesContinue, NextCommand next) {
@@ -31,7 +31,7 @@ public record Scenario(List<Injection> injections, List<Kill> kills, List<Intege
         }
     }
 
-    /** Command given to the controller that takes the run over. */
+    /** The command that a controller runs after taking over the run. */
     public enum NextCommand {
         ROLL_BACK,
         RESUME
@@ -47,12 +47,12 @@ public record Scenario(List<Injection> injections, List<Kill> kills, List<Intege
         return new Scenario(List.of(), List.of(kills), List.of());
     }
 
-    /** The operator declines this question. */
-    static Scenario declining(int question) {
+    /** Returns a scenario in which the operator declines the given prompt. */
+    static Scenario withDeclinedPrompt(int question) {
         return new Scenario(List.of(), List.of(), List.of(question));
     }
 
-    Scenario and(Scenario other) {
+    Scenario combine(Scenario other) {
         var allInjections = new ArrayList<>(injections);
         allInjections.addAll(other.injections);
         var allKills = new ArrayList<>(kills);
@@ -62,7 +62,7 @@ public record Scenario(List<Injection> injections, List<Kill> kills, List<Intege
         return new Scenario(allInjections, allKills, allDeclined);
     }
 
-    /** The kind of its faults, by which scenarios are counted. */
+    /** Returns the category of the scenario's faults, which is used to count scenarios. */
     public String kind() {
         int count = injections.size() + kills.size() + declined.size();
         if (count == 0) {
@@ -101,9 +101,9 @@ public record Scenario(List<Injection> injections, List<Kill> kills, List<Intege
     }
 
     /**
-     * A line for each fault.
+     * Describes each fault in one line.
      *
-     * @param actions looks up the action of an injection, if the run reached it
+     * @param actions looks up the action that an injection targets, if the run reached that action
      */
     List<String> describe(ActionLookup actions) {
         var lines = new ArrayList<String>();
@@ -124,7 +124,7 @@ public record Scenario(List<Injection> injections, List<Kill> kills, List<Intege
         return lines.isEmpty() ? List.of("no fault") : lines;
     }
 
-    /** Actions that hosts received. */
+    /** Looks up the actions that the hosts received. */
     @FunctionalInterface
     interface ActionLookup {
         Optional<String> actionOf(Injection injection);

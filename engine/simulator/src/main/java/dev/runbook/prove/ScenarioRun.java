@@ -1,19 +1,19 @@
 package dev.runbook.prove;
 
-import dev.runbook.execute.Executor;
 import dev.runbook.execute.Interrupt;
+import dev.runbook.execute.RunExecutor;
 import dev.runbook.execute.RunOutcome;
 import dev.runbook.execute.Takeover;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.journal.RunState;
-import dev.runbook.model.Question;
+import dev.runbook.model.OperatorPrompt;
 import dev.runbook.node.Claim;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.sim.SimFleet;
+import dev.runbook.node.sim.SimNodeState;
 import dev.runbook.node.sim.SimSnapshots;
-import dev.runbook.node.sim.SimView;
 import dev.runbook.plan.Plan;
 import java.io.IOException;
 import java.time.Clock;
@@ -27,20 +27,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 
-/** The run of a plan in one scenario, on nodes of its own, with as many controllers as its end needs. */
+/**
+ * Executes a plan in one scenario on a dedicated set of simulated nodes, using as many controllers as it takes to
+ * finish the run.
+ */
 final class ScenarioRun {
-    private static final RunEvent.Call CALL = new RunEvent.Call("", List.of(), Map.of(), "");
+    private static final RunEvent.Invocation CALL = new RunEvent.Invocation("", List.of(), Map.of(), "");
 
     private final Plan plan;
     private final Scenario scenario;
     private final SimFleet nodes;
-    private final Map<String, SimView> before;
+    private final Map<String, SimNodeState> before;
     private final List<RunEvent> records = new ArrayList<>();
     private final List<RunOutcome> outcomes = new ArrayList<>();
     private long epoch;
     private int questionsAsked;
 
-    /** @param snapshots shared by all runs, so that each file is read once */
+    /**
+     * Creates a run.
+     *
+     * @param snapshots the snapshots, which all runs share so that each file is read only once
+     */
     ScenarioRun(Plan plan, Scenario scenario, SimSnapshots snapshots) {
         this.plan = plan;
         this.scenario = scenario;
@@ -56,7 +63,10 @@ final class ScenarioRun {
         }
     }
 
-    /** Runs until the end, or until a new controller cannot end the run although every node is reachable. */
+    /**
+     * Runs the plan until it finishes, or until a new controller fails to finish it even though all nodes are
+     * reachable.
+     */
     ScenarioRun run() {
         var kills = new ArrayList<>(scenario.kills());
         var kill = kills.isEmpty() ? Optional.<Scenario.Kill>empty() : Optional.of(kills.removeFirst());
@@ -84,28 +94,31 @@ final class ScenarioRun {
             case RunOutcome.Stuck _,
                     RunOutcome.Interrupted _,
                     RunOutcome.TakenOver _,
-                    RunOutcome.NotBegun _,
+                    RunOutcome.NotStarted _,
                     RunOutcome.Undecided _ -> true;
         };
     }
 
-    /** The next controller is on another machine: it fences the previous one and reconstructs the journal from the nodes. */
+    /**
+     * Simulates a takeover from another machine. The new controller fences the previous controller and reconstructs the
+     * journal from the nodes.
+     */
     private void takeOverFromNodes() {
         var fleet = fleet();
         var host = plan.hosts().getLast();
         try {
-            var beginning = Takeover.plan(fleet, host, plan.run().id())
+            var beginning = Takeover.readStoredPlan(fleet, host, plan.run().id())
                     .orElseThrow(() -> new IllegalStateException("no plan is retained on " + host));
-            switch (Takeover.take(fleet, beginning, "prove", clock())) {
-                case Takeover.Result.Taken taken -> {
+            switch (Takeover.takeOver(fleet, beginning, "prove", clock())) {
+                case Takeover.Result.Acquired taken -> {
                     records.clear();
                     records.addAll(taken.events());
                     epoch = taken.claim().epoch();
                 }
-                case Takeover.Result.Refused refused ->
+                case Takeover.Result.Rejected refused ->
                     throw new IllegalStateException("the nodes refuse a takeover: " + refused.reasons());
             }
-        } catch (NodeUnreachable | IOException lost) {
+        } catch (NodeUnreachableException | IOException lost) {
             throw new IllegalStateException("the plan on " + host + " cannot be read", lost);
         }
     }
@@ -118,11 +131,11 @@ final class ScenarioRun {
         return Clock.fixed(plan.run().planned(), ZoneOffset.UTC);
     }
 
-    /** Outcome of the next controller; empty when it is killed too. */
-    private Optional<RunOutcome> runController(Optional<Scenario.Kill> kill, Function<Executor, RunOutcome> work) {
+    /** Runs the next controller and returns its outcome, or empty if that controller is also killed. */
+    private Optional<RunOutcome> runController(Optional<Scenario.Kill> kill, Function<RunExecutor, RunOutcome> work) {
         epoch++;
         var claim = new Claim(plan.run().id(), epoch, "prove", plan.run().planned());
-        var executor = new Executor(
+        var executor = new RunExecutor(
                 fleet(),
                 new KillableJournal(records, kill),
                 _ -> {},
@@ -131,7 +144,7 @@ final class ScenarioRun {
                 claim,
                 state(),
                 _ -> false,
-                this::answer);
+                this::answerPrompt);
         try {
             return Optional.of(work.apply(executor));
         } catch (RuntimeException thrown) {
@@ -142,15 +155,15 @@ final class ScenarioRun {
         }
     }
 
-    /** A scenario declines a question once; when the question is questionsAsked again, the answer is yes. */
-    private Future<Boolean> answer(Question question) {
+    /** Answers a confirmation prompt. A scenario declines a prompt only once, so a repeated prompt is confirmed. */
+    private Future<Boolean> answerPrompt(OperatorPrompt question) {
         boolean yes = !scenario.declined().contains(questionsAsked);
         questionsAsked++;
         return CompletableFuture.completedFuture(yes);
     }
 
-    private RunOutcome continueRun(Executor executor, Scenario.NextCommand next) {
-        if (ended()) {
+    private RunOutcome continueRun(RunExecutor executor, Scenario.NextCommand next) {
+        if (hasEnded()) {
             return new RunOutcome.Succeeded();
         }
         boolean forward = state().phase() == RunState.Phase.COMMITTED || next == Scenario.NextCommand.RESUME;
@@ -162,21 +175,20 @@ final class ScenarioRun {
     RunState state() {
         var state = RunState.initial();
         for (var event : records) {
-            state = state.after(event);
+            state = state.apply(event);
         }
         return state;
     }
 
-    /** Whether the run has ended. */
-    private boolean ended() {
+    private boolean hasEnded() {
         return state().phase() == RunState.Phase.ENDED;
     }
 
-    Map<String, SimView> view() {
+    Map<String, SimNodeState> view() {
         return nodes.view(plan.run().id());
     }
 
-    Map<String, SimView> viewBefore() {
+    Map<String, SimNodeState> viewBefore() {
         return before;
     }
 
@@ -192,7 +204,7 @@ final class ScenarioRun {
         return nodes;
     }
 
-    /** Outcome of each controller that was not killed, in order. */
+    /** Returns the outcomes of the controllers that were not killed, in order. */
     List<RunOutcome> outcomes() {
         return outcomes;
     }
@@ -201,10 +213,10 @@ final class ScenarioRun {
         return records;
     }
 
-    /** The action that the injection hit, if the host received it. */
+    /** Returns the action that the injection targets, if the host received that action. */
     Optional<String> actionOf(Injection injection) {
         var node = nodes.node(injection.host());
-        var received = injection.inRollback() ? node.undone() : node.performed();
+        var received = injection.inRollback() ? node.undoActions() : node.executedActions();
         return injection.number() < received.size() ? Optional.of(received.get(injection.number())) : Optional.empty();
     }
 }

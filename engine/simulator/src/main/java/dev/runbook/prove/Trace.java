@@ -6,26 +6,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What happened in a scenario, shortened to a few lines. */
+/** Summarizes the events of a scenario in a few lines. */
 final class Trace {
-    /** The most lines of a trace. */
+    /** The maximum number of lines in a trace. */
     static final int LINES = 14;
 
-    private static final int VIOLATIONS = 3;
-    private static final int WIDTH = 220;
+    private static final int MAX_VIOLATIONS = 3;
+    private static final int MAX_LINE_LENGTH = 220;
 
     private Trace() {}
 
-    static List<String> of(ScenarioRun run, String end, List<String> violations) {
+    static List<String> render(ScenarioRun run, String end, List<String> violations) {
         var head = new ArrayList<>(run.scenario().describe(run::actionOf));
         var tail = new ArrayList<String>();
-        run.outcomes().forEach(outcome -> tail.add("outcome: " + outcome(outcome)));
+        run.outcomes().forEach(outcome -> tail.add("outcome: " + describeOutcome(outcome)));
         tail.add("state: " + end);
-        violations.stream().limit(VIOLATIONS).forEach(violation -> tail.add("VIOLATION: " + violation));
-        var sequence = run.nodes().cluster().sequence();
-        // The last starts and stops led to the end.
-        int left = Math.max(1, LINES - head.size() - tail.size() - 1);
-        int from = Math.max(0, sequence.size() - left);
+        violations.stream().limit(MAX_VIOLATIONS).forEach(violation -> tail.add("VIOLATION: " + violation));
+        var sequence = run.nodes().cluster().eventSequence();
+        // Keep the most recent starts and stops, because they led to the final state.
+        int availableLines = Math.max(1, LINES - head.size() - tail.size() - 1);
+        int from = Math.max(0, sequence.size() - availableLines);
         if (from > 0) {
             head.add("... " + from + " earlier starts and stops");
         }
@@ -33,23 +33,27 @@ final class Trace {
         head.addAll(tail);
         return head.stream()
                 .limit(LINES)
-                .map(line -> line.length() > WIDTH ? line.substring(0, WIDTH) + "..." : line)
+                .map(line -> line.length() > MAX_LINE_LENGTH ? line.substring(0, MAX_LINE_LENGTH) + "..." : line)
                 .toList();
     }
 
-    static String outcome(RunOutcome outcome) {
+    static String describeOutcome(RunOutcome outcome) {
         return switch (outcome) {
             case RunOutcome.Succeeded() -> "succeeded";
             case RunOutcome.RolledBack(var cause, var remains) ->
-                "rolled back, because " + cause(cause)
-                        + remains.stream().map(what -> "; " + what).collect(Collectors.joining());
+                "rolled back, because " + describeCause(cause)
+                        + remains.stream()
+                                .map(description -> "; " + description)
+                                .collect(Collectors.joining());
             case RunOutcome.Stuck stuck ->
                 "stuck " + (stuck.committed() ? "after the commit" : "before the commit") + ", because "
-                        + cause(stuck.cause()) + "; left to do: "
+                        + describeCause(stuck.cause()) + "; left to do: "
                         + String.join(
                                 "; ",
-                                stuck.leftovers().stream().map(Trace::leftover).toList());
-            case RunOutcome.Interrupted(var cause, var _) -> "interrupted, because " + cause(cause);
+                                stuck.unresolvedActions().stream()
+                                        .map(Trace::describeLeftover)
+                                        .toList());
+            case RunOutcome.Interrupted(var cause, var _) -> "interrupted, because " + describeCause(cause);
             case RunOutcome.TakenOver(var by) -> "taken over: " + by;
             case RunOutcome.Undecided(var inDoubt) ->
                 "needs your decision on "
@@ -59,14 +63,15 @@ final class Trace {
                                         .map(action -> action.host() + ": "
                                                 + action.program().describe())
                                         .toList());
-            case RunOutcome.NotBegun(var reasons) ->
+            case RunOutcome.NotStarted(var reasons) ->
                 "not begun: "
                         + String.join(
-                                "; ", reasons.stream().map(Trace::leftover).toList());
+                                "; ",
+                                reasons.stream().map(Trace::describeLeftover).toList());
         };
     }
 
-    private static String cause(Cause cause) {
+    private static String describeCause(Cause cause) {
         return switch (cause) {
             case Cause.ActionFailed failed ->
                 failed.host() + " could not " + failed.action() + " in step " + (failed.step() + 1) + " ("
@@ -74,12 +79,12 @@ final class Trace {
             case Cause.HostLost lost ->
                 "the connection to " + lost.host() + " was lost in step " + (lost.step() + 1) + " (" + lost.stepName()
                         + ")";
-            case Cause.Requested asked -> asked.by();
+            case Cause.Requested requested -> requested.by();
         };
     }
 
-    private static String leftover(RunOutcome.Leftover leftover) {
-        return leftover.host() + " could not " + leftover.what() + " (" + leftover.step() + "): "
+    private static String describeLeftover(RunOutcome.UnresolvedAction leftover) {
+        return leftover.host() + " could not " + leftover.action() + " (" + leftover.step() + "): "
                 + leftover.failure().summary();
     }
 }

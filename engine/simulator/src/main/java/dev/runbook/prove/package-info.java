@@ -1,6 +1,7 @@
 /**
- * Runs a plan in failure scenarios, on simulated nodes. May use plan, journal, execute and node; prints nothing and
- * reaches no real node.
+ * Runs a plan in failure scenarios on simulated nodes. This package prints nothing and never contacts a real node.
+ *
+ * <p>May depend on {@code plan}, {@code journal}, {@code execute} and {@code node}.
  */
 @NullMarked
 package dev.runbook.prove;

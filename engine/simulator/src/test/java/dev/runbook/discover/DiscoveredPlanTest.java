@@ -7,8 +7,8 @@ import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.facts.ClusterFacts;
 import dev.runbook.load.inventory.Host;
 import dev.runbook.load.inventory.InventoryLoader;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.load.source.SudoPassword;
-import dev.runbook.load.source.Surroundings;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Query;
 import dev.runbook.model.action.TransferAction;
@@ -19,9 +19,9 @@ import dev.runbook.node.sim.SimBlueprint;
 import dev.runbook.node.sim.SimFleet;
 import dev.runbook.node.sim.SimHost;
 import dev.runbook.node.sim.files.SimMemberFiles;
+import dev.runbook.plan.FullPlanText;
 import dev.runbook.plan.SamplePlans;
-import dev.runbook.plan.WholePlan;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.survey.ClusterFactCollector;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -36,11 +36,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore with a discovered inventory is planned as with one written by hand, whatever it was discovered from. */
+/**
+ * Verifies that a discovered inventory produces the same restore plan as a handwritten one, regardless of the discovery
+ * source.
+ */
 class DiscoveredPlanTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
     private static final List<String> MEMBERS = List.of("etcd1", "etcd2", "etcd3");
-    private static final Map<String, List<String>> BY_HAND =
+    private static final Map<String, List<String>> HANDWRITTEN_GROUPS =
             Map.of("etcd", MEMBERS, "kube_control_plane", List.of("cp8"));
 
     private static final Map<String, String> ADDRESSES =
@@ -55,46 +58,50 @@ class DiscoveredPlanTest {
                                     MEMBERS.contains(host.getValue()),
                                     !MEMBERS.contains(host.getValue())))
                             .toList(),
-                    SimBlueprint.USUAL_VERSION)
+                    SimBlueprint.DEFAULT_VERSION)
             .build(NOW);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private static ClusterFacts survey(SimFleet sim, Map<String, List<String>> groups) {
+    private static ClusterFacts gatherFacts(SimFleet sim, Map<String, List<String>> groups) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(sim.nodes()));
-        return switch (ClusterSurvey.survey(fleet, groups, sim.cluster().time())) {
-            case ClusterSurvey.Result.Surveyed(var facts) -> facts;
-            case ClusterSurvey.Result.Unreachable(var problems, var _) -> throw new AssertionError(problems.toString());
+        return switch (ClusterFactCollector.collect(fleet, groups, sim.cluster().time())) {
+            case ClusterFactCollector.Result.Collected(var facts) -> facts;
+            case ClusterFactCollector.Result.Unreachable(var problems, var _) ->
+                throw new AssertionError(problems.toString());
         };
     }
 
     @Test
-    void aPlanIsTheSameFromAnySource() throws Exception {
-        var facts = survey(healthy, BY_HAND);
-        var byHand = plan(facts, BY_HAND);
-        var snapshot = snapshot();
+    void buildsSamePlanFromEveryDiscoverySource() throws Exception {
+        var facts = gatherFacts(healthy, HANDWRITTEN_GROUPS);
+        var handwrittenPlan = plan(facts, HANDWRITTEN_GROUPS);
+        var snapshot = saveSnapshot();
 
         for (var roster : List.of(
-                fromHost(healthy, facts, "etcd2"),
-                fromHost(healthy, facts, "cp8"),
-                fromData(snapshot),
-                fromSnapshot(snapshot))) {
-            assertThat(plan(facts, discovered(roster, facts)))
+                readRosterFromHost(healthy, facts, "etcd2"),
+                readRosterFromHost(healthy, facts, "cp8"),
+                readRosterFromDatabase(snapshot),
+                readRosterFromSnapshot(snapshot))) {
+            assertThat(plan(facts, discoverGroups(roster, facts)))
                     .as(roster.source())
-                    .isEqualTo(byHand);
+                    .isEqualTo(handwrittenPlan);
         }
     }
 
-    private static Roster fromHost(SimFleet sim, ClusterFacts facts, String host) {
+    private static Roster readRosterFromHost(SimFleet sim, ClusterFacts facts, String host) {
         return switch (new RosterReader(sim.node(host), facts.of(host)).read()) {
             case RosterReader.Result.Read(var roster) -> roster;
             case RosterReader.Result.Failed(var problems) -> throw new AssertionError(problems.toString());
         };
     }
 
-    /** A member's database is a snapshot without the checksum at its end. */
-    private static Roster fromData(Path database) throws Exception {
+    /**
+     * Reads the roster from a snapshot file that stands in for a member's database, which differs only in lacking the
+     * trailing checksum.
+     */
+    private static Roster readRosterFromDatabase(Path database) throws Exception {
         var bytes = Files.readAllBytes(database);
         var node = (Node) Proxy.newProxyInstance(
                 Node.class.getClassLoader(),
@@ -104,65 +111,75 @@ class DiscoveredPlanTest {
                     case "ask" ->
                         ((List<?>) arguments[0])
                                 .stream()
-                                        .map(query -> SimMemberFiles.blocks(bytes, (Query.ReadBlocks) query))
+                                        .map(query -> SimMemberFiles.readBlocks(bytes, (Query.ReadBlocks) query))
                                         .toList();
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
-        return DataRoster.read(node, "/var/lib/etcd/member/snap/db");
+        return DatabaseRosterReader.read(node, "/var/lib/etcd/member/snap/db");
     }
 
-    private static Roster fromSnapshot(Path snapshot) throws Exception {
+    private static Roster readRosterFromSnapshot(Path snapshot) throws Exception {
         try (var file = SnapshotFile.open(snapshot)) {
             return SnapshotRoster.read(file, "snapshot.db");
         }
     }
 
-    private Path snapshot() {
-        var target = folder.resolve("saved.db");
+    private Path saveSnapshot() {
+        var target = directory.resolve("saved.db");
         var access = new EtcdAccess("127.0.0.1", 2379, Optional.empty());
         var save = new TransferAction.StreamSnapshot(access, target, Duration.ofMinutes(1));
         assertThat(healthy.node("etcd1")
-                        .perform(new Batch("run", 1, 1, List.of(save)), (index, ended) -> {})
+                        .execute(new Batch("run", 1, 1, List.of(save)), (index, ended) -> {})
                         .results())
                 .allSatisfy(result -> assertThat(result.succeeded()).isTrue());
         return target;
     }
 
-    /** The groups of the written inventory, in which every host was asked, and a member that answers is preferred to a file. */
-    private Map<String, List<String>> discovered(Roster roster, ClusterFacts facts) throws IOException {
-        var hosts = asked(new HostMatching(roster, _ -> false), facts);
+    /**
+     * Runs discovery and returns the groups of the generated inventory. Every host is queried, and a live member is
+     * preferred to a file.
+     */
+    private Map<String, List<String>> discoverGroups(Roster roster, ClusterFacts facts) throws IOException {
+        var hosts = queryAllHosts(new HostMatcher(roster, _ -> false), facts);
         if (roster.clusterId().isEmpty()) {
-            hosts = asked(hosts.live().orElseThrow(), facts);
+            hosts = queryAllHosts(hosts.withLiveRoster().orElseThrow(), facts);
         }
         var text = InventoryText.of(
                 hosts.roster(),
                 hosts.hosts(),
                 List.of(new Variable("ansible_user", "root", "")),
                 LocalDate.of(2026, 1, 2));
-        var file = Files.writeString(folder.resolve("inventory.yml"), text);
+        var file = Files.writeString(directory.resolve("inventory.yml"), text);
         var inventory = new InventoryLoader(
-                        new Surroundings(folder, folder, "me"), SudoPassword.LATER, Map.of(), problem -> {
+                        new InvocationEnvironment(directory, directory, "me"),
+                        SudoPassword.LATER,
+                        Map.of(),
+                        problem -> {
                             throw new AssertionError(problem.toString());
                         })
                 .load(List.of(file));
         assertThat(inventory.hosts()).extracting(Host::name).containsExactlyInAnyOrderElementsOf(ADDRESSES.values());
         var groups = new LinkedHashMap<String, List<String>>();
-        BY_HAND.keySet()
+        HANDWRITTEN_GROUPS
+                .keySet()
                 .forEach(group -> groups.put(
-                        group, inventory.inGroup(group).stream().map(Host::name).toList()));
+                        group,
+                        inventory.hostsInGroup(group).stream().map(Host::name).toList()));
         return groups;
     }
 
-    private static HostMatching asked(HostMatching matching, ClusterFacts facts) {
-        for (var left = matching.unknown(); !left.isEmpty(); left = matching.unknown()) {
-            left.forEach(address -> matching.add(address, facts.of(ADDRESSES.getOrDefault(address, address))));
+    private static HostMatcher queryAllHosts(HostMatcher matching, ClusterFacts facts) {
+        for (var remaining = matching.addressesToQuery();
+                !remaining.isEmpty();
+                remaining = matching.addressesToQuery()) {
+            remaining.forEach(address -> matching.add(address, facts.of(ADDRESSES.getOrDefault(address, address))));
         }
         return matching;
     }
 
     private String plan(ClusterFacts facts, Map<String, List<String>> groups) throws IOException {
-        var plans = new SamplePlans(folder, new ClusterFacts(facts.hosts(), groups));
-        var plan = SamplePlans.planned(plans.shipped("restore-external.yml", plans.snapshotValue()));
-        return WholePlan.text(plan);
+        var plans = new SamplePlans(directory, new ClusterFacts(facts.hosts(), groups));
+        var plan = SamplePlans.requirePlan(plans.planBundled("restore-external.yml", plans.snapshotInput()));
+        return FullPlanText.render(plan);
     }
 }

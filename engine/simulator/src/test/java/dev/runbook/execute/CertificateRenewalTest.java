@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.runbook.facts.CertificateFacts;
 import dev.runbook.facts.CertificateFile;
 import dev.runbook.facts.ClusterFacts;
-import dev.runbook.facts.ManifestFolder;
+import dev.runbook.facts.ManifestDirectory;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Probe;
@@ -16,15 +16,15 @@ import dev.runbook.model.action.ContainerAction;
 import dev.runbook.model.action.ServiceAction;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
-import dev.runbook.plan.AbsentHosts;
 import dev.runbook.plan.FactEdits;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.PlannedStep;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
+import dev.runbook.plan.UnreachableHostPolicy;
 import dev.runbook.step.Renewal;
-import dev.runbook.survey.certificates.CertificateFiles;
-import dev.runbook.survey.certificates.Renewals;
+import dev.runbook.survey.certificates.CertificateFileCollector;
+import dev.runbook.survey.certificates.CertificateRenewer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -72,9 +72,9 @@ class CertificateRenewalTest {
     private static final String KUBELET_SERVING = "/var/lib/kubelet/pki/kubelet.crt";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private final ClusterFacts facts = facts();
+    private final ClusterFacts facts = createFacts();
     private final MemoryFleet fleet = new MemoryFleet(facts);
     private final KeyPair caKey = newKey();
 
@@ -82,23 +82,23 @@ class CertificateRenewalTest {
 
     @BeforeEach
     void writeValidCertificates() throws Exception {
-        var ca = certificate(CA, caKey, CA, caKey, NOW.plus(Duration.ofDays(3000)), true);
+        var ca = buildCertificate(CA, caKey, CA, caKey, NOW.plus(Duration.ofDays(3000)), true);
         for (var host : CONTROL_PLANE) {
             write(host, CA_FILE, ca);
             write(
                     host,
                     KubeadmFiles.PKI + "/ca.key",
-                    pem("PRIVATE KEY", caKey.getPrivate().getEncoded()));
-            write(host, API_SERVER, issue("CN=kube-apiserver", VALID));
-            write(host, KubeadmFiles.ADMIN, kubeconfig(issue(ADMIN, VALID)));
+                    toPem("PRIVATE KEY", caKey.getPrivate().getEncoded()));
+            write(host, API_SERVER, issueCertificate("CN=kube-apiserver", VALID));
+            write(host, KubeadmFiles.ADMIN, kubeconfig(issueCertificate(ADMIN, VALID)));
         }
-        write(WORKER, KubeadmFiles.FOLDER + "/kubelet.conf", "    client-certificate: " + KUBELET_CLIENT + "\n");
-        write(WORKER, KUBELET_CLIENT, issue("CN=system:node:worker1,O=system:nodes", VALID));
+        write(WORKER, KubeadmFiles.DIRECTORY + "/kubelet.conf", "    client-certificate: " + KUBELET_CLIENT + "\n");
+        write(WORKER, KUBELET_CLIENT, issueCertificate("CN=system:node:worker1,O=system:nodes", VALID));
     }
 
     @Test
     void repairsWorkerWithoutRestartingTheControlPlane() throws Exception {
-        write(WORKER, KUBELET_CLIENT, issue("CN=system:node:worker1,O=system:nodes", EXPIRED));
+        write(WORKER, KUBELET_CLIENT, issueCertificate("CN=system:node:worker1,O=system:nodes", EXPIRED));
         var plan = plan(1);
 
         assertThat(fleet.apply(plan)).isEqualTo(new RunOutcome.Succeeded());
@@ -112,27 +112,27 @@ class CertificateRenewalTest {
     }
 
     @Test
-    void doesNotRenewAnAdministratorsCertificateThatAWorkerPresents() throws Exception {
-        write(WORKER, KUBELET_CLIENT, issue("CN=former-admin,O=system:masters", EXPIRED));
+    void doesNotRenewAdminCertificateUsedByWorker() throws Exception {
+        write(WORKER, KUBELET_CLIENT, issueCertificate("CN=former-admin,O=system:masters", EXPIRED));
         var plan = plan(1);
 
-        assertThat(plan.changes()).isFalse();
-        assertThat(AbsentHosts.afterwards(plan.warnings()))
+        assertThat(plan.hasChanges()).isFalse();
+        assertThat(UnreachableHostPolicy.listFollowUpTasks(plan.warnings()))
                 .singleElement()
                 .asString()
                 .contains("former-admin");
     }
 
     @Test
-    void renewsCopiesOfKubeconfigsAndNamesOtherCredentials() throws Exception {
+    void renewsKubeconfigCopiesAndReportsOtherCredentials() throws Exception {
         var original = read("cp1", KubeadmFiles.ADMIN);
-        var earlier = kubeconfig(issue(ADMIN, EXPIRED));
-        var ofOtherCluster = kubeconfig(certificate(ADMIN, newKey(), CA, newKey(), EXPIRED, false));
+        var earlier = kubeconfig(issueCertificate(ADMIN, EXPIRED));
+        var otherClusterKubeconfig = kubeconfig(buildCertificate(ADMIN, newKey(), CA, newKey(), EXPIRED, false));
         write("cp1", "/root/.kube/config", original);
         write("cp2", "/etc/passwd", "ops:x:1000:1000::/home/ops:/bin/bash\n");
         write("cp2", "/home/ops/.kube/config", original);
         write("cp2", "/root/.kube/config", earlier);
-        write("cp3", "/root/.kube/config", ofOtherCluster);
+        write("cp3", "/root/.kube/config", otherClusterKubeconfig);
         var plan = plan(365);
 
         assertThat(fleet.apply(plan)).isEqualTo(new RunOutcome.Succeeded());
@@ -141,8 +141,8 @@ class CertificateRenewalTest {
                 .isEqualTo(read("cp1", "/root/.kube/config"))
                 .isEqualTo(read("cp2", "/home/ops/.kube/config"));
         assertThat(read("cp2", "/root/.kube/config")).isEqualTo(earlier);
-        assertThat(read("cp3", "/root/.kube/config")).isEqualTo(ofOtherCluster);
-        assertThat(AbsentHosts.afterwards(plan.warnings()))
+        assertThat(read("cp3", "/root/.kube/config")).isEqualTo(otherClusterKubeconfig);
+        assertThat(UnreachableHostPolicy.listFollowUpTasks(plan.warnings()))
                 .anyMatch(line -> line.startsWith("cp2:/root/.kube/config is not renewed"))
                 .anyMatch(line -> line.startsWith("copies of admin.conf on other machines"))
                 .noneMatch(line -> line.contains("cp3"));
@@ -172,20 +172,20 @@ class CertificateRenewalTest {
     @Test
     void listsAndRenewsSelfSignedKubeletCertificate() throws Exception {
         var discarded = newKey();
-        var own = newKey();
+        var kubeletKey = newKey();
         var issuer = "CN=cp1-ca@1700000000";
         write(
                 "cp1",
                 KUBELET_SERVING,
-                certificate("CN=cp1@1700000000", own, issuer, discarded, EXPIRED, false)
-                        + certificate(issuer, discarded, issuer, discarded, EXPIRED, true));
+                buildCertificate("CN=cp1@1700000000", kubeletKey, issuer, discarded, EXPIRED, false)
+                        + buildCertificate(issuer, discarded, issuer, discarded, EXPIRED, true));
         assertThat(expiry("cp1", KUBELET_SERVING)).isEqualTo(EXPIRED);
         var plan = plan(1);
 
         assertThat(fleet.apply(plan)).isEqualTo(new RunOutcome.Succeeded());
         var chain = parse(read("cp1", KUBELET_SERVING));
         assertThat(chain).map(each -> each.getNotAfter().toInstant()).containsExactly(RENEWED, RENEWED);
-        assertThat(chain.getFirst().getPublicKey()).isEqualTo(own.getPublic());
+        assertThat(chain.getFirst().getPublicKey()).isEqualTo(kubeletKey.getPublic());
         chain.getFirst().verify(chain.getLast().getPublicKey());
         assertThat(actions(plan, "cp1"))
                 .anyMatch(ServiceAction.RestartUnit.class::isInstance)
@@ -198,11 +198,11 @@ class CertificateRenewalTest {
 
         assertThat(fleet.apply(plan(1, sans))).isEqualTo(new RunOutcome.Succeeded());
         for (var host : CONTROL_PLANE) {
-            assertThat(surveyed(host, API_SERVER).names())
+            assertThat(findCertificateFile(host, API_SERVER).names())
                     .containsExactly("existing.example", "api.example.com", "192.0.2.10", "fd00:0:0:0:0:0:0:10");
             assertThat(expiry(host, KubeadmFiles.ADMIN)).isEqualTo(VALID);
         }
-        assertThat(plan(1, sans).changes()).isFalse();
+        assertThat(plan(1, sans).hasChanges()).isFalse();
     }
 
     @ParameterizedTest
@@ -214,7 +214,7 @@ class CertificateRenewalTest {
     @Test
     void commitsBeforeRestartingApiServersWhoseCertificatesHaveExpired() throws Exception {
         assertThat(plan(365).steps()).noneMatch(PlannedStep::commits);
-        write("cp3", API_SERVER, issue("CN=kube-apiserver", EXPIRED));
+        write("cp3", API_SERVER, issueCertificate("CN=kube-apiserver", EXPIRED));
 
         assertThat(plan(365).steps())
                 .filteredOn(step -> step.commits() || step.type().equals("restart-apiserver"))
@@ -224,15 +224,15 @@ class CertificateRenewalTest {
 
     @Test
     void rollbackRestoresValidCertificatesButNeverExpiredOnes() throws Exception {
-        write("cp1", API_SERVER, issue("CN=kube-apiserver", EXPIRED));
-        write("cp2", API_SERVER, issue("CN=kube-apiserver", NOW.plusSeconds(120)));
-        var plan = new SamplePlans(folder, renewedFacts(365))
-                .planned("- renew-certificates:\n- command: {argv: ['false'], read_only: true}");
+        write("cp1", API_SERVER, issueCertificate("CN=kube-apiserver", EXPIRED));
+        write("cp2", API_SERVER, issueCertificate("CN=kube-apiserver", NOW.plusSeconds(120)));
+        var plan = new SamplePlans(directory, factsWithRenewals(365))
+                .requirePlan("- renew-certificates:\n- command: {argv: ['false'], read_only: true}");
 
         assertThat(fleet.apply(plan))
                 .isInstanceOfSatisfying(
                         RunOutcome.RolledBack.class,
-                        outcome -> assertThat(outcome.remains())
+                        outcome -> assertThat(outcome.remainingChanges())
                                 .singleElement()
                                 .asString()
                                 .startsWith(API_SERVER + " keeps its renewed certificate"));
@@ -240,14 +240,14 @@ class CertificateRenewalTest {
         assertThat(expiry("cp1", KubeadmFiles.ADMIN)).isEqualTo(VALID);
     }
 
-    private static ClusterFacts facts() {
+    private static ClusterFacts createFacts() {
         var certificates =
                 List.of(new CertificateFacts(CA_FILE, CA, VALID), new CertificateFacts(API_SERVER, "", VALID));
-        var stacked = FactEdits.everywhere(
+        var stacked = FactEdits.editAllHosts(
                 SampleFacts.stacked(), host -> FactEdits.copy(host, Map.of("certificates", certificates)));
         var manifests = stacked.of("cp1").manifests().orElseThrow();
         var hosts = new LinkedHashMap<>(stacked.hosts());
-        var withKubeVip = new ManifestFolder(manifests.path(), manifests.manifests(), List.of("kube-vip.yaml"));
+        var withKubeVip = new ManifestDirectory(manifests.path(), manifests.manifests(), List.of("kube-vip.yaml"));
         hosts.put("cp1", FactEdits.copy(stacked.of("cp1"), Map.of("manifests", Optional.of(withKubeVip))));
         hosts.put(
                 WORKER,
@@ -264,14 +264,14 @@ class CertificateRenewalTest {
         return new ClusterFacts(hosts, groups);
     }
 
-    private ClusterFacts renewedFacts(int withinDays, String... sans) throws IOException {
+    private ClusterFacts factsWithRenewals(int withinDays, String... sans) throws IOException {
         var renewal = new Renewal(Duration.ofDays(365), Duration.ofDays(withinDays), List.of(), List.of(sans));
-        return new Renewals(renewal, NOW).addTo(facts, nodes(), false);
+        return new CertificateRenewer(renewal, NOW).addTo(facts, nodes(), false);
     }
 
     private Plan plan(int withinDays, String... sans) throws IOException {
-        return SamplePlans.planned(new SamplePlans(folder, renewedFacts(withinDays, sans))
-                .shipped("renew-certificates.yml", "within_days=" + withinDays, "sans=" + String.join(",", sans)));
+        return SamplePlans.requirePlan(new SamplePlans(directory, factsWithRenewals(withinDays, sans))
+                .planBundled("renew-certificates.yml", "within_days=" + withinDays, "sans=" + String.join(",", sans)));
     }
 
     private static List<Action> actions(Plan plan, String host) {
@@ -284,15 +284,15 @@ class CertificateRenewalTest {
         return new NodeSet(new LinkedHashMap<String, Node>(fleet.nodes));
     }
 
-    private CertificateFile surveyed(String host, String path) {
-        return CertificateFiles.addTo(facts, nodes()).forSteps().certificates().stream()
+    private CertificateFile findCertificateFile(String host, String path) {
+        return CertificateFileCollector.addTo(facts, nodes()).forSteps().certificates().stream()
                 .filter(file -> file.host().equals(host) && file.path().equals(path))
                 .findFirst()
                 .orElseThrow();
     }
 
     private Instant expiry(String host, String path) {
-        return surveyed(host, path).notAfter();
+        return findCertificateFile(host, path).notAfter();
     }
 
     private void write(String host, String path, String text) {
@@ -303,11 +303,11 @@ class CertificateRenewalTest {
         return fleet.node(host).tree().content(path).orElseThrow();
     }
 
-    private String issue(String subject, Instant notAfter) throws Exception {
-        return certificate(subject, newKey(), CA, caKey, notAfter, false);
+    private String issueCertificate(String subject, Instant notAfter) throws Exception {
+        return buildCertificate(subject, newKey(), CA, caKey, notAfter, false);
     }
 
-    private static String certificate(
+    private static String buildCertificate(
             String subject, KeyPair key, String issuer, KeyPair issuerKey, Instant notAfter, boolean isCa)
             throws Exception {
         var certificate = new JcaX509v3CertificateBuilder(
@@ -323,7 +323,7 @@ class CertificateRenewalTest {
                         false,
                         new GeneralNames(new GeneralName(GeneralName.dNSName, "existing.example")))
                 .build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuerKey.getPrivate()));
-        return pem("CERTIFICATE", certificate.getEncoded());
+        return toPem("CERTIFICATE", certificate.getEncoded());
     }
 
     private static KeyPair newKey() throws Exception {
@@ -332,7 +332,7 @@ class CertificateRenewalTest {
         return generator.generateKeyPair();
     }
 
-    private static String pem(String type, byte[] der) {
+    private static String toPem(String type, byte[] der) {
         return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
                 .formatted(type, Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der));
     }

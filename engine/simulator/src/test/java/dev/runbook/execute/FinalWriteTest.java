@@ -26,21 +26,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A run succeeds only if etcd accepts writes at its end, or has an alarm that the plan has accepted. */
+/**
+ * Checks that a run succeeds only if etcd accepts writes at the end, unless the plan has accepted an existing alarm.
+ */
 class FinalWriteTest {
     private static final List<String> NO_SPACE = List.of("NOSPACE a1");
 
     private final List<RunEvent> journal = new ArrayList<>();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "EXTERNAL"})
-    void restoreFailsUntilAnAlarmRaisedAfterTheCommitIsCleared(Setting setting) throws IOException {
+    void failsRestoreUntilAlarmRaisedAfterCommitIsCleared(RestoreScenario setting) throws IOException {
         var fleet = SimFleet.of(setting.facts());
 
-        var outcome = apply(setting.plan(folder), fleet, event -> {
+        var outcome = apply(setting.plan(directory), fleet, event -> {
             if (event instanceof RunEvent.Committed) {
                 fleet.cluster().setAlarms(NO_SPACE);
             }
@@ -52,14 +54,14 @@ class FinalWriteTest {
     }
 
     @Test
-    void namesTheAlarmWhenAnEarlierStepHasFailedOnEveryHost() throws IOException {
-        var plan = Setting.STACKED.plan(folder);
-        var fleet = SimFleet.of(Setting.STACKED.facts());
+    void reportsAlarmWhenEarlierStepFailedOnEveryHost() throws IOException {
+        var plan = RestoreScenario.STACKED.plan(directory);
+        var fleet = SimFleet.of(RestoreScenario.STACKED.facts());
         fleet.nodes().forEach((host, node) -> {
             long beforeCommit = plan.steps().stream()
                     .takeWhile(step -> !step.commits())
                     .flatMap(step -> step.actionsOn(host).stream())
-                    .filter(action -> action.direction().forward())
+                    .filter(action -> action.direction().includesForward())
                     .count();
             node.faults().failAt((int) beforeCommit, Fault.FAILED_BEFORE);
         });
@@ -72,9 +74,10 @@ class FinalWriteTest {
     }
 
     @Test
-    void removesMemberUnderAnAlarmThatPreflightHasReported() throws IOException {
-        var facts = full();
-        var plan = SamplePlans.planned(new SamplePlans(folder, facts).shipped("remove-member.yml", "member=etcd3"));
+    void removesMemberDespiteAlarmReportedByPreflight() throws IOException {
+        var facts = factsWithNoSpaceAlarm();
+        var plan = SamplePlans.requirePlan(
+                new SamplePlans(directory, facts).planBundled("remove-member.yml", "member=etcd3"));
         var fleet = SimFleet.of(facts);
 
         var outcome = apply(plan, fleet, event -> {
@@ -92,33 +95,35 @@ class FinalWriteTest {
     }
 
     @Test
-    void anAlarmFailsARunbookWithoutPreflight() throws IOException {
-        var facts = full();
-        var plan = new SamplePlans(folder, facts).planned("- verify: {etcd: false, writes: true}");
+    void failsOnAlarmWhenRunbookHasNoPreflight() throws IOException {
+        var facts = factsWithNoSpaceAlarm();
+        var plan = new SamplePlans(directory, facts).requirePlan("- verify: {etcd: false, writes: true}");
 
         assertThat(apply(plan, SimFleet.of(facts), _ -> {})).isInstanceOf(RunOutcome.RolledBack.class);
     }
 
     @Test
-    void verifyOfTheApiServersWritesByDefault() throws IOException {
+    void checksWritesByDefaultWhenVerifyingApiServers() throws IOException {
         var facts = SampleFacts.stacked();
-        var plan = new SamplePlans(folder, facts).planned("- commit:\n- verify: {etcd: false, api_server: true}");
+        var plan =
+                new SamplePlans(directory, facts).requirePlan("- commit:\n- verify: {etcd: false, api_server: true}");
         var fleet = SimFleet.of(facts);
         fleet.cluster().setAlarms(NO_SPACE);
 
         assertStuckOnNoSpace(apply(plan, fleet, _ -> {}));
     }
 
-    private static ClusterFacts full() {
-        return FactEdits.everywhere(
-                FactEdits.everywhere(SampleFacts.external(), FactEdits.tool("etcdctl", "etcdctl version: 3.5.16")),
-                FactEdits.live(live -> FactEdits.copy(live, Map.of("alarms", NO_SPACE))));
+    private static ClusterFacts factsWithNoSpaceAlarm() {
+        return FactEdits.editAllHosts(
+                FactEdits.editAllHosts(
+                        SampleFacts.external(), FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16")),
+                FactEdits.editLiveStatus(live -> FactEdits.copy(live, Map.of("alarms", NO_SPACE))));
     }
 
     private static void assertStuckOnNoSpace(RunOutcome outcome) {
         assertThat(outcome).isInstanceOfSatisfying(RunOutcome.Stuck.class, stuck -> {
             assertThat(stuck.committed()).isTrue();
-            assertThat(stuck.leftovers().getLast().failure().summary())
+            assertThat(stuck.unresolvedActions().getLast().failure().summary())
                     .contains("etcd rejects writes because alarm NOSPACE a1 is raised", "runbook apply make-room");
         });
     }
@@ -136,15 +141,15 @@ class FinalWriteTest {
         return executor(fleet, 1, observer).apply(plan, MemoryFleet.CALL, List::of);
     }
 
-    private Executor executor(SimFleet fleet, int epoch, Consumer<RunEvent> observer) {
+    private RunExecutor executor(SimFleet fleet, int epoch, Consumer<RunEvent> observer) {
         var time = fleet.cluster().time();
-        return new Executor(
+        return new RunExecutor(
                 new NodeSet(fleet.asNodes()),
                 journal::add,
                 observer::accept,
                 time,
                 new Interrupt(),
                 new Claim(SamplePlans.RUN.id(), epoch, "me@here", time.instant()),
-                JournalFile.fold(journal));
+                JournalFile.replay(journal));
     }
 }

@@ -10,13 +10,13 @@ import dev.runbook.model.action.RunProgram.ProgramEffect;
 import dev.runbook.node.Claim;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.local.LocalTransport;
-import dev.runbook.node.shell.NoMembers;
 import dev.runbook.node.shell.ShellNode;
+import dev.runbook.node.shell.UnreachableMemberDialer;
 import dev.runbook.node.shell.script.ShellSettings;
 import dev.runbook.node.shell.wire.Channel;
-import dev.runbook.node.shell.wire.ProgramEnd;
+import dev.runbook.node.shell.wire.ProcessTermination;
 import dev.runbook.node.shell.wire.Transport;
 import dev.runbook.node.shell.wire.Tunnel;
 import dev.runbook.plan.HostPlan;
@@ -41,26 +41,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hosts that need not wait for each other, with real shells. */
+/** Tests the free strategy, in which hosts do not wait for each other, using real shells. */
 class FreeStrategyTest {
     private static final List<String> HOSTS = List.of("cp1", "cp2", "cp3");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private final AtomicInteger sent = new AtomicInteger();
     private final List<RunEvent> events = new ArrayList<>();
 
     @BeforeEach
-    void makeFolders() throws IOException {
+    void createHostDirectories() throws IOException {
         for (var host : HOSTS) {
-            Files.createDirectories(folder.resolve(host));
+            Files.createDirectories(directory.resolve(host));
         }
     }
 
-    /** A script that is sent is what a round trip would be needed for. */
+    /** Counts the scripts sent to the hosts, because each script requires one round trip. */
     @Test
-    void moreStepsCostNoMoreRoundTrips() {
+    void needsNoExtraRoundTripsForMoreSteps() {
         assertThat(apply(2, "true")).isInstanceOf(RunOutcome.Succeeded.class);
         int few = sent.getAndSet(0);
         assertThat(apply(12, "true")).isInstanceOf(RunOutcome.Succeeded.class);
@@ -68,8 +68,8 @@ class FreeStrategyTest {
     }
 
     @Test
-    void noHostWaitsForAnotherAndStepsAreShownInOrder() {
-        // cp1 ends its first step only when cp2 has done its last one.
+    void runsHostsIndependentlyAndReportsStepsInOrder() {
+        // cp1 finishes its first step only after cp2 has finished its last step.
         var wait = "[ $HOST != cp1 ] || [ $STEP != 0 ] || until [ -e ../cp2/5 ]; do sleep 0.05; done";
         assertThat(apply(6, wait)).isInstanceOf(RunOutcome.Succeeded.class);
         var shown = events.stream()
@@ -78,15 +78,15 @@ class FreeStrategyTest {
                         ? "begins " + begun.step()
                         : "ends " + ((RunEvent.StepEnded) event).step())
                 .toList();
-        var wanted = new ArrayList<String>();
+        var expected = new ArrayList<String>();
         for (int step = 0; step < 6; step++) {
-            wanted.addAll(List.of("begins " + step, "ends " + step));
+            expected.addAll(List.of("begins " + step, "ends " + step));
         }
-        assertThat(shown).isEqualTo(wanted);
+        assertThat(shown).isEqualTo(expected);
     }
 
     @Test
-    void whatOthersDidAheadOfAFailureIsUndone() {
+    void undoesWorkOfHostsThatRanAheadOfFailure() {
         var fail = "[ $HOST != cp1 ] || [ $STEP != 1 ] || { until [ -e ../cp2/3 ]; do sleep 0.05; done; exit 7; }";
         assertThat(apply(6, fail))
                 .isInstanceOfSatisfying(
@@ -97,18 +97,21 @@ class FreeStrategyTest {
                                     assertThat(cause.step()).isEqualTo(1);
                                 }));
         for (var host : HOSTS) {
-            assertThat(folder.resolve(host)).isEmptyDirectory();
+            assertThat(directory.resolve(host)).isEmptyDirectory();
         }
     }
 
-    /** Each step makes a file named after it, in a folder of its host, after a script. */
+    /**
+     * Applies a plan in which each step runs the script and then creates a file, named after the step, in the host's
+     * directory.
+     */
     private RunOutcome apply(int count, String script) {
         var steps = new ArrayList<PlannedStep>();
         for (int index = 0; index < count; index++) {
             var hosts = new LinkedHashMap<String, HostPlan>();
             for (var host : HOSTS) {
                 var make = "HOST=" + host + " STEP=" + index + "; " + script + "; : >" + index;
-                hosts.put(host, new HostPlan(List.of(program(host, make, index)), List.of(), List.of()));
+                hosts.put(host, new HostPlan(List.of(createCommand(host, make, index)), List.of(), List.of()));
             }
             steps.add(new PlannedStep(
                     index,
@@ -121,11 +124,11 @@ class FreeStrategyTest {
                     index == 0 ? Optional.empty() : Optional.of(0)));
         }
         var nodes = new LinkedHashMap<String, Node>();
-        HOSTS.forEach(host -> nodes.put(host, node(host)));
+        HOSTS.forEach(host -> nodes.put(host, createNode(host)));
         var claim = new Claim(SamplePlans.RUN.id(), 1, "me@here", SampleFacts.NOW);
         events.clear();
         try (var fleet = new NodeSet(nodes)) {
-            return new Executor(
+            return new RunExecutor(
                             fleet, _ -> {}, events::add, Clock.systemUTC(), new Interrupt(), claim, RunState.initial())
                     .apply(
                             new Plan(SamplePlans.RUN, "Free", steps, SampleFacts.stacked(), List.of()),
@@ -134,35 +137,36 @@ class FreeStrategyTest {
         }
     }
 
-    private RunProgram program(String host, String script, int index) {
+    private RunProgram createCommand(String host, String script, int index) {
         return new RunProgram(
                 List.of("sh", "-c", script),
-                Optional.of(folder.resolve(host).toString()),
+                Optional.of(directory.resolve(host).toString()),
                 Duration.ofSeconds(60),
                 new ProgramEffect.Undone(List.of(
                         "rm",
                         "-f",
-                        folder.resolve(host).resolve(Integer.toString(index)).toString())));
+                        directory.resolve(host).resolve(Integer.toString(index)).toString())));
     }
 
-    private Node node(String host) {
-        // A state of its own for each call, since a run's programs are not repeated.
-        var state = folder + "/state-" + host + "-" + System.nanoTime();
+    private Node createNode(String host) {
+        // Use a new state directory for each call, because a node does not repeat the commands of a run.
+        var state = directory + "/state-" + host + "-" + System.nanoTime();
         var settings = new ShellSettings(state, List.of(), Duration.ofSeconds(20), Duration.ofSeconds(10));
-        return new ShellNode(host, "root", new Become.No(), Counting::new, settings, NoMembers.INSTANCE);
+        return new ShellNode(
+                host, "root", new Become.No(), CountingTransport::new, settings, UnreachableMemberDialer.INSTANCE);
     }
 
-    /** This machine, with a count of the scripts that it is sent. */
-    private final class Counting implements Transport {
+    /** A local transport that counts the scripts sent through it. */
+    private final class CountingTransport implements Transport {
         private final Transport local = new LocalTransport();
 
         @Override
-        public Channel start(String command, boolean bulk) throws NodeUnreachable {
+        public Channel start(String command, boolean bulk) throws NodeUnreachableException {
             return new CountingChannel(local.start(command, bulk));
         }
 
         @Override
-        public Tunnel tunnel(String host, int port) throws NodeUnreachable {
+        public Tunnel tunnel(String host, int port) throws NodeUnreachableException {
             return local.tunnel(host, port);
         }
 
@@ -201,8 +205,8 @@ class FreeStrategyTest {
         }
 
         @Override
-        public ProgramEnd ending(Duration patience) {
-            return channel.ending(patience);
+        public ProcessTermination awaitTermination(Duration timeout) {
+            return channel.awaitTermination(timeout);
         }
 
         @Override

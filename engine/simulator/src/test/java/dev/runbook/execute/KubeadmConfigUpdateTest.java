@@ -9,12 +9,12 @@ import dev.runbook.model.KubeadmFiles;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
 import dev.runbook.node.sim.Fault;
-import dev.runbook.plan.AbsentHosts;
 import dev.runbook.plan.FactEdits;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.Planner;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
+import dev.runbook.plan.UnreachableHostPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs on simulated nodes keep the ConfigMap kubeadm-config consistent with the manifests. */
+/** Checks on simulated nodes that runs keep the kubeadm-config ConfigMap consistent with the manifests. */
 class KubeadmConfigUpdateTest {
     private static final String ORIGINAL = """
         apiVersion: kubeadm.k8s.io/v1beta4
@@ -34,7 +34,7 @@ class KubeadmConfigUpdateTest {
     private static final String RAISE_QUOTA = "- restart-etcd: {flags: {quota-backend-bytes: '8589934592'}}";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private ClusterFacts facts = SampleFacts.stacked();
     private MemoryFleet fleet = kubeadmFleet(facts);
@@ -43,12 +43,14 @@ class KubeadmConfigUpdateTest {
     void recordsImageAfterUpgradeAndDowngrade() throws IOException {
         for (var change : List.of(List.of("upgrade-etcd.yml", "3.5.30"), List.of("downgrade-etcd.yml", "3.5.12"))) {
             fleet = kubeadmFleet(facts);
-            var plan = withUpdate(new SamplePlans(folder, facts).shipped(change.get(0), "version=" + change.get(1)));
+            var plan = withUpdate(
+                    new SamplePlans(directory, facts).planBundled(change.get(0), "version=" + change.get(1)));
 
             assertThat(fleet.apply(plan)).isEqualTo(new RunOutcome.Succeeded());
             assertThat(configuration())
                     .isEqualTo(ORIGINAL.replace("/etcd\n", "/etcd\n    imageTag: \"" + change.get(1) + "-0\"\n"));
-            assertThat(AbsentHosts.afterwards(plan.warnings())).anyMatch(line -> line.contains("pins etcd"));
+            assertThat(UnreachableHostPolicy.listFollowUpTasks(plan.warnings()))
+                    .anyMatch(line -> line.contains("pins etcd"));
         }
     }
 
@@ -65,13 +67,15 @@ class KubeadmConfigUpdateTest {
     @Test
     void rollbackRestoresConfigMapAndManifests() throws IOException {
         var plan = plan(RAISE_QUOTA);
-        var rehearsal = kubeadmFleet(facts);
-        rehearsal.apply(plan);
+        var referenceFleet = kubeadmFleet(facts);
+        referenceFleet.apply(plan);
         var before = fleet.view();
-        fleet.node("cp1").faults().failAt(rehearsal.node("cp1").performed().size() - 1, Fault.FAILED_AFTER);
+        fleet.node("cp1")
+                .faults()
+                .failAt(referenceFleet.node("cp1").executedActions().size() - 1, Fault.FAILED_AFTER);
 
         assertThat(fleet.apply(plan)).isInstanceOf(RunOutcome.RolledBack.class);
-        assertThat(fleet.node("cp1").undone()).anyMatch(action -> action.contains("kubeadm-config"));
+        assertThat(fleet.node("cp1").undoActions()).anyMatch(action -> action.contains("kubeadm-config"));
         assertThat(configuration()).isEqualTo(ORIGINAL);
         assertThat(fleet.view()).isEqualTo(before);
     }
@@ -88,11 +92,11 @@ class KubeadmConfigUpdateTest {
     }
 
     @Test
-    void warnsOfFlagThatOnlyOneHostGets() throws IOException {
+    void warnsAboutFlagSetOnOnlyOneHost() throws IOException {
         var plan = plan("- {hosts: cp2, patch-manifest: {part: kube-scheduler, flags: {v: '4'}}}");
 
         assertThat(hasUpdate(plan)).isFalse();
-        assertThat(AbsentHosts.afterwards(plan.warnings()))
+        assertThat(UnreachableHostPolicy.listFollowUpTasks(plan.warnings()))
                 .singleElement()
                 .asString()
                 .contains("kube-scheduler --v", "--patches");
@@ -100,10 +104,10 @@ class KubeadmConfigUpdateTest {
 
     @Test
     void warnsWhenNoApiServerCanReadTheConfigMap() throws IOException {
-        var planned = new SamplePlans(folder, facts).steps(RAISE_QUOTA);
-        fleet.nodes.values().forEach(node -> node.reachable(false));
+        var planned = new SamplePlans(directory, facts).planSteps(RAISE_QUOTA);
+        fleet.nodes.values().forEach(node -> node.setReachable(false));
 
-        assertThat(AbsentHosts.afterwards(withUpdate(planned).warnings()))
+        assertThat(UnreachableHostPolicy.listFollowUpTasks(withUpdate(planned).warnings()))
                 .singleElement()
                 .asString()
                 .contains("not recorded", "etcd --quota-backend-bytes", "kubectl -n kube-system edit");
@@ -111,9 +115,9 @@ class KubeadmConfigUpdateTest {
 
     @Test
     void recordsEndpointsOfExternalEtcd() throws IOException {
-        facts = FactEdits.everywhere(
+        facts = FactEdits.editAllHosts(
                 SampleFacts.external(),
-                FactEdits.manifests(
+                FactEdits.replaceInManifests(
                         "- kube-apiserver\n",
                         "- kube-apiserver\n    - --etcd-servers=https://10.0.0.1:2379,https://10.0.0.3:2379\n"));
         fleet = kubeadmFleet(facts);
@@ -126,14 +130,14 @@ class KubeadmConfigUpdateTest {
     }
 
     @Test
-    void leavesRestoresAndOtherInstallersAlone() throws IOException {
-        var plans = new SamplePlans(folder, facts);
-        var restore = plans.shipped("restore.yml", plans.snapshotValue());
-        assertThat(withUpdate(restore)).isEqualTo(SamplePlans.planned(restore));
+    void skipsUpdateForRestoresAndNonKubeadmClusters() throws IOException {
+        var plans = new SamplePlans(directory, facts);
+        var restore = plans.planBundled("restore.yml", plans.snapshotInput());
+        assertThat(withUpdate(restore)).isEqualTo(SamplePlans.requirePlan(restore));
 
         fleet = new MemoryFleet(facts);
-        var quota = plans.steps(RAISE_QUOTA);
-        assertThat(withUpdate(quota)).isEqualTo(SamplePlans.planned(quota));
+        var quota = plans.planSteps(RAISE_QUOTA);
+        assertThat(withUpdate(quota)).isEqualTo(SamplePlans.requirePlan(quota));
     }
 
     private static MemoryFleet kubeadmFleet(ClusterFacts facts) {
@@ -144,11 +148,11 @@ class KubeadmConfigUpdateTest {
     }
 
     private Plan plan(String steps) throws IOException {
-        return withUpdate(new SamplePlans(folder, facts).steps(steps));
+        return withUpdate(new SamplePlans(directory, facts).planSteps(steps));
     }
 
     private Plan withUpdate(Planner.Result result) {
-        return KubeadmConfigUpdate.addTo(SamplePlans.planned(result), List.of(), nodes());
+        return KubeadmConfigUpdate.addTo(SamplePlans.requirePlan(result), List.of(), nodes());
     }
 
     private static boolean hasUpdate(Plan plan) {

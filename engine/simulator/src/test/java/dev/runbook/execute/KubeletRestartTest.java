@@ -16,21 +16,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A kubelet that is restarted in an outage removes no pod before an API server answers it: nothing in a run may wait for it
- * to.
+ * Checks that kubelet restarts do not break a run. A kubelet that restarts during API downtime removes no pods until it
+ * reaches an API server, so a run must never wait for such a removal.
  */
 @Tag("slow")
 class KubeletRestartTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** After whatever event of the run, on every host; the run then ends well. */
+    /** Restarts the kubelet on every host after each event of the run, and expects the run to succeed. */
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "STACKED_WITH_THE_KUBELET_KEPT", "STACKED_REPOINTED"})
-    void doesNotDisturbARun(Setting setting) throws IOException {
-        var plan = setting.plan(folder);
-        var whole = Whole.of(setting, plan);
-        for (int number = 1; number < whole.events().size(); number++) {
+    void succeedsDespiteKubeletRestarts(RestoreScenario setting) throws IOException {
+        var plan = setting.plan(directory);
+        var reference = ReferenceRun.of(setting, plan);
+        for (int number = 1; number < reference.events().size(); number++) {
             var fleet = new MemoryFleet(setting.facts());
             var events = new ArrayList<RunEvent>();
             int after = number;
@@ -43,24 +43,25 @@ class KubeletRestartTest {
                         }
                     },
                     _ -> {});
-            var what = "after event " + number + ", " + whole.events().get(number - 1);
-            assertThat(outcome).as(what).isEqualTo(new RunOutcome.Succeeded());
-            assertThat(fleet.cluster.violations()).as(what).isEmpty();
+            var description =
+                    "after event " + number + ", " + reference.events().get(number - 1);
+            assertThat(outcome).as(description).isEqualTo(new RunOutcome.Succeeded());
+            assertThat(fleet.cluster.violations()).as(description).isEmpty();
         }
     }
 
-    /** In the outage, and the last proof fails. */
+    /** Restarts the kubelets during the API downtime and then fails the last verification. */
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "STACKED_WITH_THE_KUBELET_KEPT", "STACKED_REPOINTED"})
-    void doesNotDisturbARollback(Setting setting) throws IOException {
-        var plan = setting.plan(folder);
+    void rollsBackDespiteKubeletRestarts(RestoreScenario setting) throws IOException {
+        var plan = setting.plan(directory);
         var host = plan.hosts().getLast();
-        int proof = MemoryFleet.actionsBeforeCommit(setting.facts(), plan, host) - 1;
+        int lastVerification = MemoryFleet.actionsBeforeCommit(setting.facts(), plan, host) - 1;
         for (var step : List.of("stop-apiserver", "stop-etcd", "start-etcd")) {
             var fleet = new MemoryFleet(setting.facts());
             var before = fleet.view();
-            fleet.node(host).faults().failAt(proof, Fault.FAILED_BEFORE);
-            var ending = plan.steps().stream()
+            fleet.node(host).faults().failAt(lastVerification, Fault.FAILED_BEFORE);
+            var stepIndex = plan.steps().stream()
                     .filter(planned -> planned.type().equals(step))
                     .findFirst()
                     .orElseThrow()
@@ -68,7 +69,7 @@ class KubeletRestartTest {
             var outcome = fleet.apply(
                     plan,
                     event -> {
-                        if (event instanceof RunEvent.StepEnded ended && ended.step() == ending) {
+                        if (event instanceof RunEvent.StepEnded ended && ended.step() == stepIndex) {
                             restartKubelets(fleet);
                         }
                     },
@@ -79,30 +80,36 @@ class KubeletRestartTest {
         }
     }
 
-    /** The controller is lost at whatever point, the kubelets are restarted, and the next one resumes or rolls back. */
+    /**
+     * Crashes the controller at each point and restarts the kubelets. The next controller then resumes or rolls back
+     * the run.
+     */
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "STACKED_WITH_THE_KUBELET_KEPT"})
-    void doesNotDisturbTheNextController(Setting setting) throws IOException {
-        var plan = setting.plan(folder);
-        int size = Whole.of(setting, plan).events().size();
+    void recoversFromControllerCrashDespiteKubeletRestarts(RestoreScenario setting) throws IOException {
+        var plan = setting.plan(directory);
+        int size = ReferenceRun.of(setting, plan).events().size();
         for (int prefix = 4; prefix < size; prefix++) {
             for (boolean forward : List.of(true, false)) {
                 var fleet = new MemoryFleet(setting.facts());
                 var before = fleet.view();
                 var journal = new MemoryJournal();
-                int left = prefix;
-                Dying.dies(() -> fleet.apply(plan, new Dying(journal, left, true), _ -> {}));
+                int eventsBeforeCrash = prefix;
+                CrashingJournal.runUntilCrash(
+                        () -> fleet.apply(plan, new CrashingJournal(journal, eventsBeforeCrash, true), _ -> {}));
                 restartKubelets(fleet);
                 var state = journal.state();
-                var what = prefix + " events, forward: " + forward;
+                var description = prefix + " events, forward: " + forward;
                 if (forward || state.phase() == RunState.Phase.COMMITTED) {
-                    assertThat(fleet.resume(state, journal, 2)).as(what).isEqualTo(new RunOutcome.Succeeded());
+                    assertThat(fleet.resume(state, journal, 2)).as(description).isEqualTo(new RunOutcome.Succeeded());
                 } else {
-                    assertThat(fleet.rollBack(state, journal, 2)).as(what).isInstanceOf(RunOutcome.RolledBack.class);
-                    assertThat(fleet.view()).as(what).isEqualTo(before);
+                    assertThat(fleet.rollBack(state, journal, 2))
+                            .as(description)
+                            .isInstanceOf(RunOutcome.RolledBack.class);
+                    assertThat(fleet.view()).as(description).isEqualTo(before);
                 }
-                assertThat(fleet.cluster.violations()).as(what).isEmpty();
-                assertThat(fleet.locked()).as(what).isFalse();
+                assertThat(fleet.cluster.violations()).as(description).isEmpty();
+                assertThat(fleet.isLocked()).as(description).isFalse();
             }
         }
     }

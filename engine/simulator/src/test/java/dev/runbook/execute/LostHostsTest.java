@@ -3,7 +3,7 @@ package dev.runbook.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.journal.RunEvent;
-import dev.runbook.node.local.LocalHost;
+import dev.runbook.node.local.NamespacedHost;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hosts whose disk is full, that reboot, and that are down for a while, on real shells. */
+/** Uses real shells to test runs on hosts that run out of disk space, reboot, or are temporarily down. */
 class LostHostsTest {
     private static final String RUNBOOK = """
         name: Test
@@ -27,42 +27,42 @@ class LostHostsTest {
         """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private LocalHost a;
-    private LocalHost b;
+    private NamespacedHost a;
+    private NamespacedHost b;
 
     @BeforeEach
-    void start() throws IOException {
-        a = LocalHost.start(folder, "a");
-        b = LocalHost.start(folder, "b");
+    void startHosts() throws IOException {
+        a = NamespacedHost.start(directory, "a");
+        b = NamespacedHost.start(directory, "b");
     }
 
     @AfterEach
-    void end() {
+    void stopHosts() {
         a.close();
         b.close();
     }
 
-    /** Its controller dies when all hosts have done the second step. */
-    private RunOnHosts leftBeforeTheCommit() throws IOException {
-        var run = new RunOnHosts(folder, RUNBOOK, a, b);
+    /** Returns a run whose controller crashed after all hosts had finished the second step. */
+    private LocalHostsRun crashBeforeCommit() throws IOException {
+        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
         run.applyUntil(event -> event instanceof RunEvent.StepEnded(var _, var step) && step == 1);
         return run;
     }
 
-    private static void assertRebooted(Optional<RunOutcome> outcome) {
+    private static void assertRolledBackDueToReboot(Optional<RunOutcome> outcome) {
         assertThat(outcome)
                 .get()
                 .isInstanceOfSatisfying(
                         RunOutcome.RolledBack.class,
-                        back -> assertThat(back.cause())
+                        rolledBack -> assertThat(rolledBack.cause())
                                 .isInstanceOfSatisfying(
                                         RunEvent.Cause.HostLost.class,
                                         lost -> assertThat(lost.why()).contains("rebooted")));
     }
 
-    private static void assertRolledBack(LocalHost host) {
+    private static void assertRolledBack(NamespacedHost host) {
         assertThat(host.disk().resolve("one")).doesNotExist();
         assertThat(host.disk().resolve("two")).doesNotExist();
     }
@@ -74,30 +74,32 @@ class LostHostsTest {
         }
     }
 
-    private static void assertLeft(RunOutcome outcome, LocalHost host, String why) {
+    private static void assertStuckOnHost(RunOutcome outcome, NamespacedHost host, String expectedMessage) {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
                         RunOutcome.Stuck.class,
-                        stuck -> assertThat(stuck.leftovers()).singleElement().satisfies(left -> {
-                            assertThat(left.host()).isEqualTo(host.name());
-                            assertThat(left.failure().summary()).contains(why);
-                        }));
+                        stuck -> assertThat(stuck.unresolvedActions())
+                                .singleElement()
+                                .satisfies(left -> {
+                                    assertThat(left.host()).isEqualTo(host.name());
+                                    assertThat(left.failure().summary()).contains(expectedMessage);
+                                }));
     }
 
     @Test
-    void aHostWhoseDiskIsFullDoesNotKeepTheOthersFromBeingRolledBack() throws IOException {
-        var run = leftBeforeTheCommit();
+    void rollsBackOtherHostsWhenOneDiskIsFull() throws IOException {
+        var run = crashBeforeCommit();
         b.fillDisk();
-        assertLeft(run.rollBack(), b, "No space left on device");
+        assertStuckOnHost(run.rollBack(), b, "No space left on device");
         assertRolledBack(a);
-        b.makeRoom();
+        b.freeDiskSpace();
         assertThat(run.rollBack()).isInstanceOf(RunOutcome.RolledBack.class);
         assertAllRolledBack();
     }
 
     @Test
-    void aHostThatComesBackDuringARollbackIsRolledBackToo() throws IOException {
-        var run = leftBeforeTheCommit();
+    void rollsBackHostThatReturnsDuringRollback() throws IOException {
+        var run = crashBeforeCommit();
         b.powerOff();
         var outcome = run.rollBackUntil(event -> {
             if (event instanceof RunEvent.StepUndoBegan(var _, var step, var _) && step == 0) {
@@ -110,31 +112,31 @@ class LostHostsTest {
     }
 
     @Test
-    void aHostThatIsDownAfterTheCommitIsLeftToTheNextResume() throws IOException {
-        var run = new RunOnHosts(folder, RUNBOOK, a, b);
+    void defersHostThatIsDownAfterCommitToNextResume() throws IOException {
+        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
         run.applyUntil(RunEvent.Committed.class::isInstance);
         b.powerOff();
-        assertLeft(run.resume(), b, "no route to b");
+        assertStuckOnHost(run.resume(), b, "no route to b");
         assertThat(a.disk().resolve("three")).exists();
         b.powerOn();
         assertThat(run.resume()).isEqualTo(new RunOutcome.Succeeded());
         assertThat(b.disk().resolve("three")).exists();
     }
 
-    /** What the run had in its memory is gone, and later steps rely on it. */
+    /** A reboot discards the run's in-memory state on the host, which later steps depend on. */
     @Test
-    void aHostThatRebootedBeforeTheCommitIsNotResumed() throws IOException {
-        var run = leftBeforeTheCommit();
+    void rollsBackInsteadOfResumingAfterRebootBeforeCommit() throws IOException {
+        var run = crashBeforeCommit();
         b.reboot();
-        assertRebooted(Optional.of(run.resume()));
+        assertRolledBackDueToReboot(Optional.of(run.resume()));
         assertAllRolledBack();
     }
 
-    /** No action was on its way then: the next step finds a host that answers. */
+    /** No action is in progress during the reboot, so the next step finds the host reachable. */
     @Test
-    void aHostThatRebootsBetweenTwoStepsIsNotCommitted() throws IOException {
-        var run = new RunOnHosts(folder, RUNBOOK, a, b);
-        assertRebooted(run.applyUntil(event -> {
+    void doesNotCommitWhenHostRebootsBetweenSteps() throws IOException {
+        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
+        assertRolledBackDueToReboot(run.applyUntil(event -> {
             if (event instanceof RunEvent.StepEnded(var _, var step) && step == 0) {
                 b.reboot();
             }
@@ -143,23 +145,26 @@ class LostHostsTest {
         assertAllRolledBack();
     }
 
-    /** The others are changed as long as it is waited for, so that is done once. */
+    /**
+     * The controller waits for a lost host only once, because the other hosts remain in a modified state during the
+     * wait.
+     */
     @Test
-    void aHostThatWasGivenUpIsNotWaitedForAgain() throws IOException {
-        var run = new RunOnHosts(folder, RUNBOOK, a, b);
+    void doesNotWaitTwiceForLostHost() throws IOException {
+        var run = new LocalHostsRun(directory, RUNBOOK, a, b);
         var outcome = run.applyUntil(event -> {
             if (event instanceof RunEvent.StepEnded(var _, var step) && step == 0) {
                 b.powerOff();
             }
             return false;
         });
-        assertThat(outcome).hasValueSatisfying(stuck -> assertLeft(stuck, b, "no route to b"));
+        assertThat(outcome).hasValueSatisfying(stuck -> assertStuckOnHost(stuck, b, "no route to b"));
         assertRolledBack(a);
         var ends = run.events().reversed().stream().map(RunEvent::at).toList();
         var began = run.events().stream()
                 .filter(RunEvent.RollbackBegan.class::isInstance)
                 .map(RunEvent::at)
                 .findFirst();
-        assertThat(Duration.between(began.orElseThrow(), ends.getFirst())).isLessThan(RunOnHosts.ABSENCE);
+        assertThat(Duration.between(began.orElseThrow(), ends.getFirst())).isLessThan(LocalHostsRun.RECONNECT_TIMEOUT);
     }
 }

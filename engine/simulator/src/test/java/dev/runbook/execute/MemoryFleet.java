@@ -7,12 +7,12 @@ import dev.runbook.journal.RunState;
 import dev.runbook.node.Claim;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.sim.SimCluster;
 import dev.runbook.node.sim.SimFleet;
 import dev.runbook.node.sim.SimNode;
+import dev.runbook.node.sim.SimNodeState;
 import dev.runbook.node.sim.SimSnapshots;
-import dev.runbook.node.sim.SimView;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
@@ -27,18 +27,18 @@ import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Simulated nodes that look as sample facts say, with all running that the facts say runs. */
+/** A fleet of simulated nodes whose files and running services match the given sample facts. */
 final class MemoryFleet {
-    static final RunEvent.Call CALL =
-            new RunEvent.Call("restore.yml", List.of("inventory.yml"), Map.of(), "/artifacts");
+    static final RunEvent.Invocation CALL =
+            new RunEvent.Invocation("restore.yml", List.of("inventory.yml"), Map.of(), "/artifacts");
     private static final String RUN = SamplePlans.RUN.id();
     private static final Clock CLOCK = Clock.fixed(SampleFacts.NOW, ZoneOffset.UTC);
 
-    /** Until another controller takes a run over. */
-    static final Duration LATER = Duration.ofMinutes(3);
+    /** The time that passes before another controller takes over a run. */
+    static final Duration TAKEOVER_DELAY = Duration.ofMinutes(3);
 
-    /** A snapshot is read once for thousands of fleets. */
-    private static final SimSnapshots SNAPSHOTS = SimSnapshots.unwritten();
+    /** A shared cache, so that each snapshot is read only once for thousands of fleets. */
+    private static final SimSnapshots SNAPSHOTS = SimSnapshots.withoutFileOutput();
 
     private final SimFleet sim;
     final SimCluster cluster;
@@ -55,7 +55,7 @@ final class MemoryFleet {
         nodes = sim.nodes();
     }
 
-    /** The same nodes, under another controller. */
+    /** Creates a fleet with the same nodes but a new controller. */
     MemoryFleet(MemoryFleet before) {
         this(before.sim);
     }
@@ -64,12 +64,12 @@ final class MemoryFleet {
         return sim.node(host);
     }
 
-    Map<String, SimView> view() {
+    Map<String, SimNodeState> view() {
         return sim.view(RUN);
     }
 
-    boolean locked() {
-        return sim.locked();
+    boolean isLocked() {
+        return sim.isLocked();
     }
 
     RunOutcome apply(Plan plan, Journal journal, RunObserver view) {
@@ -80,72 +80,75 @@ final class MemoryFleet {
         return apply(plan, _ -> {}, _ -> {});
     }
 
-    /** The same with an operator who answers questions. */
-    RunOutcome apply(Plan plan, Operator person) {
+    /** Applies a plan with an operator who answers its confirmation prompts. */
+    RunOutcome apply(Plan plan, Operator operator) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(nodes));
         var claim = new Claim(RUN, 1, "me@here", SampleFacts.NOW);
-        return new Executor(fleet, _ -> {}, _ -> {}, CLOCK, interrupt, claim, RunState.initial(), _ -> false, person)
+        return new RunExecutor(
+                        fleet, _ -> {}, _ -> {}, CLOCK, interrupt, claim, RunState.initial(), _ -> false, operator)
                 .apply(plan, CALL, List::of);
     }
 
-    /** By another controller than the one that left the run in this state. */
+    /** Rolls back a run from the given state, acting as a new controller. */
     RunOutcome rollBack(RunState state, Journal journal, long epoch) {
         return executor(journal, _ -> {}, epoch, state).rollBack(new RunEvent.Cause.Requested("the test"));
     }
 
-    /** By another controller, which resumes; the operator decides where no node knows. */
+    /**
+     * Resumes a run, acting as a new controller. Simulates the operator's decisions for actions that remain in doubt.
+     */
     RunOutcome resume(RunState state, Journal journal, long epoch) {
         return resume(() -> executor(journal, _ -> {}, epoch, state));
     }
 
-    RunOutcome resume(Supplier<Executor> executor) {
+    RunOutcome resume(Supplier<RunExecutor> executor) {
         var outcome = executor.get().resume(List.of());
         while (outcome instanceof RunOutcome.Undecided(var inDoubtActions)) {
             var decisions = inDoubtActions.stream()
-                    .map(doubt -> new InDoubtAction.Decision(
-                            doubt.step(),
-                            doubt.host(),
-                            node(doubt.host())
+                    .map(action -> new InDoubtAction.Decision(
+                            action.step(),
+                            action.host(),
+                            node(action.host())
                                     .tree()
-                                    .there(doubt.program().argv().getLast())))
+                                    .exists(action.program().argv().getLast())))
                     .toList();
             outcome = executor.get().resume(decisions);
         }
         return outcome;
     }
 
-    /** By a controller on another machine, which has nothing but the nodes. */
+    /** Takes over the run, acting as a controller on another machine that has no local journal. */
     Takeover.Result takeOver(String host) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(nodes));
         try {
-            var beginning = Takeover.plan(fleet, host, RUN).orElseThrow();
-            return Takeover.take(fleet, beginning, "you@there", Clock.offset(CLOCK, LATER));
-        } catch (NodeUnreachable | IOException e) {
+            var storedPlan = Takeover.readStoredPlan(fleet, host, RUN).orElseThrow();
+            return Takeover.takeOver(fleet, storedPlan, "you@there", Clock.offset(CLOCK, TAKEOVER_DELAY));
+        } catch (NodeUnreachableException | IOException e) {
             throw new AssertionError("no plan on " + host, e);
         }
     }
 
-    /** As that controller, under the claim that it has. */
-    Executor executor(Journal journal, Claim claim, RunState state) {
-        return new Executor(
+    /** Creates an executor for a controller that already holds the given claim. */
+    RunExecutor executor(Journal journal, Claim claim, RunState state) {
+        return new RunExecutor(
                 new NodeSet(new LinkedHashMap<String, Node>(nodes)), journal, _ -> {}, CLOCK, interrupt, claim, state);
     }
 
-    Executor executor(Journal journal, RunObserver view, long epoch, RunState state) {
+    RunExecutor executor(Journal journal, RunObserver view, long epoch, RunState state) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(nodes));
         var claim = new Claim(RUN, epoch, "me@here", SampleFacts.NOW);
-        return new Executor(fleet, journal, view, CLOCK, interrupt, claim, state);
+        return new RunExecutor(fleet, journal, view, CLOCK, interrupt, claim, state);
     }
 
-    /** How many actions a host begins before the commit. */
+    /** Returns the number of actions that a host starts before the commit. */
     static int actionsBeforeCommit(ClusterFacts facts, Plan plan, String host) {
         var fleet = new MemoryFleet(facts);
-        var begun = new AtomicInteger();
+        var started = new AtomicInteger();
         fleet.apply(plan, _ -> {}, event -> {
             if (event instanceof RunEvent.CommitBegan) {
-                begun.set(fleet.node(host).performed().size());
+                started.set(fleet.node(host).executedActions().size());
             }
         });
-        return begun.get();
+        return started.get();
     }
 }

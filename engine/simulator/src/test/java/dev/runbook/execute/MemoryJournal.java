@@ -7,17 +7,17 @@ import dev.runbook.journal.RunState;
 import java.io.IOException;
 import java.util.List;
 
-/** A journal in the form of the file, without a disk to wait for. */
+/** An in-memory journal that uses the journal file format but avoids disk I/O. */
 final class MemoryJournal implements Journal {
     private final StringBuilder text = new StringBuilder();
 
     @Override
     public void append(RunEvent event) {
-        text.append(JournalFile.text(List.of(event)));
+        text.append(JournalFile.serialize(List.of(event)));
     }
 
-    /** As one reads it who was not there. */
+    /** Returns the run state that another controller would read from this journal. */
     RunState state() throws IOException {
-        return JournalFile.fold(JournalFile.parse(text.toString()));
+        return JournalFile.replay(JournalFile.parse(text.toString()));
     }
 }

@@ -17,82 +17,92 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A controller without any state takes a run over from its nodes, wherever the first one was lost. */
+/**
+ * Checks that a controller without any local state can take over a run from its nodes, wherever the first controller
+ * crashed.
+ */
 @Tag("slow")
 class TakeoverTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** A fleet whose controller died behind so many events, without its journal. */
-    private static MemoryFleet left(Setting setting, Plan plan, int events, boolean nodesContinue) {
+    /** Returns a fleet whose controller crashed after the given number of events and lost its journal. */
+    private static MemoryFleet fleetAfterCrash(RestoreScenario setting, Plan plan, int events, boolean nodesContinue) {
         var fleet = new MemoryFleet(setting.facts());
-        Dying.dies(() -> fleet.apply(plan, new Dying(_ -> {}, events, nodesContinue), _ -> {}));
+        CrashingJournal.runUntilCrash(
+                () -> fleet.apply(plan, new CrashingJournal(_ -> {}, events, nodesContinue), _ -> {}));
         return fleet;
     }
 
-    private static int eventsUntilThePlanIsKept(Whole whole) {
+    private static int countEventsUntilPlanIsStored(ReferenceRun reference) {
         return 1
-                + whole.events().stream()
+                + reference.events().stream()
                         .filter(RunEvent.RunPlanned.class::isInstance)
-                        .mapToInt(whole.events()::indexOf)
+                        .mapToInt(reference.events()::indexOf)
                         .findFirst()
                         .orElseThrow();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
-    void andResumes(Setting setting) throws IOException {
-        var plan = setting.plan(folder);
-        var whole = Whole.of(setting, plan);
-        for (int prefix = eventsUntilThePlanIsKept(whole);
-                prefix < whole.events().size() - 1;
+    void takesOverAndResumes(RestoreScenario setting) throws IOException {
+        var plan = setting.plan(directory);
+        var reference = ReferenceRun.of(setting, plan);
+        for (int prefix = countEventsUntilPlanIsStored(reference);
+                prefix < reference.events().size() - 1;
                 prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
-                var what = prefix + " events, nodes continue: " + nodesContinue;
-                var fleet = left(setting, plan, prefix, nodesContinue);
+                var description = prefix + " events, nodes continue: " + nodesContinue;
+                var fleet = fleetAfterCrash(setting, plan, prefix, nodesContinue);
                 var host = plan.hosts().getLast();
-                assertThat(fleet.takeOver(host)).as(what).isInstanceOfSatisfying(Takeover.Result.Taken.class, taken -> {
-                    var events = new ArrayList<>(taken.events());
-                    var state = JournalFile.fold(events);
-                    assertThat(fleet.resume(() -> fleet.executor(events::add, taken.claim(), state)))
-                            .as(what)
-                            .isEqualTo(new RunOutcome.Succeeded());
-                    assertThat(JournalFile.fold(events).phase()).isEqualTo(RunState.Phase.ENDED);
-                });
-                assertThat(Whole.everything(fleet)).as(what).isEqualTo(whole.look());
-                assertThat(fleet.cluster.violations()).as(what).isEmpty();
-                assertThat(fleet.locked()).as(what).isFalse();
+                assertThat(fleet.takeOver(host))
+                        .as(description)
+                        .isInstanceOfSatisfying(Takeover.Result.Acquired.class, acquired -> {
+                            var events = new ArrayList<>(acquired.events());
+                            var state = JournalFile.replay(events);
+                            assertThat(fleet.resume(() -> fleet.executor(events::add, acquired.claim(), state)))
+                                    .as(description)
+                                    .isEqualTo(new RunOutcome.Succeeded());
+                            assertThat(JournalFile.replay(events).phase()).isEqualTo(RunState.Phase.ENDED);
+                        });
+                assertThat(ReferenceRun.captureState(fleet)).as(description).isEqualTo(reference.finalState());
+                assertThat(fleet.cluster.violations()).as(description).isEmpty();
+                assertThat(fleet.isLocked()).as(description).isFalse();
             }
         }
     }
 
-    /** Other actions, whose resumes are in ResumeTest; a node's journal has them in the same form. */
+    /**
+     * Covers the remaining restore variants. ResumeTest already resumes them, and their actions have the same format in
+     * the node journals.
+     */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"STACKED", "EXTERNAL", "FILES"})
     @Tag("thorough")
-    void andResumesOtherRestores(Setting setting) throws IOException {
-        andResumes(setting);
+    void takesOverAndResumesOtherRestoreVariants(RestoreScenario setting) throws IOException {
+        takesOverAndResumes(setting);
     }
 
     @Test
-    void andKnowsWhenTheOutageBegan() throws IOException {
-        var plan = Setting.STACKED.plan(folder);
-        var events = Whole.of(Setting.STACKED, plan).events();
+    void recoversStartTimeOfApiDowntime() throws IOException {
+        var plan = RestoreScenario.STACKED.plan(directory);
+        var events = ReferenceRun.of(RestoreScenario.STACKED, plan).events();
         var stopping = events.stream()
                 .filter(TakeoverTest::stopsApiServers)
                 .mapToInt(events::indexOf)
                 .findFirst()
                 .orElseThrow();
         var seen = new ArrayList<RunEvent>();
-        var fleet = new MemoryFleet(Setting.STACKED.facts());
-        Dying.dies(() -> fleet.apply(plan, new Dying(seen::add, stopping + 10, true), _ -> {}));
+        var fleet = new MemoryFleet(RestoreScenario.STACKED.facts());
+        CrashingJournal.runUntilCrash(
+                () -> fleet.apply(plan, new CrashingJournal(seen::add, stopping + 10, true), _ -> {}));
 
         assertThat(fleet.takeOver(plan.hosts().getFirst()))
                 .isInstanceOfSatisfying(
-                        Takeover.Result.Taken.class,
-                        taken -> assertThat(taken.events().stream().filter(TakeoverTest::stopsApiServers))
+                        Takeover.Result.Acquired.class,
+                        acquired -> assertThat(acquired.events().stream().filter(TakeoverTest::stopsApiServers))
                                 .singleElement()
                                 .satisfies(step -> assertThat(step.at())
                                         .isBeforeOrEqualTo(seen.get(stopping).at())));
@@ -104,139 +114,151 @@ class TakeoverTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
-    void andRollsBack(Setting setting) throws IOException {
-        var plan = setting.plan(folder);
-        var whole = Whole.of(setting, plan);
-        int committed = whole.events().stream()
+    void takesOverAndRollsBack(RestoreScenario setting) throws IOException {
+        var plan = setting.plan(directory);
+        var reference = ReferenceRun.of(setting, plan);
+        int committed = reference.events().stream()
                 .filter(RunEvent.CommitBegan.class::isInstance)
-                .mapToInt(whole.events()::indexOf)
+                .mapToInt(reference.events()::indexOf)
                 .findFirst()
                 .orElseThrow();
-        for (int prefix = eventsUntilThePlanIsKept(whole); prefix <= committed; prefix++) {
+        for (int prefix = countEventsUntilPlanIsStored(reference); prefix <= committed; prefix++) {
             for (boolean nodesContinue : List.of(true, false)) {
-                var what = prefix + " events, nodes continue: " + nodesContinue;
-                var fleet = left(setting, plan, prefix, nodesContinue);
+                var description = prefix + " events, nodes continue: " + nodesContinue;
+                var fleet = fleetAfterCrash(setting, plan, prefix, nodesContinue);
                 var before = new MemoryFleet(setting.facts()).view();
                 assertThat(fleet.takeOver(plan.hosts().getFirst()))
-                        .as(what)
+                        .as(description)
                         .isInstanceOfSatisfying(
-                                Takeover.Result.Taken.class,
-                                taken -> assertThat(
-                                                fleet.executor(_ -> {}, taken.claim(), JournalFile.fold(taken.events()))
-                                                        .rollBack(new RunEvent.Cause.Requested("the test")))
-                                        .as(what)
+                                Takeover.Result.Acquired.class,
+                                acquired -> assertThat(fleet.executor(
+                                                        _ -> {},
+                                                        acquired.claim(),
+                                                        JournalFile.replay(acquired.events()))
+                                                .rollBack(new RunEvent.Cause.Requested("the test")))
+                                        .as(description)
                                         .isInstanceOf(RunOutcome.RolledBack.class));
-                assertThat(fleet.view()).as(what).isEqualTo(before);
-                assertThat(fleet.cluster.violations()).as(what).isEmpty();
-                assertThat(fleet.locked()).as(what).isFalse();
+                assertThat(fleet.view()).as(description).isEqualTo(before);
+                assertThat(fleet.cluster.violations()).as(description).isEmpty();
+                assertThat(fleet.isLocked()).as(description).isFalse();
             }
         }
     }
 
-    /** As above; their rollbacks are in RollbackTest. */
+    /** Covers the remaining restore variants, whose rollbacks RollbackTest already checks. */
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"STACKED", "EXTERNAL", "FILES"})
     @Tag("thorough")
-    void andRollsBackOtherRestores(Setting setting) throws IOException {
-        andRollsBack(setting);
+    void takesOverAndRollsBackOtherRestoreVariants(RestoreScenario setting) throws IOException {
+        takesOverAndRollsBack(setting);
     }
 
-    /** The first controller was lost in its rollback. */
+    /** The first controller crashes during its rollback. */
     @ParameterizedTest
     @EnumSource(names = {"STACKED", "EXTERNAL", "FILES"})
-    void andGoesFurtherBack(Setting setting) throws IOException {
-        var plan = setting.plan(folder);
+    void takesOverAndFinishesInterruptedRollback(RestoreScenario setting) throws IOException {
+        var plan = setting.plan(directory);
         var host = plan.hosts().getLast();
         int last = MemoryFleet.actionsBeforeCommit(setting.facts(), plan, host) - 1;
-        boolean died = true;
-        for (int prefix = 5; died; prefix += 3) {
-            var what = prefix + " events";
+        boolean crashed = true;
+        for (int prefix = 5; crashed; prefix += 3) {
+            var description = prefix + " events";
             var fleet = new MemoryFleet(setting.facts());
             var before = fleet.view();
             fleet.node(host).faults().failAt(last, Fault.FAILED_BEFORE);
-            int left = prefix;
-            died = Dying.dies(() -> fleet.apply(plan, new Dying(_ -> {}, left, true), _ -> {}));
+            int eventsBeforeCrash = prefix;
+            crashed = CrashingJournal.runUntilCrash(
+                    () -> fleet.apply(plan, new CrashingJournal(_ -> {}, eventsBeforeCrash, true), _ -> {}));
             fleet.nodes.values().forEach(node -> node.faults().clear());
-            if (!died) {
+            if (!crashed) {
                 return;
             }
-            assertThat(fleet.takeOver(host)).as(what).isInstanceOfSatisfying(Takeover.Result.Taken.class, taken -> {
-                var state = JournalFile.fold(taken.events());
-                if (state.phase() == RunState.Phase.BACKWARD) {
-                    assertThat(fleet.executor(_ -> {}, taken.claim(), state).resume(List.of()))
-                            .as(what)
-                            .isInstanceOf(RunOutcome.RolledBack.class);
-                    assertThat(fleet.view()).as(what).isEqualTo(before);
-                    assertThat(fleet.locked()).as(what).isFalse();
-                }
-            });
-            assertThat(fleet.cluster.violations()).as(what).isEmpty();
+            assertThat(fleet.takeOver(host))
+                    .as(description)
+                    .isInstanceOfSatisfying(Takeover.Result.Acquired.class, acquired -> {
+                        var state = JournalFile.replay(acquired.events());
+                        if (state.phase() == RunState.Phase.BACKWARD) {
+                            assertThat(fleet.executor(_ -> {}, acquired.claim(), state)
+                                            .resume(List.of()))
+                                    .as(description)
+                                    .isInstanceOf(RunOutcome.RolledBack.class);
+                            assertThat(fleet.view()).as(description).isEqualTo(before);
+                            assertThat(fleet.isLocked()).as(description).isFalse();
+                        }
+                    });
+            assertThat(fleet.cluster.violations()).as(description).isEmpty();
         }
     }
 
-    /** With the record on every host that answers, and one that does not, it is unknown whether the run is committed. */
+    /**
+     * If every reachable host has the commit record but one host is unreachable, it is unknown whether the run is
+     * committed.
+     */
     @Test
-    void isRefusedWhereItMayBeCommitted() throws IOException {
-        var plan = Setting.EXTERNAL.plan(folder);
-        var whole = Whole.of(Setting.EXTERNAL, plan);
-        int committed = whole.events().stream()
+    void rejectsTakeoverWhenCommitStatusIsUnknown() throws IOException {
+        var plan = RestoreScenario.EXTERNAL.plan(directory);
+        var reference = ReferenceRun.of(RestoreScenario.EXTERNAL, plan);
+        int committed = reference.events().stream()
                 .filter(RunEvent.Committed.class::isInstance)
-                .mapToInt(whole.events()::indexOf)
+                .mapToInt(reference.events()::indexOf)
                 .findFirst()
                 .orElseThrow();
-        var fleet = left(Setting.EXTERNAL, plan, committed, true);
-        var before = Whole.everything(fleet);
-        fleet.node("etcd2").reachable(false);
+        var fleet = fleetAfterCrash(RestoreScenario.EXTERNAL, plan, committed, true);
+        var before = ReferenceRun.captureState(fleet);
+        fleet.node("etcd2").setReachable(false);
         assertThat(fleet.takeOver("etcd1"))
                 .isInstanceOfSatisfying(
-                        Takeover.Result.Refused.class,
+                        Takeover.Result.Rejected.class,
                         refused -> assertThat(refused.reasons()).singleElement().satisfies(reason -> {
                             assertThat(reason.host()).isEqualTo("etcd2");
                             assertThat(reason.failure().summary()).contains("commit record");
                         }));
-        assertThat(Whole.everything(fleet)).isEqualTo(before);
+        assertThat(ReferenceRun.captureState(fleet)).isEqualTo(before);
     }
 
-    /** The paused controller resumes: it is fenced, and its journal does not count. */
+    /** A paused controller that continues after a takeover is fenced, and its journal is no longer valid. */
     @Test
-    void leavesNothingToTheControllerOfBefore() throws IOException {
-        var plan = Setting.EXTERNAL.plan(folder);
+    void fencesPreviousController() throws IOException {
+        var plan = RestoreScenario.EXTERNAL.plan(directory);
         var events = new ArrayList<RunEvent>();
-        var fleet = new MemoryFleet(Setting.EXTERNAL.facts());
-        Dying.dies(() -> fleet.apply(plan, new Dying(events::add, 60, true), _ -> {}));
-        assertThat(fleet.takeOver("etcd2")).isInstanceOf(Takeover.Result.Taken.class);
-        var before = Whole.everything(fleet);
+        var fleet = new MemoryFleet(RestoreScenario.EXTERNAL.facts());
+        CrashingJournal.runUntilCrash(() -> fleet.apply(plan, new CrashingJournal(events::add, 60, true), _ -> {}));
+        assertThat(fleet.takeOver("etcd2")).isInstanceOf(Takeover.Result.Acquired.class);
+        var before = ReferenceRun.captureState(fleet);
 
-        var state = JournalFile.fold(events);
+        var state = JournalFile.replay(events);
         for (long epoch : List.of(1L, 2L)) {
-            assertThat(fleet.rollBack(state, _ -> {}, epoch)).isInstanceOf(RunOutcome.NotBegun.class);
+            assertThat(fleet.rollBack(state, _ -> {}, epoch)).isInstanceOf(RunOutcome.NotStarted.class);
         }
-        assertThat(Whole.everything(fleet)).isEqualTo(before);
+        assertThat(ReferenceRun.captureState(fleet)).isEqualTo(before);
     }
 
-    /** The run was taken over, ended, and gave its locks back: a journal that tells less must not begin again. */
+    /**
+     * After a run has been taken over and finished and its locks have been released, an outdated journal must not
+     * restart the run.
+     */
     @Test
-    void isKnownToAJournalThatEndsEarlier() throws IOException {
-        var plan = Setting.EXTERNAL.plan(folder);
+    void rejectsOutdatedJournalAfterTakeover() throws IOException {
+        var plan = RestoreScenario.EXTERNAL.plan(directory);
         var events = new ArrayList<RunEvent>();
-        var fleet = new MemoryFleet(Setting.EXTERNAL.facts());
-        Dying.dies(() -> fleet.apply(plan, new Dying(events::add, 60, true), _ -> {}));
-        if (fleet.takeOver("etcd2") instanceof Takeover.Result.Taken taken) {
-            fleet.executor(_ -> {}, taken.claim(), JournalFile.fold(taken.events()))
+        var fleet = new MemoryFleet(RestoreScenario.EXTERNAL.facts());
+        CrashingJournal.runUntilCrash(() -> fleet.apply(plan, new CrashingJournal(events::add, 60, true), _ -> {}));
+        if (fleet.takeOver("etcd2") instanceof Takeover.Result.Acquired acquired) {
+            fleet.executor(_ -> {}, acquired.claim(), JournalFile.replay(acquired.events()))
                     .resume(List.of());
         }
-        var before = Whole.everything(fleet);
-        assertThat(fleet.locked()).isFalse();
-        assertThat(fleet.rollBack(JournalFile.fold(events), _ -> {}, 2))
+        var before = ReferenceRun.captureState(fleet);
+        assertThat(fleet.isLocked()).isFalse();
+        assertThat(fleet.rollBack(JournalFile.replay(events), _ -> {}, 2))
                 .isInstanceOfSatisfying(
-                        RunOutcome.NotBegun.class,
+                        RunOutcome.NotStarted.class,
                         refused -> assertThat(refused.reasons())
                                 .isNotEmpty()
                                 .allSatisfy(reason ->
                                         assertThat(reason.failure().summary()).contains("another controller")));
-        assertThat(Whole.everything(fleet)).isEqualTo(before);
-        assertThat(fleet.locked()).isFalse();
+        assertThat(ReferenceRun.captureState(fleet)).isEqualTo(before);
+        assertThat(fleet.isLocked()).isFalse();
     }
 }

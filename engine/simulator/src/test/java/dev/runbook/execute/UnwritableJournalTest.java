@@ -11,27 +11,30 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The controller's disk fills up at any record of the journal; the run stops, and is rolled back once there is room. */
+/**
+ * Checks that a run stops if the controller's disk fills up at any journal record, and can be rolled back once space is
+ * available.
+ */
 class UnwritableJournalTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @EnumSource(names = {"EXTERNAL", "FILES"})
-    void theRunStopsAndIsRolledBackLater(Setting setting) throws IOException {
-        var plan = setting.plan(folder);
-        int size = Whole.of(setting, plan).events().size();
+    void stopsRunWhenDiskIsFullAndRecoversLater(RestoreScenario setting) throws IOException {
+        var plan = setting.plan(directory);
+        int size = ReferenceRun.of(setting, plan).events().size();
         for (int records = 0; records < size; records += 1 + size / 40) {
             var fleet = new MemoryFleet(setting.facts());
             var before = fleet.view();
             var journal = new MemoryJournal();
 
-            var outcome = fleet.apply(plan, fullAfter(records, journal), _ -> {});
+            var outcome = fleet.apply(plan, journalThatFailsAfter(records, journal), _ -> {});
 
             var state = journal.state();
             if (state.plan().isEmpty()) {
-                assertThat(outcome).isInstanceOf(RunOutcome.NotBegun.class);
-                assertThat(fleet.locked()).isFalse();
+                assertThat(outcome).isInstanceOf(RunOutcome.NotStarted.class);
+                assertThat(fleet.isLocked()).isFalse();
                 continue;
             }
             assertThat(outcome)
@@ -47,16 +50,16 @@ class UnwritableJournalTest {
                 assertThat(fleet.resume(state, journal, 2)).isEqualTo(new RunOutcome.Succeeded());
             }
             assertThat(fleet.cluster.violations()).isEmpty();
-            assertThat(fleet.locked()).isFalse();
+            assertThat(fleet.isLocked()).isFalse();
         }
     }
 
-    private static Journal fullAfter(int records, Journal journal) {
-        var left = new int[] {records};
+    private static Journal journalThatFailsAfter(int records, Journal journal) {
+        var remaining = new int[] {records};
         return event -> {
-            if (left[0]-- <= 0) {
-                // Room again right away: nothing may be written behind what was lost.
-                left[0] = Integer.MAX_VALUE;
+            if (remaining[0]-- <= 0) {
+                // Free the space immediately, to check that nothing is written after the lost record.
+                remaining[0] = Integer.MAX_VALUE;
                 throw new UncheckedIOException(
                         "the journal cannot be written: No space left on device", new IOException());
             }

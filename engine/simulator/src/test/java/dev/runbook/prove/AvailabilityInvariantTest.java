@@ -25,16 +25,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The prover finds undeclared outages in plans from which the planner's precautions were removed, and no others. */
+/**
+ * Tests that the prover finds undeclared outages in plans whose safeguards were removed, and finds none in intact
+ * plans.
+ */
 class AvailabilityInvariantTest {
     private static final String PATCH_ETCD = "- patch-manifest: {flags: {snapshot-count: \"5000\"}}\n";
     private static final String PATCH_API = "- patch-manifest: {part: kube-apiserver, flags: {v: \"2\"}}\n";
     private static final String RESTART_UNIT = "- {service: {name: etcd, state: restarted}, hosts: etcd}\n";
     private static final String VERIFY = "- {verify: {}, hosts: etcd}\n";
 
-    private static final ClusterFacts STACKED = FactEdits.everywhere(
+    private static final ClusterFacts STACKED = FactEdits.editAllHosts(
             SampleFacts.stacked(),
-            FactEdits.manifests(
+            FactEdits.replaceInManifests(
                     "- kube-apiserver\n", "- kube-apiserver\n    - --etcd-servers=https://127.0.0.1:2379\n"));
 
     @TempDir
@@ -44,9 +47,9 @@ class AvailabilityInvariantTest {
     void findsManifestsThatAreEditedOnAllHostsAtOnce() throws IOException {
         Predicate<Action> edits = FileAction.class::isInstance;
 
-        assertThat(violationsWithoutFault(inOneStep(keeping(plan(STACKED, PATCH_ETCD), edits))))
+        assertThat(violationsWithoutFault(mergeIntoOneStep(filterActions(plan(STACKED, PATCH_ETCD), edits))))
                 .anyMatch(violation -> violation.matches("undeclared outage in step 1 .*etcd loses its quorum.*"));
-        assertThat(violationsWithoutFault(inOneStep(keeping(plan(STACKED, PATCH_API), edits))))
+        assertThat(violationsWithoutFault(mergeIntoOneStep(filterActions(plan(STACKED, PATCH_API), edits))))
                 .anyMatch(violation -> violation.matches("undeclared outage in step 1 .*no API server is ready.*"));
     }
 
@@ -62,7 +65,7 @@ class AvailabilityInvariantTest {
 
     @Test
     void findsRestartsThatDoNotWaitForHealth() throws IOException {
-        var plan = keeping(plan(SampleFacts.external(), RESTART_UNIT), Action::mutates);
+        var plan = filterActions(plan(SampleFacts.external(), RESTART_UNIT), Action::mutates);
 
         assertThat(violationsWithoutFault(plan)).anyMatch(violation -> violation.contains("etcd loses its quorum"));
     }
@@ -70,7 +73,7 @@ class AvailabilityInvariantTest {
     @Test
     void findsARollbackThatRestartsTheLastApiServer() throws IOException {
         var plan = plan(SampleFacts.external(), PATCH_API);
-        var unguarded = keeping(
+        var unguarded = filterActions(
                 plan, action -> !(action instanceof Await await && await.probe() instanceof Probe.ApiServerCanStop));
 
         assertThat(violations(unguarded, hostDiesAfterStoppingItsContainer(unguarded, "cp9")))
@@ -80,7 +83,7 @@ class AvailabilityInvariantTest {
     }
 
     @Test
-    void acceptsDowntimeOnlyIfThePlanStatesIt() throws IOException {
+    void acceptsDowntimeOnlyIfPlanDeclaresIt() throws IOException {
         var plan = plan(SampleFacts.stacked(2), PATCH_ETCD);
 
         assertThat(violationsWithoutFault(plan)).isEmpty();
@@ -89,7 +92,7 @@ class AvailabilityInvariantTest {
     }
 
     @Test
-    void rollsBackTheFlagsOfAMemberThatDoesNotStartBeforeItRestartsAnyOther() throws IOException {
+    void rollsBackBadFlagsBeforeRestartingOtherMembers() throws IOException {
         // etcd refuses to start with both a member list and a discovery URL.
         var plan = plan(SampleFacts.external(), """
             - hosts: etcd
@@ -101,7 +104,7 @@ class AvailabilityInvariantTest {
                   ETCD_DISCOVERY=https://discovery.example
             """ + RESTART_UNIT);
 
-        var run = new ScenarioRun(plan, Scenario.FAULT_FREE, SimSnapshots.unwritten()).run();
+        var run = new ScenarioRun(plan, Scenario.FAULT_FREE, SimSnapshots.withoutFileOutput()).run();
 
         assertThat(run.outcomes()).singleElement().isInstanceOf(RunOutcome.RolledBack.class);
         assertThat(run.view()).isEqualTo(run.viewBefore());
@@ -110,27 +113,27 @@ class AvailabilityInvariantTest {
 
     @Test
     @Tag("slow")
-    void rollingRestartsOfPodsStayAvailableInEveryScenario() throws IOException {
-        assertHolds(plan(STACKED, PATCH_ETCD + VERIFY));
-        assertHolds(plan(SampleFacts.external(), PATCH_API + VERIFY));
+    void staysAvailableDuringRollingPodRestartInEveryScenario() throws IOException {
+        assertInvariantsHold(plan(STACKED, PATCH_ETCD + VERIFY));
+        assertInvariantsHold(plan(SampleFacts.external(), PATCH_API + VERIFY));
     }
 
     @Test
     @Tag("slow")
-    void rollingRestartsOfUnitsStayAvailableInEveryScenario() throws IOException {
-        assertHolds(plan(SampleFacts.external(), PATCH_ETCD + RESTART_UNIT + VERIFY));
+    void staysAvailableDuringRollingUnitRestartInEveryScenario() throws IOException {
+        assertInvariantsHold(plan(SampleFacts.external(), PATCH_ETCD + RESTART_UNIT + VERIFY));
     }
 
-    private static void assertHolds(Plan plan) {
-        assertThat(new Prover(2).prove(plan, _ -> {}).causes().keySet())
-                .flatMap(Verdict::trace)
+    private static void assertInvariantsHold(Plan plan) {
+        assertThat(new Prover(2).prove(plan, _ -> {}).failuresByCause().keySet())
+                .flatMap(ScenarioResult::trace)
                 .isEmpty();
     }
 
     private static Scenario hostDiesAfterStoppingItsContainer(Plan plan, String host) {
         var actions = plan.steps().stream()
                 .flatMap(step -> step.actionsOn(host).stream())
-                .filter(action -> action.direction().forward())
+                .filter(action -> action.direction().includesForward())
                 .map(Action::kind)
                 .toList();
         return Scenario.of(Injection.forward(host, actions.indexOf("StopContainers"), Fault.DIES));
@@ -141,7 +144,7 @@ class AvailabilityInvariantTest {
     }
 
     private static List<String> violations(Plan plan, Scenario scenario) {
-        var snapshots = SimSnapshots.unwritten();
+        var snapshots = SimSnapshots.withoutFileOutput();
         var faultFree = new ScenarioRun(plan, Scenario.FAULT_FREE, snapshots).run();
         return new Invariants(faultFree.view())
                 .check(new ScenarioRun(plan, scenario, snapshots).run())
@@ -149,10 +152,10 @@ class AvailabilityInvariantTest {
     }
 
     private Plan plan(ClusterFacts facts, String steps) throws IOException {
-        return SamplePlans.planned(new SamplePlans(directory, facts).steps(steps));
+        return SamplePlans.requirePlan(new SamplePlans(directory, facts).planSteps(steps));
     }
 
-    private static Plan keeping(Plan plan, Predicate<Action> filter) {
+    private static Plan filterActions(Plan plan, Predicate<Action> filter) {
         var steps = plan.steps().stream()
                 .map(step -> {
                     var hosts = new LinkedHashMap<>(step.hosts());
@@ -164,7 +167,7 @@ class AvailabilityInvariantTest {
         return new Plan(plan.run(), plan.runbook(), steps, plan.facts(), plan.warnings());
     }
 
-    private static Plan inOneStep(Plan plan) {
+    private static Plan mergeIntoOneStep(Plan plan) {
         var hosts = new LinkedHashMap<String, HostPlan>();
         plan.steps().forEach(step -> hosts.putAll(step.hosts()));
         var step = new PlannedStep(0, "All at once", plan.steps().getFirst().type(), hosts, false, true);

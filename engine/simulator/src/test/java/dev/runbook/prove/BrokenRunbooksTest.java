@@ -13,48 +13,52 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores that are broken on purpose: each violates an invariant in a scenario, and its trace says which. */
+/**
+ * Tests deliberately broken restore runbooks. Each runbook must violate an invariant in some scenario, and the trace
+ * must name that invariant.
+ */
 @Tag("slow")
 class BrokenRunbooksTest {
-    private static final String PROOF = "  - name: Verify the restored cluster\n";
-    private static final String COMMIT = "  - name: Commit\n    commit:\n";
+    private static final String VERIFY_STEP = "  - name: Verify the restored cluster\n";
+    private static final String COMMIT_STEP = "  - name: Commit\n    commit:\n";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void anIrreversibleProgramBeforeTheProof() throws IOException {
-        assertFound(
-                PROOF,
+    void detectsIrreversibleCommandBeforeVerification() throws IOException {
+        assertViolationFound(
+                VERIFY_STEP,
                 "  - name: Notify the pager\n    command: {argv: [touch, /var/lib/notified], irreversible: true}\n"
-                        + PROOF,
+                        + VERIFY_STEP,
                 "could not be rolled back");
     }
 
     @Test
-    void anUndoOfAnotherFile() throws IOException {
-        assertFound(
-                PROOF,
-                "  - name: Mark it\n    command: {argv: [touch, /var/lib/mark], undo: [rm, /var/lib/mork]}\n" + PROOF,
+    void detectsUndoThatRemovesWrongFile() throws IOException {
+        assertViolationFound(
+                VERIFY_STEP,
+                "  - name: Mark it\n    command: {argv: [touch, /var/lib/mark], undo: [rm, /var/lib/mork]}\n"
+                        + VERIFY_STEP,
                 "/var/lib/mark");
     }
 
     @Test
-    void noProofBeforeTheCommit() throws IOException {
-        assertFound(PROOF + "    verify:\n      etcd: true\n", "", "damaged data that was not proven");
+    void detectsMissingVerificationBeforeCommit() throws IOException {
+        assertViolationFound(VERIFY_STEP + "    verify:\n      etcd: true\n", "", "damaged data that was not proven");
     }
 
     @Test
-    void apiServersStartedBeforeTheCommit() throws IOException {
-        assertFound(
-                COMMIT,
-                "  - name: Too early\n    start-apiserver:\n" + COMMIT,
+    void detectsApiServersStartedBeforeCommit() throws IOException {
+        assertViolationFound(
+                COMMIT_STEP,
+                "  - name: Too early\n    start-apiserver:\n" + COMMIT_STEP,
                 "starts its API server on restored data before the commit");
     }
 
     @Test
-    void membersStoppedWhileApiServersRun() throws IOException {
-        assertFound("""
+    void detectsMembersStoppedWhileApiServersRun() throws IOException {
+        assertViolationFound("""
               - name: Stop every API server, controller-manager and scheduler
                 stop-apiserver:
                   grace: 1s
@@ -62,22 +66,22 @@ class BrokenRunbooksTest {
     }
 
     @Test
-    void aMemberLeftOutOfTheSwitch() throws IOException {
-        assertFound(
+    void detectsMemberOmittedFromDataSwitch() throws IOException {
+        assertViolationFound(
                 "    switch-data:\n", "    switch-data:\n    hosts: kube_control_plane:!cp3\n", "starts a member of");
     }
 
-    private void assertFound(String text, String replacement, String violation) throws IOException {
-        var plans = new SamplePlans(folder, SampleFacts.stacked());
-        var plan = SamplePlans.planned(plans.shippedBut("restore.yml", text, replacement));
+    private void assertViolationFound(String text, String replacement, String violation) throws IOException {
+        var plans = new SamplePlans(directory, SampleFacts.stacked());
+        var plan = SamplePlans.requirePlan(plans.planBundledWithEdit("restore.yml", text, replacement));
 
-        var snapshots = SimSnapshots.unwritten();
+        var snapshots = SimSnapshots.withoutFileOutput();
         var faultFree = new ScenarioRun(plan, Scenario.FAULT_FREE, snapshots).run();
         var invariants = new Invariants(faultFree.view());
         var line = "VIOLATION: .*" + Pattern.quote(violation) + ".*";
         var found = Stream.concat(
                         Stream.of(faultFree),
-                        Scenarios.of(plan, faultFree, snapshots).stream()
+                        ScenarioGenerator.generate(plan, faultFree, snapshots).stream()
                                 .map(scenario -> new ScenarioRun(plan, scenario, snapshots).run()))
                 .map(run -> invariants.check(run).trace())
                 .filter(trace -> trace.stream().anyMatch(each -> each.matches(line)))

@@ -14,10 +14,10 @@ import dev.runbook.node.sim.SimBlueprint;
 import dev.runbook.node.sim.SimFleet;
 import dev.runbook.node.sim.SimHost;
 import dev.runbook.node.sim.files.JoiningMember;
-import dev.runbook.node.sim.files.LostQuorum;
+import dev.runbook.node.sim.files.QuorumLossFacts;
 import dev.runbook.plan.SampleFacts;
 import dev.runbook.plan.SamplePlans;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.survey.ClusterFactCollector;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -28,88 +28,101 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runbooks that change members while the others serve keep the invariants in every scenario. */
+/** Tests that runbooks that change members of a running cluster satisfy the invariants in every scenario. */
 @Tag("slow")
 class MemberRunbooksTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void rejoinAfterLostData() throws Exception {
-        holds(JoiningMember.LOST.on("etcd3", external()), "rejoin.yml", "member=etcd3");
-        holds(JoiningMember.LOST.on("cp3", stacked()), "rejoin.yml", "member=cp3");
+    void rejoinsMemberAfterDataLossInEveryScenario() throws Exception {
+        assertInvariantsHold(JoiningMember.LOST.applyTo("etcd3", external()), "rejoin.yml", "member=etcd3");
+        assertInvariantsHold(JoiningMember.LOST.applyTo("cp3", stacked()), "rejoin.yml", "member=cp3");
     }
 
-    /** Its old data belongs to a member that is removed from the list then, and is moved below a running etcd. */
+    /**
+     * The old data belongs to a member that is later removed from the member list, and the data is moved while etcd is
+     * running.
+     */
     @Test
-    void aMemberThatStartsBeforeItIsHeldIsFound() throws Exception {
+    void detectsMemberStartedBeforeItIsAdded() throws Exception {
         var start = "  - name: Start it\n    hosts: ${{ inputs.member }}\n    start-etcd:\n\n";
         var add = "  # A learner has no vote";
         var text = Files.readString(Path.of("../../runbooks/rejoin.yml"));
         var early = text.replace(start, "").replace(add, start + add);
         assertThat(early).hasSameSizeAs(text).isNotEqualTo(text);
-        var plans = new SamplePlans(folder, JoiningMember.LOST.on("etcd3", external()));
+        var plans = new SamplePlans(directory, JoiningMember.LOST.applyTo("etcd3", external()));
 
-        var plan =
-                SamplePlans.planned(plans.plan(Files.writeString(folder.resolve("early.yml"), early), "member=etcd3"));
+        var plan = SamplePlans.requirePlan(
+                plans.plan(Files.writeString(directory.resolve("early.yml"), early), "member=etcd3"));
 
         assertThat(new Prover(2).prove(plan, _ -> {}).failed())
-                .flatMap(Verdict::trace)
+                .flatMap(ScenarioResult::trace)
                 .anyMatch(line -> line.startsWith("VIOLATION: "));
     }
 
     @Test
-    void addMember() throws Exception {
-        holds(JoiningMember.NEW.on("etcd3", external()), "add-member.yml", "member=etcd3");
+    void addsMemberSafelyInEveryScenario() throws Exception {
+        assertInvariantsHold(JoiningMember.NEW.applyTo("etcd3", external()), "add-member.yml", "member=etcd3");
     }
 
     @Test
-    void replaceMember() throws Exception {
-        holds(JoiningMember.REPLACEMENT.on("etcd3", external()), "replace-member.yml", "member=etcd3", "gone=gone");
+    void replacesMemberSafelyInEveryScenario() throws Exception {
+        assertInvariantsHold(
+                JoiningMember.REPLACEMENT.applyTo("etcd3", external()),
+                "replace-member.yml",
+                "member=etcd3",
+                "gone=gone");
     }
 
     @Test
-    void removeMember() throws Exception {
-        holds(external(), "remove-member.yml", "member=etcd3");
-        holds(stacked(), "remove-member.yml", "member=cp3");
+    void removesMemberSafelyInEveryScenario() throws Exception {
+        assertInvariantsHold(external(), "remove-member.yml", "member=etcd3");
+        assertInvariantsHold(stacked(), "remove-member.yml", "member=cp3");
     }
 
     @Test
-    void downgradeByAMinor() throws Exception {
-        holds(stacked("3.7.1"), "downgrade-etcd.yml", "version=3.6.14");
+    void downgradesOneMinorVersionSafelyInEveryScenario() throws Exception {
+        assertInvariantsHold(stacked("3.7.1"), "downgrade-etcd.yml", "version=3.6.14");
     }
 
     @Test
-    void salvageOfTheDatabaseAlone() throws Exception {
-        holds(LostQuorum.of(stacked()), "salvage.yml", "to=" + folder.resolve("salvaged.db"), "database_only=true");
+    void salvagesDatabaseWithoutWalInEveryScenario() throws Exception {
+        assertInvariantsHold(
+                QuorumLossFacts.of(stacked()),
+                "salvage.yml",
+                "to=" + directory.resolve("salvaged.db"),
+                "database_only=true");
     }
 
     @Test
-    void simulatedMemberListsChangeAsRealOnesDo() throws Exception {
+    void changesSimulatedMemberListLikeRealEtcd() throws Exception {
         var node = SimFleet.of(SampleFacts.external()).node("etcd1");
         node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
-        var live = SampleFacts.external().answers().findFirst().orElseThrow();
+        var live = SampleFacts.external().memberStatuses().findFirst().orElseThrow();
         var through = new Through(
                 new EtcdTool.OnHost("etcdctl", "/usr/bin/etcdctl"),
                 List.of(new EtcdAccess("127.0.0.1", 2379, Optional.empty())));
         var number = new long[] {1};
         MemberListContract.check(
-                action -> node.perform(new Batch("r1", 1, number[0]++, List.of(action)), (_, _) -> {})
+                action -> node.execute(new Batch("r1", 1, number[0]++, List.of(action)), (_, _) -> {})
                         .results()
                         .getFirst(),
                 through,
                 live.leaderId().orElseThrow());
     }
 
-    private void holds(ClusterFacts facts, String runbook, String... inputs) throws Exception {
-        var plan = SamplePlans.planned(new SamplePlans(folder, facts).shipped(runbook, inputs));
+    private void assertInvariantsHold(ClusterFacts facts, String runbook, String... inputs) throws Exception {
+        var plan = SamplePlans.requirePlan(new SamplePlans(directory, facts).planBundled(runbook, inputs));
         var proof = new Prover(2).prove(plan, _ -> {});
-        assertThat(proof.causes().keySet()).flatMap(Verdict::trace).isEmpty();
-        assertThat(proof.scenarios()).isGreaterThanOrEqualTo(1_000);
+        assertThat(proof.failuresByCause().keySet())
+                .flatMap(ScenarioResult::trace)
+                .isEmpty();
+        assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(1_000);
     }
 
     private static ClusterFacts external() {
-        return surveyed(
+        return gatherFacts(
                 List.of(
                         new SimHost("etcd1", "192.0.2.21", true, false),
                         new SimHost("etcd2", "192.0.2.22", true, false),
@@ -117,16 +130,16 @@ class MemberRunbooksTest {
                         new SimHost("cp8", "192.0.2.18", false, true),
                         new SimHost("cp9", "192.0.2.19", false, true)),
                 Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8", "cp9")),
-                SimBlueprint.USUAL_VERSION);
+                SimBlueprint.DEFAULT_VERSION);
     }
 
     private static ClusterFacts stacked() {
-        return stacked(SimBlueprint.USUAL_VERSION);
+        return stacked(SimBlueprint.DEFAULT_VERSION);
     }
 
     private static ClusterFacts stacked(String version) {
         var names = List.of("cp1", "cp2", "cp3");
-        return surveyed(
+        return gatherFacts(
                 names.stream()
                         .map(name -> new SimHost(name, "192.0.2.1" + name.charAt(2), true, true))
                         .toList(),
@@ -134,13 +147,14 @@ class MemberRunbooksTest {
                 version);
     }
 
-    /** As a survey finds a healthy cluster, with all files. */
-    private static ClusterFacts surveyed(List<SimHost> hosts, Map<String, List<String>> groups, String version) {
+    /** Returns the facts gathered from a healthy simulated cluster, including all files. */
+    private static ClusterFacts gatherFacts(List<SimHost> hosts, Map<String, List<String>> groups, String version) {
         var nodes = new SimBlueprint(hosts, version).build(SampleFacts.NOW);
         var time = nodes.cluster().time();
-        return switch (ClusterSurvey.survey(new NodeSet(nodes.asNodes()), groups, time)) {
-            case ClusterSurvey.Result.Surveyed(var facts) -> facts;
-            case ClusterSurvey.Result.Unreachable(var problems, var _) -> throw new AssertionError(problems.toString());
+        return switch (ClusterFactCollector.collect(new NodeSet(nodes.asNodes()), groups, time)) {
+            case ClusterFactCollector.Result.Collected(var facts) -> facts;
+            case ClusterFactCollector.Result.Unreachable(var problems, var _) ->
+                throw new AssertionError(problems.toString());
         };
     }
 }

@@ -13,28 +13,30 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The shipped runbooks keep the invariants in every scenario. */
+/** Tests that the bundled runbooks satisfy the invariants in every scenario. */
 @Tag("slow")
 class ProverTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @ValueSource(strings = {"restore.yml", "restore-external.yml", "backup.yml"})
-    void shippedRunbooksHoldInEveryScenario(String runbook) throws IOException {
-        var plans =
-                new SamplePlans(folder, runbook.contains("external") ? SampleFacts.external() : SampleFacts.stacked());
-        var input = runbook.equals("backup.yml") ? "to=" + folder.resolve("backup.db") : plans.snapshotValue();
-        var proof = prove(SamplePlans.planned(plans.shipped(runbook, input)));
+    void satisfiesInvariantsForBundledRunbooks(String runbook) throws IOException {
+        var plans = new SamplePlans(
+                directory, runbook.contains("external") ? SampleFacts.external() : SampleFacts.stacked());
+        var input = runbook.equals("backup.yml") ? "to=" + directory.resolve("backup.db") : plans.snapshotInput();
+        var proof = prove(SamplePlans.requirePlan(plans.planBundled(runbook, input)));
 
-        assertThat(proof.causes().keySet()).flatMap(Verdict::trace).isEmpty();
-        assertThat(proof.scenarios()).isGreaterThanOrEqualTo(1_000);
+        assertThat(proof.failuresByCause().keySet())
+                .flatMap(ScenarioResult::trace)
+                .isEmpty();
+        assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(1_000);
     }
 
-    /** An operator who declines a question is one more fault, and fetching a file changes no host. */
+    /** Declining a prompt counts as one more fault. Fetching a file does not change any host. */
     @Test
-    void stepsThatConfirmAndFetchHold() throws IOException {
-        var plan = new SamplePlans(folder, SampleFacts.external()).planned("""
+    void satisfiesInvariantsForConfirmAndFetchSteps() throws IOException {
+        var plan = new SamplePlans(directory, SampleFacts.external()).requirePlan("""
             - copy: {content: x, dest: /etc/kubernetes/mark}
               hosts: etcd1
             - fetch: {src: /etc/default/etcd, dest: /backups}
@@ -44,13 +46,15 @@ class ProverTest {
             """);
         var proof = prove(plan);
         assertThat(proof.kinds()).containsEntry("question declined", 1);
-        assertThat(proof.causes().keySet()).flatMap(Verdict::trace).isEmpty();
+        assertThat(proof.failuresByCause().keySet())
+                .flatMap(ScenarioResult::trace)
+                .isEmpty();
     }
 
-    /** Hosts may be at different steps when one of them fails, or the controller dies. */
+    /** With the free strategy, hosts may be at different steps when a host fails or the controller dies. */
     @Test
-    void hostsThatDoNotWaitForEachOtherHold() throws IOException {
-        var runbook = Files.writeString(folder.resolve("free.yml"), """
+    void satisfiesInvariantsWithFreeStrategy() throws IOException {
+        var runbook = Files.writeString(directory.resolve("free.yml"), """
             name: Free
             hosts: etcd
             strategy: free
@@ -64,16 +68,18 @@ class ProverTest {
               - copy: {content: z, dest: /etc/kubernetes/other}
               - copy: {content: z, dest: /etc/kubernetes/last}
             """);
-        var plan = SamplePlans.planned(new SamplePlans(folder, SampleFacts.external()).plan(runbook));
+        var plan = SamplePlans.requirePlan(new SamplePlans(directory, SampleFacts.external()).plan(runbook));
         assertThat(plan.steps())
                 .extracting(step -> step.barrier().orElse(step.index()))
                 .containsExactly(0, 0, 0, 0, 0, 5, 6, 6);
         var proof = prove(plan);
-        assertThat(proof.causes().keySet()).flatMap(Verdict::trace).isEmpty();
-        assertThat(proof.scenarios()).isGreaterThanOrEqualTo(300);
+        assertThat(proof.failuresByCause().keySet())
+                .flatMap(ScenarioResult::trace)
+                .isEmpty();
+        assertThat(proof.scenarioCount()).isGreaterThanOrEqualTo(300);
     }
 
-    private static Proof prove(dev.runbook.plan.Plan plan) {
+    private static SimulationResults prove(dev.runbook.plan.Plan plan) {
         return new Prover(2).prove(plan, _ -> {});
     }
 }

@@ -2,8 +2,8 @@ package dev.runbook.survey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.etcd.config.ConfigProblem;
 import dev.runbook.etcd.config.EnvironmentFile;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.config.SystemdUnit;
 import dev.runbook.etcd.identity.InitialCluster;
@@ -12,7 +12,7 @@ import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.model.Problem;
-import dev.runbook.node.sim.start.ConfiguredMember;
+import dev.runbook.node.sim.start.MemberStartOutcome;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
@@ -26,14 +26,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever stands on a host, the survey gives a configuration or a problem, and an edit gives a text or a problem: never an
- * exception. {@code -Dconfigurations=1000000} tries that many, {@code -Dconfigurations.seed} others.
+ * Fuzz test for host configurations. Gathering facts must return a configuration or a problem, and an edit must return
+ * text or a problem. Neither may throw an unchecked exception. Use {@code -Dconfigurations=1000000} to set the number
+ * of attempts and {@code -Dconfigurations.seed} to change the seed.
  */
 class HostConfigurationsTest {
-    private static final int TRIES = Integer.getInteger("configurations", 4_000);
+    private static final int ATTEMPTS = Integer.getInteger("configurations", 4_000);
     private static final long SEED = Long.getLong("configurations.seed", 20_261_127L);
-    /** One in so many is edited too, which takes ten times as long as reading. */
-    private static final int EDITED = 8;
+    /** Only one in this many configurations is also edited, because editing takes ten times as long as parsing. */
+    private static final int EDIT_INTERVAL = 8;
 
     private static final Map<String, String> EDITS =
             Map.of("initial-cluster-state", "existing", "data-dir", "/srv/new", "initial-cluster-token", "a b'\"$%");
@@ -41,15 +42,15 @@ class HostConfigurationsTest {
     private final Map<String, Integer> kinds = new ConcurrentHashMap<>();
 
     @Test
-    void aConfigurationOrAProblemNeverAnException() throws Exception {
+    void neverThrowsOnMutatedConfiguration() throws Exception {
         int threads = Runtime.getRuntime().availableProcessors();
         try (var pool = Executors.newFixedThreadPool(threads)) {
             var running = new ArrayList<Future<?>>();
             for (int thread = 0; thread < threads; thread++) {
                 int first = thread;
                 running.add(pool.submit(() -> {
-                    for (int number = first; number < TRIES; number += threads) {
-                        attempt(SEED + number);
+                    for (int number = first; number < ATTEMPTS; number += threads) {
+                        checkSeed(SEED + number);
                     }
                 }));
             }
@@ -59,34 +60,35 @@ class HostConfigurationsTest {
         }
         System.out.println("host configurations, by kind of answer:");
         new TreeMap<>(kinds).forEach((kind, count) -> System.out.printf("%9d  %s%n", count, kind));
-        assertThat(kinds.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(TRIES);
+        assertThat(kinds.values().stream().mapToInt(Integer::intValue).sum()).isEqualTo(ATTEMPTS);
         assertThat(kinds.keySet().stream().filter(kind -> kind.startsWith("a configuration")))
                 .hasSize(2);
     }
 
     @Test
-    void seedsThatOnceThrew() {
-        // Half a surrogate pair at the end, a hostPath without a path, and a pair where the parser's buffer ended.
-        attempt(20_548_621L);
-        attempt(21_134_807L);
-        attempt(21_250_965L);
+    void handlesSeedsThatPreviouslyThrew() {
+        // These seeds produce half a surrogate pair at the end of the text, a hostPath without a path, and a surrogate
+        // pair at the end of the parser's buffer.
+        checkSeed(20_548_621L);
+        checkSeed(21_134_807L);
+        checkSeed(21_250_965L);
         assertThat(kinds).hasSize(2);
     }
 
-    private void attempt(long seed) {
-        var host = new GeneratedHost(new Random(seed)).host();
+    private void checkSeed(long seed) {
+        var host = new RandomHostGenerator(new Random(seed)).nextHost();
         try {
-            var facts = host.survey();
-            if (seed % EDITED == 0) {
+            var facts = host.collectFacts();
+            if (seed % EDIT_INTERVAL == 0) {
                 facts.member().ifPresent(member -> edit(facts, member));
             }
-            kinds.merge(kind(facts), 1, Integer::sum);
+            kinds.merge(classifyOutcome(facts), 1, Integer::sum);
         } catch (RuntimeException | StackOverflowError thrown) {
             throw new AssertionError("seed " + seed + " made it throw: " + host, thrown);
         }
     }
 
-    private static String kind(HostFacts facts) {
+    private static String classifyOutcome(HostFacts facts) {
         return facts.member()
                 .map(member -> switch (member.source()) {
                     case MemberSource.StaticPod _ -> "a configuration of a static pod";
@@ -95,14 +97,16 @@ class HostConfigurationsTest {
                 .orElseGet(() -> facts.problems().isEmpty()
                         ? "no member"
                         : facts.problems().stream()
-                                .map(HostConfigurationsTest::reason)
+                                .map(HostConfigurationsTest::classifyProblem)
                                 .distinct()
                                 .sorted()
                                 .collect(Collectors.joining(", ")));
     }
 
-    /** The problem's code, and what its reasons have in common: words of small letters up to a colon. */
-    private static String reason(Problem problem) {
+    /**
+     * Returns a category for a problem, made of its code and the lowercase words of its summary up to the first colon.
+     */
+    private static String classifyProblem(Problem problem) {
         var text = problem.summary().replace("the member's configuration cannot be read: ", "");
         var words = text.replaceAll("runs \\S+", "runs …")
                 .replaceAll("^line \\d+(, column \\d+)?: ", "")
@@ -115,37 +119,37 @@ class HostConfigurationsTest {
         return problem.code() + ": " + common.replaceAll("…( …)+", "…").replaceAll(" …$", "");
     }
 
-    /** What steps and simulated nodes do with a configuration. */
+    /** Applies the operations that steps and simulated nodes perform on a configuration. */
     private static void edit(HostFacts facts, MemberFacts member) {
         new InitialCluster(new TreeMap<>(Map.of(
                 member.name(), member.peerUrls().stream().map(PeerUrl::new).toList())));
         try {
             switch (member.source()) {
                 case MemberSource.StaticPod(var manifest) -> {
-                    ConfiguredMember.ofPod(manifest.text(), "node");
+                    MemberStartOutcome.fromPod(manifest.text(), "node");
                     var edited = StaticPodManifest.parse(manifest.text());
                     for (var flag : EDITS.entrySet()) {
                         edited = edited.withFlag(flag.getKey(), flag.getValue());
                     }
-                    ConfiguredMember.ofPod(edited.text(), "node");
+                    MemberStartOutcome.fromPod(edited.text(), "node");
                     edited.withoutFlag("initial-cluster-state").withDataDir("/var/lib/other");
                 }
                 case MemberSource.Unit unit -> {
                     var properties =
                             Optional.ofNullable(facts.units().get(unit.unit())).orElseThrow();
-                    ConfiguredMember.ofUnit(properties.properties(), _ -> Optional.empty(), _ -> Optional.empty());
-                    var service = SystemdUnit.parseShow(properties.shown());
+                    MemberStartOutcome.fromUnit(properties.properties(), _ -> Optional.empty(), _ -> Optional.empty());
+                    var service = SystemdUnit.parseShow(properties.formatProperties());
                     for (var file : unit.environmentFiles()) {
-                        EnvironmentFile.parse(file.text()).with("ETCD_DATA_DIR", "/srv/new");
+                        EnvironmentFile.parse(file.text()).withVariable("ETCD_DATA_DIR", "/srv/new");
                     }
                     for (var flag : EDITS.entrySet()) {
                         service = service.withDropIn(
-                                service.dropIn(flag.getKey(), flag.getValue(), service.environment(Map.of())));
+                                service.renderDropIn(flag.getKey(), flag.getValue(), service.environment(Map.of())));
                     }
                 }
             }
-        } catch (ConfigProblem refused) {
-            // An edit may be refused.
+        } catch (MemberConfigException refused) {
+            // Rejecting an edit is a valid outcome.
         }
     }
 }

@@ -6,9 +6,9 @@ import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.model.Probe;
 import dev.runbook.node.MemberProbes;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.ProbeResult;
 import dev.runbook.node.sim.SimFleet;
 import dev.runbook.plan.FactEdits;
@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Versions as a simulated etcd 3.5 cluster reports them. */
+/** Tests the version facts and rollback checks against a simulated etcd 3.5 cluster. */
 class VersionsTest {
     private final ClusterFacts facts =
-            FactEdits.on(SampleFacts.stacked(), "cp1", FactEdits.tool("kubelet", "Kubernetes v1.34.3"));
+            FactEdits.editHost(SampleFacts.stacked(), "cp1", FactEdits.withTool("kubelet", "Kubernetes v1.34.3"));
     private final SimFleet fleet = SimFleet.of(facts);
 
     @Test
@@ -30,7 +30,7 @@ class VersionsTest {
         fleet.cluster()
                 .put("/registry/minions/worker1", "{\"status\":{\"nodeInfo\":{\"kubeletVersion\":\"v1.34.1\"}}}");
 
-        var versions = VersionSurvey.addTo(facts, new NodeSet(fleet.asNodes()), Map.of(), true)
+        var versions = VersionFactCollector.addTo(facts, new NodeSet(fleet.asNodes()), Map.of(), true)
                 .forSteps()
                 .versions();
 
@@ -40,37 +40,38 @@ class VersionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.1", "10.0.0.2", "10.0.0.1 10.0.0.3"})
-    void refusesRollbackForGoodWhenAnyMemberReportsHigherClusterVersion(String down) throws NodeUnreachable {
-        assertThat(canRollBack("3.4", down)).isInstanceOfSatisfying(ProbeResult.DoesNotHold.class, refusal -> {
-            assertThat(refusal.forGood()).isTrue();
-            assertThat(refusal.found())
+    void refusesRollbackPermanentlyWhenAnyMemberReportsHigherClusterVersion(String down)
+            throws NodeUnreachableException {
+        assertThat(canRollBack("3.4", down)).isInstanceOfSatisfying(ProbeResult.NotSatisfied.class, refusal -> {
+            assertThat(refusal.permanent()).isTrue();
+            assertThat(refusal.observation())
                     .contains("the cluster version is already 3.5")
                     .endsWith(down.replace(" ", ", ").replace("10.0.0.", "cp"));
         });
     }
 
     @Test
-    void doesNotBeginRollbackWhileClusterVersionIsUnknown() throws NodeUnreachable {
+    void doesNotBeginRollbackWhileClusterVersionIsUnknown() throws NodeUnreachableException {
         assertThat(canRollBack("3.4", "10.0.0.1 10.0.0.2 10.0.0.3"))
                 .isInstanceOfSatisfying(
-                        ProbeResult.DoesNotHold.class,
-                        refusal -> assertThat(refusal.forGood()).isTrue());
+                        ProbeResult.NotSatisfied.class,
+                        refusal -> assertThat(refusal.permanent()).isTrue());
     }
 
     @Test
-    void permitsRollbackOfFailedMemberWithinMinorVersion() throws NodeUnreachable {
-        assertThat(canRollBack("3.5", "10.0.0.1")).isInstanceOf(ProbeResult.Holds.class);
+    void permitsRollbackOfFailedMemberWithinMinorVersion() throws NodeUnreachableException {
+        assertThat(canRollBack("3.5", "10.0.0.1")).isInstanceOf(ProbeResult.Satisfied.class);
     }
 
     /** Checks whether the member at 10.0.0.1 can return to a version while the members at these addresses are down. */
-    private ProbeResult canRollBack(String version, String down) throws NodeUnreachable {
-        var members = facts.members().stream().map(MemberFacts::fromOthers).toList();
+    private ProbeResult canRollBack(String version, String down) throws NodeUnreachableException {
+        var members = facts.members().stream().map(MemberFacts::remoteAccess).toList();
         var probes = new MemberProbes(access -> {
             if (List.of(down.split(" ")).contains(access.host())) {
-                throw new MemberUnreachable("connection refused");
+                throw new MemberUnreachableException("connection refused");
             }
             return fleet.node("cp1").openMember(access);
         });
-        return probes.canRollBack(new Probe.CanRollBack(members.getFirst(), members.subList(1, 3), version));
+        return probes.checkCanRollBack(new Probe.CanRollBack(members.getFirst(), members.subList(1, 3), version));
     }
 }

@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Whether new machines could be made from the files of a backup alone, without any host of the cluster. */
+/**
+ * Checks whether the files in a backup are sufficient to rebuild the machines without access to any host of the
+ * cluster.
+ */
 public final class BundleCheck {
-    /** Files that all control planes of a cluster share, by what installed them. */
-    private static final Map<HostProfile, List<String>> SHARED = Map.of(
+    /** The files that are identical on all control-plane hosts of a cluster, by installer. */
+    private static final Map<HostProfile, List<String>> SHARED_FILES = Map.of(
             HostProfile.KUBEADM,
                     List.of(
                             "/etc/kubernetes/pki/ca.crt",
@@ -27,19 +30,19 @@ public final class BundleCheck {
     private BundleCheck() {}
 
     /**
-     * Checks the files of all hosts together: what one host lacks, another one may have.
+     * Checks the files of all hosts together, because a file that one host lacks may be available from another host.
      *
-     * @param now expiry of certificates is measured from here
+     * @param now the time against which certificate expiry is checked
      */
     public static List<Finding> check(List<HostBundle> hosts, Instant now) {
         var findings = new ArrayList<Finding>();
         for (var host : hosts) {
-            var own = new ArrayList<Finding>();
-            own.addAll(neededPaths(host, hosts));
-            own.addAll(CertificateCheck.check(host, now));
-            own.addAll(ReferenceCheck.check(host));
-            own.addAll(shared(host, hosts.getFirst()));
-            if (own.stream().noneMatch(finding -> finding.state() == State.MISSING)) {
+            var hostFindings = new ArrayList<Finding>();
+            hostFindings.addAll(checkRequiredPaths(host, hosts));
+            hostFindings.addAll(CertificateCheck.check(host, now));
+            hostFindings.addAll(ReferenceCheck.check(host));
+            hostFindings.addAll(compareSharedFiles(host, hosts.getFirst()));
+            if (hostFindings.stream().noneMatch(finding -> finding.state() == State.MISSING)) {
                 findings.add(new Finding(
                         State.OK,
                         host.host(),
@@ -47,29 +50,29 @@ public final class BundleCheck {
                                 + " files are enough for a new machine with the same name and address ("
                                 + host.profile().label() + ")"));
             }
-            if (etcdAuthority(host).findAny().isPresent()) {
-                findings.add(KubeadmFiles.obstacle(
+            if (etcdCaPaths(host).findAny().isPresent()) {
+                findings.add(KubeadmFiles.findTemplateProblem(
                                 host.files().listing().keySet(),
                                 host.files().text(KubeadmFiles.API_SERVER).orElse(""))
-                        .map(why -> new Finding(State.WARNING, host.host(), why))
+                        .map(reason -> new Finding(State.WARNING, host.host(), reason))
                         .orElseGet(() -> new Finding(
                                 State.OK,
                                 host.host(),
                                 "its files are enough for hosts with other names and addresses"
                                         + " (`runbook apply restore-elsewhere`)")));
             }
-            findings.addAll(own);
+            findings.addAll(hostFindings);
         }
         return List.copyOf(findings);
     }
 
-    private static List<Finding> neededPaths(HostBundle host, List<HostBundle> hosts) {
+    private static List<Finding> checkRequiredPaths(HostBundle host, List<HostBundle> hosts) {
         var present = host.files().paths().stream().map(ArchivedPath::path).toList();
-        return Stream.concat(host.profile().needed().stream(), etcdAuthority(host))
+        return Stream.concat(host.profile().requiredPaths().stream(), etcdCaPaths(host))
                 .filter(path -> !present.contains(path))
                 .map(path -> hosts.stream()
                         .filter(other -> other.profile() == host.profile()
-                                && shared(other, host).isEmpty()
+                                && compareSharedFiles(other, host).isEmpty()
                                 && other.files().text(path).isPresent())
                         .findFirst()
                         .map(other -> new Finding(
@@ -83,21 +86,24 @@ public final class BundleCheck {
                 .toList();
     }
 
-    /** Signs the certificates of new members; kubeadm has it where etcd is a static pod. */
-    private static Stream<String> etcdAuthority(HostBundle host) {
+    /**
+     * Returns the paths of the etcd CA, which signs the certificates of new members. With kubeadm, the CA exists if
+     * etcd runs as a static pod.
+     */
+    private static Stream<String> etcdCaPaths(HostBundle host) {
         return host.profile() == HostProfile.KUBEADM
                         && host.files().paths().stream()
                                 .map(ArchivedPath::path)
                                 .filter(path -> path.startsWith("/etc/kubernetes/manifests/"))
                                 .flatMap(path -> host.files().text(path).stream())
                                 .flatMap(text -> StaticPod.read(text).stream())
-                                .anyMatch(pod -> pod.containerOf("etcd").isPresent())
+                                .anyMatch(pod -> pod.findContainer("etcd").isPresent())
                 ? Stream.of("/etc/kubernetes/pki/etcd/ca.crt", "/etc/kubernetes/pki/etcd/ca.key")
                 : Stream.empty();
     }
 
-    private static List<Finding> shared(HostBundle host, HostBundle first) {
-        return SHARED.getOrDefault(host.profile(), List.of()).stream()
+    private static List<Finding> compareSharedFiles(HostBundle host, HostBundle first) {
+        return SHARED_FILES.getOrDefault(host.profile(), List.of()).stream()
                 .filter(path -> host.profile() == first.profile())
                 .filter(path -> host.files().text(path).isPresent()
                         && first.files().text(path).isPresent()

@@ -1,9 +1,9 @@
 package dev.runbook.backup.bundle;
 
 import dev.runbook.backup.bundle.Finding.State;
-import dev.runbook.etcd.client.KeyPair;
-import dev.runbook.model.Answer;
+import dev.runbook.etcd.client.KeyPairValidator;
 import dev.runbook.model.ArchivedPath;
+import dev.runbook.model.QueryResult;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
@@ -18,26 +18,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Checks that certificates are valid for a while, and that their keys belong to them. */
+/** Checks that certificates do not expire soon and that they match their private keys. */
 final class CertificateCheck {
-    private static final Duration SOON = Duration.ofDays(30);
-    private static final Pattern EMBEDDED = Pattern.compile("client-certificate-data:\\s*([A-Za-z0-9+/=]+)");
+    private static final Duration EXPIRY_WARNING_PERIOD = Duration.ofDays(30);
+    private static final Pattern EMBEDDED_CERTIFICATE =
+            Pattern.compile("client-certificate-data:\\s*([A-Za-z0-9+/=]+)");
 
     private CertificateCheck() {}
 
     static List<Finding> check(HostBundle host, Instant now) {
         var findings = new ArrayList<Finding>();
         for (var path : host.files().paths()) {
-            if (path.kind() == Answer.Kind.FILE) {
-                expiry(host, path, now).ifPresent(findings::add);
-                key(host, path).ifPresent(findings::add);
+            if (path.kind() == QueryResult.Kind.FILE) {
+                checkExpiry(host, path, now).ifPresent(findings::add);
+                checkPrivateKey(host, path).ifPresent(findings::add);
             }
         }
         return findings;
     }
 
-    private static Optional<Finding> expiry(HostBundle host, ArchivedPath path, Instant now) {
-        return certificate(host.files().text(path.path()).orElse("")).flatMap(certificate -> {
+    private static Optional<Finding> checkExpiry(HostBundle host, ArchivedPath path, Instant now) {
+        return parseCertificate(host.files().text(path.path()).orElse("")).flatMap(certificate -> {
             var end = certificate.getNotAfter().toInstant();
             var day = end.atOffset(ZoneOffset.UTC).toLocalDate();
             if (end.isBefore(now)) {
@@ -46,16 +47,16 @@ final class CertificateCheck {
                         host.host(),
                         path.path() + " expired on " + day + "; renew it on the new machine before anything starts"));
             }
-            return end.isBefore(now.plus(SOON))
+            return end.isBefore(now.plus(EXPIRY_WARNING_PERIOD))
                     ? Optional.of(
                             new Finding(State.WARNING, host.host(), path.path() + " expires on " + day + "; renew it"))
                     : Optional.empty();
         });
     }
 
-    /** The first certificate of a text; a kubeconfig's is embedded in it. */
-    private static Optional<X509Certificate> certificate(String text) {
-        var embedded = EMBEDDED.matcher(text);
+    /** Parses the first certificate in a PEM file, or the client certificate embedded in a kubeconfig. */
+    private static Optional<X509Certificate> parseCertificate(String text) {
+        var embedded = EMBEDDED_CERTIFICATE.matcher(text);
         try {
             var pem = embedded.find()
                     ? Base64.getDecoder().decode(embedded.group(1))
@@ -66,21 +67,23 @@ final class CertificateCheck {
                             CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(pem)))
                     : Optional.empty();
         } catch (CertificateException | IllegalArgumentException unreadable) {
-            // Whoever needs it reports it: a key is compared with its certificate.
+            // An unreadable certificate is reported when it is compared with its private key.
             return Optional.empty();
         }
     }
 
-    private static Optional<Finding> key(HostBundle host, ArchivedPath path) {
+    private static Optional<Finding> checkPrivateKey(HostBundle host, ArchivedPath path) {
         if (!path.path().endsWith(".key")) {
             return Optional.empty();
         }
         var certificate = path.path().replaceFirst("\\.key$", ".crt");
         return host.files()
                 .text(certificate)
-                .flatMap(text ->
-                        KeyPair.problem(text, host.files().text(path.path()).orElse("")))
-                .map(why -> new Finding(
-                        State.MISSING, host.host(), path.path() + " cannot be used with " + certificate + ": " + why));
+                .flatMap(text -> KeyPairValidator.findMismatch(
+                        text, host.files().text(path.path()).orElse("")))
+                .map(reason -> new Finding(
+                        State.MISSING,
+                        host.host(),
+                        path.path() + " cannot be used with " + certificate + ": " + reason));
     }
 }

@@ -3,21 +3,21 @@ package dev.runbook.backup.bundle;
 import java.util.Locale;
 
 /**
- * One thing that was checked in a backup's files.
+ * The result of one check on the files in a backup.
  *
- * @param what is there, or is not, and why it matters
+ * @param message a description of what is present or missing, and why that matters
  */
-public record Finding(State state, String host, String what) {
-    /** How a new machine would fare with it. */
+public record Finding(State state, String host, String message) {
+    /** The effect of a finding on a machine that is rebuilt from the backup. */
     public enum State {
         OK,
-        /** It starts, but not for long, or not alone. */
+        /** The machine can start, but needs something from outside its own files or will soon stop working. */
         WARNING,
-        /** It does not start: a file is missing, or cannot be used. */
+        /** The machine cannot start because a file is missing or unusable. */
         MISSING
     }
 
-    public String line() {
-        return "%-7s  %s: %s".formatted(state.name().toLowerCase(Locale.ROOT), host, what);
+    public String formatLine() {
+        return "%-7s  %s: %s".formatted(state.name().toLowerCase(Locale.ROOT), host, message);
     }
 }

@@ -3,9 +3,9 @@ package dev.runbook.backup.bundle;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.json.JsonErrors;
 import dev.runbook.json.RecordMapper;
-import dev.runbook.model.Answer;
 import dev.runbook.model.ArchivedPath;
 import dev.runbook.model.Attributes;
+import dev.runbook.model.QueryResult;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,21 +31,21 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Files of a host, from a tar archive, in memory. What it holds was checked: every path is one of a host, and no path and no
- * link leads out of the archive.
+ * The files of a host, read from a tar archive into memory. The content is validated: every path is a valid host path,
+ * and no path or link escapes the archive.
  *
- * <p>{@link #toString} does not show contents, because most of them are secret.
+ * <p>{@link #toString} does not show file contents, because most of them are secret.
  */
 public final class HostArchive {
-    /** A control plane has some hundred files of a few kilobytes. */
-    private static final int MOST_PATHS = 20_000;
+    /** The maximum number of archive entries. A control-plane host has a few hundred files of a few kilobytes each. */
+    private static final int MAX_PATHS = 20_000;
 
-    private static final long MOST_BYTES = 64L << 20;
+    private static final long MAX_BYTES = 64L << 20;
 
     /** Permission bits and the sticky bit. A backup must not create setuid or setgid files. */
     private static final int RESTORED_MODE_BITS = 01777;
 
-    private static final List<Byte> PLAIN = List.of(TarConstants.LF_NORMAL, TarConstants.LF_OLDNORM);
+    private static final List<Byte> REGULAR_FILE_TYPES = List.of(TarConstants.LF_NORMAL, TarConstants.LF_OLDNORM);
 
     private static final JsonMapper JSON = RecordMapper.of(List.of(BackupManifest.Content.class));
 
@@ -58,27 +58,27 @@ public final class HostArchive {
     }
 
     /**
-     * Reads a file. A manifest of the backup that lies beside it, {@code cp1.json} beside {@code cp1.tar}, must list the very
-     * same files.
+     * Reads an archive file. If there is a backup manifest next to the file ({@code cp1.json} for {@code cp1.tar}), the
+     * manifest must list exactly the same files.
      */
     public static HostArchive read(Path tar) throws IOException {
         HostArchive archive;
         try (var in = new BufferedInputStream(Files.newInputStream(tar))) {
             archive = read(in);
         }
-        var manifest = manifestOf(tar);
+        var manifest = manifestPath(tar);
         if (Files.exists(manifest)) {
-            archive.compare(manifest);
+            archive.verifyAgainstManifest(manifest);
         }
         return archive;
     }
 
     /** Returns the path of the backup manifest next to an archive file: {@code cp1.json} for {@code cp1.tar}. */
-    public static Path manifestOf(Path tar) {
+    public static Path manifestPath(Path tar) {
         return tar.resolveSibling(String.valueOf(tar.getFileName()).replaceFirst("\\.tar$", "") + ".json");
     }
 
-    private void compare(Path manifest) throws IOException {
+    private void verifyAgainstManifest(Path manifest) throws IOException {
         SortedMap<String, String> listed;
         try {
             var text = Files.readString(manifest);
@@ -86,100 +86,102 @@ public final class HostArchive {
                     ? files.files()
                     : new TreeMap<>();
         } catch (JacksonException e) {
-            throw new BadArchive("its manifest " + manifest + " cannot be read: " + JsonErrors.describe(e));
+            throw new InvalidArchiveException(
+                    "its manifest " + manifest + " cannot be read: " + JsonErrors.describe(e));
         }
-        var own = listing();
-        var all = new TreeSet<>(own.keySet());
+        var actual = listing();
+        var all = new TreeSet<>(actual.keySet());
         all.addAll(listed.keySet());
         for (var path : all) {
-            if (!own.getOrDefault(path, "").equals(listed.getOrDefault(path, ""))) {
-                throw new BadArchive(path + " is not as its manifest " + manifest + " lists it");
+            if (!actual.getOrDefault(path, "").equals(listed.getOrDefault(path, ""))) {
+                throw new InvalidArchiveException(path + " is not as its manifest " + manifest + " lists it");
             }
         }
     }
 
     /**
-     * Reads a whole archive. The caller closes the stream.
+     * Reads an entire archive. The caller closes the stream.
      *
-     * @throws BadArchive when it is damaged, too large, or names what is refused
+     * @throws InvalidArchiveException if the archive is corrupt, is too large, or contains a forbidden path
      */
     public static HostArchive read(InputStream tar) throws IOException {
         var paths = new ArrayList<ArchivedPath>();
         var contents = new HashMap<String, byte[]>();
-        long left = MOST_BYTES;
-        // Not closed, because that would close the caller's stream.
+        long remainingBytes = MAX_BYTES;
+        // The tar stream is not closed, because that would close the caller's stream.
         @SuppressWarnings("resource")
         var archive = new TarArchiveInputStream(tar, StandardCharsets.UTF_8.name());
-        for (var entry = next(archive); entry != null; entry = next(archive)) {
-            var path = describe(entry);
-            if (paths.size() == MOST_PATHS || entry.getRealSize() > left) {
-                throw new BadArchive("it holds more than files of a host: over " + MOST_PATHS + " paths or "
-                        + (MOST_BYTES >> 20) + " MiB");
+        for (var entry = readNextEntry(archive); entry != null; entry = readNextEntry(archive)) {
+            var path = toArchivedPath(entry);
+            if (paths.size() == MAX_PATHS || entry.getRealSize() > remainingBytes) {
+                throw new InvalidArchiveException("it holds more than files of a host: over " + MAX_PATHS + " paths or "
+                        + (MAX_BYTES >> 20) + " MiB");
             }
             paths.add(path);
-            if (path.kind() == Answer.Kind.FILE) {
-                var content = content(archive, path);
-                left -= content.length;
+            if (path.kind() == QueryResult.Kind.FILE) {
+                var content = readContent(archive, path);
+                remainingBytes -= content.length;
                 contents.put(path.path(), content);
             }
         }
         if (paths.isEmpty()) {
-            throw new BadArchive("it holds no files, or is no tar archive");
+            throw new InvalidArchiveException("it holds no files, or is no tar archive");
         }
         ArchivePaths.check(paths);
         return new HostArchive(paths, contents);
     }
 
-    private static @Nullable TarArchiveEntry next(TarArchiveInputStream archive) throws IOException {
+    private static @Nullable TarArchiveEntry readNextEntry(TarArchiveInputStream archive) throws IOException {
         try {
             return archive.getNextEntry();
         } catch (IOException | IllegalArgumentException e) {
-            throw new BadArchive("it is no whole tar archive: " + e.getMessage());
+            throw new InvalidArchiveException("it is no whole tar archive: " + e.getMessage());
         }
     }
 
-    private static byte[] content(TarArchiveInputStream archive, ArchivedPath path) throws BadArchive {
+    private static byte[] readContent(TarArchiveInputStream archive, ArchivedPath path) throws InvalidArchiveException {
         try {
             var content = archive.readNBytes(Math.toIntExact(path.size()));
             if (content.length == path.size()) {
                 return content;
             }
         } catch (IOException e) {
-            throw new BadArchive("it cannot be read at " + path.path() + ": " + e.getMessage());
+            throw new InvalidArchiveException("it cannot be read at " + path.path() + ": " + e.getMessage());
         }
-        throw new BadArchive("it ends within " + path.path());
+        throw new InvalidArchiveException("it ends within " + path.path());
     }
 
-    private static ArchivedPath describe(TarArchiveEntry entry) throws BadArchive {
+    private static ArchivedPath toArchivedPath(TarArchiveEntry entry) throws InvalidArchiveException {
         var name = entry.getName();
         var path = "/" + (name.endsWith("/") ? name.substring(0, name.length() - 1) : name).replaceFirst("^/", "");
-        var attributes = attributes(path, entry);
+        var attributes = readAttributes(path, entry);
         if (entry.isSymbolicLink()) {
             return new ArchivedPath(
-                    path, Answer.Kind.LINK, attributes, entry.getUserName(), 0, Optional.of(entry.getLinkName()));
+                    path, QueryResult.Kind.LINK, attributes, entry.getUserName(), 0, Optional.of(entry.getLinkName()));
         }
         if (entry.isDirectory()) {
-            return new ArchivedPath(path, Answer.Kind.FOLDER, attributes, entry.getUserName(), 0, Optional.empty());
+            return new ArchivedPath(
+                    path, QueryResult.Kind.FOLDER, attributes, entry.getUserName(), 0, Optional.empty());
         }
-        if (entry.isSparse() || !PLAIN.contains(entry.getLinkFlag())) {
-            throw new BadArchive(path + " is neither a plain file nor a folder nor a symbolic link");
+        if (entry.isSparse() || !REGULAR_FILE_TYPES.contains(entry.getLinkFlag())) {
+            throw new InvalidArchiveException(path + " is neither a plain file nor a folder nor a symbolic link");
         }
         return new ArchivedPath(
-                path, Answer.Kind.FILE, attributes, entry.getUserName(), entry.getRealSize(), Optional.empty());
+                path, QueryResult.Kind.FILE, attributes, entry.getUserName(), entry.getRealSize(), Optional.empty());
     }
 
-    private static Attributes attributes(String path, TarArchiveEntry entry) throws BadArchive {
+    private static Attributes readAttributes(String path, TarArchiveEntry entry) throws InvalidArchiveException {
         try {
             return new Attributes(
                     "%04o".formatted(entry.getMode() & RESTORED_MODE_BITS),
                     Math.toIntExact(entry.getLongUserId()),
                     Math.toIntExact(entry.getLongGroupId()));
         } catch (ArithmeticException | IllegalArgumentException e) {
-            throw new BadArchive(path + " has an impossible owner");
+            throw new InvalidArchiveException(path + " has an impossible owner");
         }
     }
 
-    /** In the order of the archive. */
+    /** Returns the entries in archive order. */
     public List<ArchivedPath> paths() {
         return paths;
     }
@@ -191,12 +193,18 @@ public final class HostArchive {
                 .map(byte[]::clone);
     }
 
-    /** Returns the content of a file as UTF-8 text. Binary content does not survive this, so copy files with {@link #bytes}. */
+    /**
+     * Returns the content of a file as UTF-8 text. Decoding corrupts binary content, so use {@link #bytes} to copy
+     * files.
+     */
     public Optional<String> text(String path) {
         return bytes(path).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
-    /** Files with their SHA-256, and links with {@code -> target}: as a backup's manifest lists them. */
+    /**
+     * Returns the entries in the format of a backup manifest: the SHA-256 for a file, and {@code -> target} for a
+     * symbolic link.
+     */
     public SortedMap<String, String> listing() {
         var listing = new TreeMap<String, String>();
         for (var path : paths) {

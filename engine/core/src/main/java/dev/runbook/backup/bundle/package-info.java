@@ -1,7 +1,7 @@
 /**
- * The files of a host in a backup: read from their archive, and checked whether a new machine could be made from them.
+ * Reads the files of a host from a backup archive, and checks whether they are sufficient to rebuild the machine.
  *
- * <p>Knows {@code model}, {@code etcd}, {@code needs} and {@code json}; writes nothing.
+ * <p>May depend on {@code model}, {@code etcd}, {@code needs} and {@code json}. This package writes no files.
  */
 @NullMarked
 package dev.runbook.backup.bundle;

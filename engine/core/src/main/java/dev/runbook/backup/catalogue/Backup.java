@@ -9,18 +9,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A backup as its store has it.
+ * A backup as it is found in a store.
  *
- * @param folder within the store; empty for none
- * @param parts the snapshot first; none where only checks are left of a removed backup
- * @param checks oldest first
- * @param objects all of them, in the order of their names
- * @param futureDated whether its date comes from a clock that was ahead; such a backup is only used when it is named
+ * @param directory the directory within the store, or empty for the top level
+ * @param parts the parts, with the snapshot first. The list is empty if only the check results of a deleted backup
+ *     remain.
+ * @param checks the check results, oldest first
+ * @param objects all objects of the backup, sorted by name
+ * @param futureDated whether the timestamp comes from a clock that was ahead. Such a backup is used only if it is
+ *     requested by name.
  */
 public record Backup(
-        String folder,
+        String directory,
         BackupName name,
-        List<Part> parts,
+        List<BackupPart> parts,
         List<BackupCheck> checks,
         List<StoredObject> objects,
         boolean futureDated) {
@@ -36,16 +38,16 @@ public record Backup(
         objects = List.copyOf(objects);
     }
 
-    public Optional<Part> part(String wanted) {
-        return parts.stream().filter(part -> part.name().equals(wanted)).findFirst();
+    public Optional<BackupPart> part(String partName) {
+        return parts.stream().filter(part -> part.name().equals(partName)).findFirst();
     }
 
-    public Optional<Part> snapshot() {
+    public Optional<BackupPart> snapshot() {
         return part(BackupObject.SNAPSHOT);
     }
 
     /** Returns the parts that hold the files of a host. */
-    public List<Part> hostParts() {
+    public List<BackupPart> hostParts() {
         return parts.stream()
                 .filter(part -> !part.name().equals(BackupObject.SNAPSHOT))
                 .toList();
@@ -54,17 +56,17 @@ public record Backup(
     /** Returns whether the manifest or the object name of any part says that the part is encrypted. */
     public boolean isEncrypted() {
         return parts.stream()
-                        .flatMap(part -> part.described().stream())
+                        .flatMap(part -> part.parsedManifest().stream())
                         .anyMatch(manifest -> !manifest.stored().recipients().isEmpty())
                 || objects.stream().anyMatch(object -> object.name().endsWith(".age"));
     }
 
-    /** Whether it can be restored from, though files of a host may be missing. */
-    public boolean hasWholeSnapshot() {
+    /** Returns whether the snapshot is complete, so that the backup can be restored even if host files are missing. */
+    public boolean hasCompleteSnapshot() {
         return snapshot().filter(part -> part.problem().isEmpty()).isPresent();
     }
 
-    /** Of all its objects, in bytes. */
+    /** Returns the total size of the backup's objects in bytes. */
     public long size() {
         return objects.stream().mapToLong(StoredObject::size).sum();
     }
@@ -82,18 +84,18 @@ public record Backup(
                 .orElse(Condition.COMPLETE);
     }
 
-    /** Whether this version cannot judge it, because a manifest is damaged or of a newer version. */
+    /** Returns whether a manifest of the backup is corrupt or was written by a newer version. */
     public boolean isUnreadable() {
-        return parts.stream().anyMatch(part -> part.manifest() instanceof Part.Manifest.Unreadable);
+        return parts.stream().anyMatch(part -> part.manifest() instanceof BackupPart.Manifest.Unreadable);
     }
 
-    /** Why it is not complete; empty for a complete one. */
+    /** Returns the reason why the backup is incomplete, or empty if the backup is complete. */
     public Optional<String> problem() {
         if (snapshot().isEmpty()) {
             return Optional.of("it has no snapshot");
         }
         return parts.stream()
-                .flatMap(part -> part.problem().map(why -> part.name() + ": " + why).stream())
+                .flatMap(part -> part.problem().map(reason -> part.name() + ": " + reason).stream())
                 .findFirst();
     }
 }

@@ -14,106 +14,113 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Finds the backup that a location means. Of the newest ones it reads no more than it needs. */
+/**
+ * Finds the backup that a location refers to. When searching for the newest backup, reads only as many manifests as
+ * necessary.
+ */
 public final class BackupFinder {
-    private static final String LIST = "`runbook backups list STORE` shows what it holds";
+    private static final String LIST_HINT = "`runbook backups list STORE` shows what it holds";
 
     private BackupFinder() {}
 
     /**
      * A backup, with notes for the operator.
      *
-     * @param notes one sentence each, such as why a newer backup is not used
+     * @param notes one-sentence notes, such as the reason why a newer backup is not used
      */
-    public record Found(Backup backup, List<String> notes) {}
+    public record SearchResult(Backup backup, List<String> notes) {}
 
     /**
-     * Finds a backup, or says what is there instead.
+     * Finds the selected backup, or fails with a description of what the store contains instead.
      *
-     * @param store of the location's URL
+     * @param store the store opened from the location's URL
      */
-    public static Found find(Store store, Choice choice, Instant now) throws IOException {
+    public static SearchResult find(Store store, Choice choice, Instant now) throws IOException {
         return switch (choice) {
-            case Choice.Named named -> {
-                var backup = named(store, named, now);
-                yield new Found(
+            case Choice.ByName named -> {
+                var backup = findByName(store, named, now);
+                yield new SearchResult(
                         backup,
                         backup.futureDated()
                                 ? List.of(backup.name().stem() + " is used as requested, but " + Backup.FUTURE_DATED)
                                 : List.of());
             }
-            case Choice.Newest(var verified) -> newest(store, verified, now);
+            case Choice.Newest(var verified) -> findNewest(store, verified, now);
         };
     }
 
-    private static Backup named(Store store, Choice.Named wanted, Instant now) throws IOException {
-        var listed = Catalogue.list(store, wanted.name().stem() + ".");
-        return Catalogue.read(store, listed, FutureDates.in(listed, now), now, new ArrayList<>()).stream()
+    private static Backup findByName(Store store, Choice.ByName choice, Instant now) throws IOException {
+        var listed = BackupCatalog.list(store, choice.name().stem() + ".");
+        return BackupCatalog.read(store, listed, FutureDatedBackups.findIn(listed, now), now, new ArrayList<>())
+                .stream()
                 .filter(backup -> !backup.parts().isEmpty())
                 .findFirst()
-                .orElseThrow(() -> new BackupFailure(
-                        store.url() + " holds no backup " + wanted.name().stem(), LIST));
+                .orElseThrow(() -> new BackupException(
+                        store.url() + " holds no backup " + choice.name().stem(), LIST_HINT));
     }
 
-    private static Found newest(Store store, boolean verified, Instant now) throws IOException {
-        var listed = Catalogue.list(store, "");
+    private static SearchResult findNewest(Store store, boolean verified, Instant now) throws IOException {
+        var listed = BackupCatalog.list(store, "");
         var clusters = listed.keySet().stream()
-                .map(Catalogue.Listed::cluster)
+                .map(BackupCatalog.ListedBackup::cluster)
                 .distinct()
                 .sorted()
                 .toList();
         if (clusters.size() > 1) {
-            throw new BackupFailure(
+            throw new BackupException(
                     store.url() + " holds backups of " + clusters.size() + " clusters: "
                             + clusters.stream().limit(10).collect(joining(", ")),
                     "add the folder of the one that is meant");
         }
-        var passedOver = new ArrayList<String>();
-        var futureDated = FutureDates.in(listed, now);
+        var skipped = new ArrayList<String>();
+        var futureDated = FutureDatedBackups.findIn(listed, now);
         for (var each : listed.entrySet()) {
-            var backup = Catalogue.read(store, Map.ofEntries(each), futureDated, now, new ArrayList<>())
+            var backup = BackupCatalog.read(store, Map.ofEntries(each), futureDated, now, new ArrayList<>())
                     .getFirst();
             if (backup.parts().isEmpty()) {
                 continue;
             }
             if (backup.futureDated()) {
-                passedOver.add(ignored(backup));
+                skipped.add(formatIgnoredNote(backup));
                 continue;
             }
-            var objection = objection(backup, verified);
-            if (objection.isEmpty()) {
-                return new Found(backup, passedOver);
+            var skipReason = findSkipReason(backup, verified);
+            if (skipReason.isEmpty()) {
+                return new SearchResult(backup, skipped);
             }
-            passedOver.add(backup.name().stem() + " is newer, and not used: " + objection.get());
+            skipped.add(backup.name().stem() + " is newer, and not used: " + skipReason.get());
         }
-        if (passedOver.isEmpty()) {
-            throw new BackupFailure(store.url() + " holds no backup", "check the store's URL and its last folder");
+        if (skipped.isEmpty()) {
+            throw new BackupException(store.url() + " holds no backup", "check the store's URL and its last folder");
         }
         if (futureDated.size() == listed.size()) {
-            throw onlyFutureDated(store, now);
+            throw allFutureDatedError(store, now);
         }
-        throw new BackupFailure(
+        throw new BackupException(
                 store.url() + " holds no " + (verified ? "verified" : "complete") + " backup; the newest, "
-                        + passedOver.getFirst(),
-                verified ? "`runbook backups verify STORE` verifies the newest one" : LIST);
+                        + skipped.getFirst(),
+                verified ? "`runbook backups verify STORE` verifies the newest one" : LIST_HINT);
     }
 
     /** Returns the note that reports a future-dated backup. */
-    public static String ignored(Backup futureDated) {
+    public static String formatIgnoredNote(Backup futureDated) {
         return futureDated.name().stem() + " is ignored: " + Backup.FUTURE_DATED;
     }
 
-    private static BackupFailure onlyFutureDated(Store store, Instant now) {
-        return new BackupFailure(
+    private static BackupException allFutureDatedError(Store store, Instant now) {
+        return new BackupException(
                 "every backup in " + store.url() + " is dated in the future. The time on the controller is "
                         + now.truncatedTo(ChronoUnit.SECONDS),
                 "correct the clock if it is wrong, or select a backup by the name that `runbook backups list STORE`"
                         + " shows");
     }
 
-    /** Only the snapshot must be complete: files of a host that is down would otherwise cost the newest data. */
-    private static Optional<String> objection(Backup backup, boolean verified) {
-        var problem = backup.snapshot().map(Part::problem).orElseGet(() -> Optional.of("it has no snapshot"));
+    /**
+     * Returns the reason why a backup cannot be used, if any. Only the snapshot must be complete. Otherwise one
+     * unreachable host would make the newest data unusable.
+     */
+    private static Optional<String> findSkipReason(Backup backup, boolean verified) {
+        var problem = backup.snapshot().map(BackupPart::problem).orElseGet(() -> Optional.of("it has no snapshot"));
         if (problem.isPresent()) {
             return problem;
         }
@@ -129,27 +136,31 @@ public final class BackupFinder {
      *
      * @param notes receives one sentence for each backup that is left out because it is dated in the future
      */
-    public static List<Backup> all(Store store, Instant now, Consumer<String> notes) throws IOException {
-        var clusters = Catalogue.read(store, now).clusters();
+    public static List<Backup> listRestorable(Store store, Instant now, Consumer<String> notes) throws IOException {
+        var clusters = BackupCatalog.read(store, now).clusters();
         if (clusters.size() > 1) {
-            throw new BackupFailure(
+            throw new BackupException(
                     store.url() + " holds backups of " + clusters.size() + " clusters",
                     "add the folder of one to the URL: "
                             + String.join(
-                                    ", ", clusters.stream().map(Cluster::name).toList()));
+                                    ", ",
+                                    clusters.stream().map(ClusterCatalog::name).toList()));
         }
         var complete = clusters.stream()
                 .flatMap(cluster -> cluster.backups().stream())
-                .filter(Backup::hasWholeSnapshot)
+                .filter(Backup::hasCompleteSnapshot)
                 .toList();
         if (complete.isEmpty()) {
-            throw new BackupFailure(
+            throw new BackupException(
                     store.url() + " holds no backup with a complete snapshot",
                     "`runbook backups list STORE` shows why");
         }
-        complete.stream().filter(Backup::futureDated).map(BackupFinder::ignored).forEach(notes);
+        complete.stream()
+                .filter(Backup::futureDated)
+                .map(BackupFinder::formatIgnoredNote)
+                .forEach(notes);
         if (complete.stream().allMatch(Backup::futureDated)) {
-            throw onlyFutureDated(store, now);
+            throw allFutureDatedError(store, now);
         }
         return complete.stream().filter(backup -> !backup.futureDated()).toList();
     }

@@ -20,76 +20,77 @@ import java.util.Optional;
  * @param store URL of the folder that holds it, with the store's options
  */
 public record BackupLocation(String store, Choice choice) {
-    /** Which backup of the folder. */
+    /** Selects one of the backups in a directory. */
     public sealed interface Choice {
         /**
-         * The newest with a complete snapshot.
+         * Selects the newest backup that has a complete snapshot.
          *
-         * @param verified whether its last check must have passed
+         * @param verified whether the backup's last check must have passed
          */
         record Newest(boolean verified) implements Choice {}
 
         /**
-         * The one with this name.
+         * Selects a backup by name.
          *
-         * @param part {@code db}, or the host whose files are meant
+         * @param part {@code db}, or the name of the host whose files are requested
          */
-        record Named(BackupName name, String part) implements Choice {}
+        record ByName(BackupName name, String part) implements Choice {}
     }
 
-    /** Reads a location where one is expected. */
+    /** Parses text that is known to be a backup location. */
     public static BackupLocation parse(String text) {
         int options = text.contains("://") ? text.indexOf('?') : -1;
-        var place = (options < 0 ? text : text.substring(0, options)).replaceAll("(?<=[^/:])/+$", "");
+        var base = (options < 0 ? text : text.substring(0, options)).replaceAll("(?<=[^/:])/+$", "");
         var query = options < 0 ? "" : text.substring(options);
-        int slash = place.lastIndexOf('/');
-        var choice = slash > place.indexOf("://") + 2 || !place.contains("://")
-                ? choice(place.substring(slash + 1))
+        int slash = base.lastIndexOf('/');
+        var choice = slash > base.indexOf("://") + 2 || !base.contains("://")
+                ? parseChoice(base.substring(slash + 1))
                 : Optional.<Choice>empty();
-        return choice.map(wanted -> new BackupLocation(place.substring(0, Math.max(slash, 0)) + query, wanted))
-                .orElseGet(() -> new BackupLocation(place + query, new Choice.Newest(false)));
+        return choice.map(selected -> new BackupLocation(base.substring(0, Math.max(slash, 0)) + query, selected))
+                .orElseGet(() -> new BackupLocation(base + query, new Choice.Newest(false)));
     }
 
     /**
-     * Reads a value that may also be a plain snapshot file, such as the input {@code snapshot} of a restore: any URL is a
-     * location, and so is an absolute path that names a backup. A folder alone is none.
+     * Parses a value that may be either a backup location or a plain snapshot file, such as the {@code snapshot} input
+     * of a restore. Any URL is a location, and so is an absolute path that names a backup. A plain directory path is
+     * not a location.
      */
-    public static Optional<BackupLocation> find(String text) {
+    public static Optional<BackupLocation> tryParse(String text) {
         if (text.matches("[a-z][a-z0-9+.-]*://.*")) {
             return Optional.of(parse(text));
         }
         if (!text.startsWith("/")) {
             return Optional.empty();
         }
-        // Such a name without an ending for compression is that of a fetched snapshot.
+        // A backup name without a compression extension refers to a snapshot that was already fetched.
         var name = String.valueOf(Path.of(text).getFileName());
-        return choice(name).isPresent() && !name.endsWith("." + BackupObject.SNAPSHOT)
+        return parseChoice(name).isPresent() && !name.endsWith("." + BackupObject.SNAPSHOT)
                 ? Optional.of(parse(text))
                 : Optional.empty();
     }
 
-    private static Optional<Choice> choice(String name) {
+    private static Optional<Choice> parseChoice(String name) {
         return switch (name) {
             case "latest" -> Optional.of(new Choice.Newest(false));
             case "latest-verified" -> Optional.of(new Choice.Newest(true));
             default ->
                 BackupName.parse(name)
-                        .map(backup -> new Choice.Named(backup, BackupObject.SNAPSHOT))
+                        .map(backup -> new Choice.ByName(backup, BackupObject.SNAPSHOT))
                         .or(() -> BackupObject.of(new StoredObject(name, 0, Instant.EPOCH))
-                                .map(BackupLocation::named))
+                                .map(BackupLocation::choiceFor))
                         .map(Choice.class::cast);
         };
     }
 
-    private static Choice.Named named(BackupObject object) {
-        return new Choice.Named(object.backup(), object.part().isEmpty() ? BackupObject.SNAPSHOT : object.part());
+    private static Choice.ByName choiceFor(BackupObject object) {
+        return new Choice.ByName(object.backup(), object.part().isEmpty() ? BackupObject.SNAPSHOT : object.part());
     }
 
-    /** The part that is meant. */
+    /** Returns the name of the requested backup part. */
     public String part() {
         return switch (choice) {
             case Choice.Newest _ -> BackupObject.SNAPSHOT;
-            case Choice.Named named -> named.part();
+            case Choice.ByName named -> named.part();
         };
     }
 }

@@ -9,13 +9,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * An object of a backup, as its name tells: {@code prod/prod-20261218T145500Z-r12345.db.zst.age}.
+ * A stored object that belongs to a backup, identified by a name such as
+ * {@code prod/prod-20261218T145500Z-r12345.db.zst.age}.
  *
- * @param folder within the store; empty for none
- * @param part {@code db} or the host; empty for a check, which is of the whole backup
+ * @param directory the directory within the store, or empty for the top level
+ * @param part {@code db} or the host name, or empty for a check result, which applies to the entire backup
  */
-record BackupObject(StoredObject stored, String folder, BackupName backup, Role role, String part) {
-    /** What an object is for. */
+record BackupObject(StoredObject stored, String directory, BackupName backup, Role role, String part) {
+    /** The purpose of an object within a backup. */
     enum Role {
         MANIFEST,
         SIGNATURE,
@@ -29,41 +30,41 @@ record BackupObject(StoredObject stored, String folder, BackupName backup, Role 
     private static final Pattern CHECK = Pattern.compile("check-\\d{8}T[\\d.]+Z\\.json");
     private static final Pattern DATA = Pattern.compile("(?:(" + SNAPSHOT + ")|(.+)\\.tar)(?:\\.zst)?(?:\\.age)?");
 
-    private static final DateTimeFormatter CHECKED =
+    private static final DateTimeFormatter CHECK_TIME_FORMAT =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
-    /** Empty for an object that is not of a backup. */
+    /** Parses the name of a stored object. Returns empty if the object does not belong to a backup. */
     static Optional<BackupObject> of(StoredObject stored) {
         var name = NAME.matcher(stored.name());
         if (!name.matches()) {
             return Optional.empty();
         }
-        var folder = Optional.ofNullable(name.group(1)).orElse("");
-        var ending = name.group(3);
-        return BackupName.parse(name.group(2)).flatMap(backup -> of(stored, folder, backup, ending));
+        var directory = Optional.ofNullable(name.group(1)).orElse("");
+        var suffix = name.group(3);
+        return BackupName.parse(name.group(2)).flatMap(backup -> of(stored, directory, backup, suffix));
     }
 
-    private static Optional<BackupObject> of(StoredObject stored, String folder, BackupName backup, String ending) {
-        if (CHECK.matcher(ending).matches()) {
-            return Optional.of(new BackupObject(stored, folder, backup, Role.CHECK, ""));
+    private static Optional<BackupObject> of(StoredObject stored, String directory, BackupName backup, String suffix) {
+        if (CHECK.matcher(suffix).matches()) {
+            return Optional.of(new BackupObject(stored, directory, backup, Role.CHECK, ""));
         }
         for (var role : new Role[] {Role.MANIFEST, Role.SIGNATURE}) {
             var json = role == Role.MANIFEST ? ".json" : ".json.sig";
-            if (ending.endsWith(json)) {
-                var part = ending.substring(0, ending.length() - json.length());
-                return Optional.of(new BackupObject(stored, folder, backup, role, part));
+            if (suffix.endsWith(json)) {
+                var part = suffix.substring(0, suffix.length() - json.length());
+                return Optional.of(new BackupObject(stored, directory, backup, role, part));
             }
         }
-        var data = DATA.matcher(ending);
+        var data = DATA.matcher(suffix);
         if (!data.matches()) {
             return Optional.empty();
         }
         var part = Optional.ofNullable(data.group(1)).orElseGet(() -> data.group(2));
-        return Optional.of(new BackupObject(stored, folder, backup, Role.DATA, part));
+        return Optional.of(new BackupObject(stored, directory, backup, Role.DATA, part));
     }
 
-    /** The name of a check's object, beside the backup's others. */
-    static String ofCheck(BackupName backup, Instant at) {
-        return backup.stem() + ".check-" + CHECKED.format(at) + ".json";
+    /** Returns the name of the object that stores a check result next to the backup's other objects. */
+    static String checkObjectName(BackupName backup, Instant at) {
+        return backup.stem() + ".check-" + CHECK_TIME_FORMAT.format(at) + ".json";
     }
 }

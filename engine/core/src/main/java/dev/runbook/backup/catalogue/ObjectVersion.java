@@ -1,10 +1,10 @@
 package dev.runbook.backup.catalogue;
 
 import dev.runbook.backup.BackupName;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectKey;
-import dev.runbook.etcd.objects.ObjectManifest;
 import dev.runbook.etcd.objects.ObjectReference;
+import dev.runbook.etcd.objects.ObjectYamlRenderer;
 import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.snapshot.StoreView;
@@ -15,10 +15,10 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 
 /**
- * A Kubernetes object as one backup has it.
+ * The state of a Kubernetes object in one backup.
  *
- * @param revision of its last write; 0 where the backup lacks it
- * @param yaml with the values of Secrets hidden; empty where the backup lacks it
+ * @param revision the revision of the object's last write, or 0 if the backup does not contain the object
+ * @param yaml the object as YAML with Secret values hidden, or empty if the backup does not contain the object
  */
 public record ObjectVersion(BackupName backup, long revision, String yaml) {
     public boolean exists() {
@@ -26,21 +26,21 @@ public record ObjectVersion(BackupName backup, long revision, String yaml) {
     }
 
     /**
-     * Fetches the snapshot of a backup, finds the object, and removes the snapshot.
+     * Fetches the snapshot of a backup, looks up the object, and deletes the fetched file.
      *
-     * @param scratch a private folder with space for the whole snapshot
+     * @param scratch a private directory with enough space for the entire snapshot
      */
-    public static ObjectVersion read(BackupFetch fetch, Backup backup, ObjectReference wanted, Path scratch)
-            throws IOException, BadSnapshot {
+    public static ObjectVersion read(BackupFetcher fetcher, Backup backup, ObjectReference reference, Path scratch)
+            throws IOException, InvalidSnapshotException {
         var file = scratch.resolve(backup.name().stem() + ".db");
         try {
-            fetch.toFile(backup, BackupObject.SNAPSHOT, file);
-            try (var opened = SnapshotFile.open(file)) {
-                var view = StoreView.latest(opened);
-                var found = wanted.find(view);
+            fetcher.fetchToFile(backup, BackupObject.SNAPSHOT, file);
+            try (var snapshotFile = SnapshotFile.open(file)) {
+                var view = StoreView.latest(snapshotFile);
+                var found = reference.find(view);
                 if (found.size() > 1) {
-                    throw new BackupFailure(
-                            wanted.text() + " is several objects: "
+                    throw new BackupException(
+                            reference.text() + " is several objects: "
                                     + found.stream().map(StoredKey::nameText).collect(Collectors.joining(", ")),
                             "name one of these keys");
                 }
@@ -55,7 +55,7 @@ public record ObjectVersion(BackupName backup, long revision, String yaml) {
 
     private static String yaml(StoredKey key) throws IOException {
         var value = key.valueBytes();
-        return ObjectManifest.yaml(
-                ObjectKey.of(key.nameText()), StoredObject.of(value), value, ObjectManifest.Secrets.HIDDEN);
+        return ObjectYamlRenderer.toYaml(
+                ObjectKey.of(key.nameText()), StoredObject.of(value), value, ObjectYamlRenderer.Secrets.HIDDEN);
     }
 }

@@ -1,7 +1,8 @@
 /**
- * What is in a store of backups: it is listed, fetched, verified and pruned here.
+ * Lists, fetches, verifies and prunes the backups in a store.
  *
- * <p>Knows {@code store}, {@code seal}, the rest of {@code backup}, and {@code etcd}; no kind of store, no node and no plan.
+ * <p>May depend on {@code store}, {@code seal}, {@code etcd} and the rest of {@code backup}, but not on store
+ * implementations, nodes or plans.
  */
 @NullMarked
 package dev.runbook.backup.catalogue;

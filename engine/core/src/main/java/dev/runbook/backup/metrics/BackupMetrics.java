@@ -2,7 +2,7 @@ package dev.runbook.backup.metrics;
 
 import dev.runbook.backup.BackupCheck;
 import dev.runbook.backup.BackupCheck.Kind;
-import dev.runbook.backup.metrics.ClusterBackups.Latest;
+import dev.runbook.backup.metrics.ClusterBackups.LatestBackup;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -11,68 +11,71 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A file for the textfile collector of Prometheus' node_exporter. The caller writes it under another name and renames it,
- * because the collector may read at any time. Names are near those of etcd-backup-restore. There is no age, because it would
- * stand still when the file is no longer written; {@code time() - runbook_backup_latest_timestamp_seconds} does not.
+ * Renders backup metrics for the textfile collector of the Prometheus node_exporter. The caller must write to a
+ * temporary file and rename it, because the collector may read at any time. The metric names are similar to those of
+ * etcd-backup-restore. There is no age metric, because it would freeze once the file is no longer updated. Use
+ * {@code time() - runbook_backup_latest_timestamp_seconds} instead.
  */
 public final class BackupMetrics {
     private static final String PREFIX = "runbook_backup_";
 
-    /** What never happened has the time 0, so that it is too old for any alert. */
-    private static final List<Metric> ALL = List.of(
+    /** All metrics. An event that never happened has the timestamp 0, so that every age-based alert fires. */
+    private static final List<Metric> METRICS = List.of(
             new Metric(
                     "latest_timestamp_seconds",
                     "When the newest complete backup was taken; 0 if there is none.",
-                    cluster -> plain(cluster.latest()
+                    cluster -> unlabeledSample(cluster.latest()
                             .map(latest -> latest.name().taken().getEpochSecond())
                             .or(() -> Optional.of(0L)))),
             new Metric(
                     "latest_revision",
                     "Revision of etcd when the newest complete backup began.",
-                    cluster ->
-                            plain(cluster.latest().map(latest -> latest.name().revision()))),
+                    cluster -> unlabeledSample(
+                            cluster.latest().map(latest -> latest.name().revision()))),
             new Metric(
                     "latest_size_bytes",
                     "Size of the newest complete backup, as stored.",
-                    cluster -> plain(cluster.latest().map(Latest::size))),
+                    cluster -> unlabeledSample(cluster.latest().map(LatestBackup::size))),
             new Metric(
                     "latest_duration_seconds",
                     "How long it took to take and store the newest complete backup.",
-                    cluster -> plain(cluster.latest().flatMap(Latest::duration).map(BackupMetrics::seconds))),
+                    cluster -> unlabeledSample(
+                            cluster.latest().flatMap(LatestBackup::duration).map(BackupMetrics::toSeconds))),
             new Metric(
                     "future_dated",
                     "Number of backups that are dated in the future. The other metrics ignore them.",
-                    cluster -> plain(Optional.of(cluster.futureDated()))),
+                    cluster -> unlabeledSample(Optional.of(cluster.futureDatedCount()))),
             new Metric(
                     "check_passed",
                     "Whether the last check of this kind passed.",
-                    cluster -> byKind(kind -> cluster.lastCheck(kind).map(check -> check.passed() ? 1 : 0))),
+                    cluster ->
+                            samplesByCheckKind(kind -> cluster.lastCheck(kind).map(check -> check.passed() ? 1 : 0))),
             new Metric(
                     "check_passed_timestamp_seconds",
                     "When a check of this kind last passed; 0 if none did.",
-                    cluster -> byKind(kind -> cluster.lastPassed(kind)
+                    cluster -> samplesByCheckKind(kind -> cluster.lastPassedCheck(kind)
                             .map(check -> check.at().getEpochSecond())
                             .or(() -> Optional.of(0L)))),
             new Metric(
                     "restoration_duration_seconds",
                     "From the first byte fetched to the proof, in the last drill that passed.",
-                    cluster -> plain(cluster.lastPassed(Kind.DRILLED)
+                    cluster -> unlabeledSample(cluster.lastPassedCheck(Kind.DRILLED)
                             .flatMap(BackupCheck::recovery)
-                            .map(BackupMetrics::seconds))));
+                            .map(BackupMetrics::toSeconds))));
 
     private BackupMetrics() {}
 
-    /** A gauge with its values for one cluster. */
+    /** A gauge, with the function that computes its samples for one cluster. */
     private record Metric(String name, String help, Function<ClusterBackups, Stream<Sample>> samples) {}
 
-    /** A value, with what its labels have beside the cluster. */
+    /** A metric value, with its labels other than the cluster label. */
     private record Sample(String labels, Number value) {}
 
-    private static Stream<Sample> plain(Optional<? extends Number> value) {
+    private static Stream<Sample> unlabeledSample(Optional<? extends Number> value) {
         return value.map(number -> new Sample("", number)).stream();
     }
 
-    private static Stream<Sample> byKind(Function<Kind, Optional<? extends Number>> value) {
+    private static Stream<Sample> samplesByCheckKind(Function<Kind, Optional<? extends Number>> value) {
         return Stream.of(Kind.values())
                 .flatMap(kind -> value
                         .apply(kind)
@@ -80,14 +83,14 @@ public final class BackupMetrics {
                         .stream());
     }
 
-    private static double seconds(Duration duration) {
+    private static double toSeconds(Duration duration) {
         return duration.toMillis() / 1000.0;
     }
 
-    /** The whole file; a metric without a value is left out. */
-    public static String text(List<ClusterBackups> clusters) {
+    /** Renders the complete metrics file. Metrics without a value are omitted. */
+    public static String render(List<ClusterBackups> clusters) {
         var text = new StringBuilder();
-        for (var metric : ALL) {
+        for (var metric : METRICS) {
             var lines = new StringBuilder();
             for (var cluster : clusters) {
                 metric.samples()
@@ -95,7 +98,7 @@ public final class BackupMetrics {
                         .forEach(sample -> lines.append(PREFIX)
                                 .append(metric.name())
                                 .append("{cluster=\"")
-                                .append(escaped(cluster.cluster()))
+                                .append(escapeLabelValue(cluster.cluster()))
                                 .append('"')
                                 .append(sample.labels())
                                 .append("} ")
@@ -111,8 +114,8 @@ public final class BackupMetrics {
         return text.toString();
     }
 
-    /** As the value of a label. */
-    public static String escaped(String label) {
+    /** Escapes text for use as a Prometheus label value. */
+    public static String escapeLabelValue(String label) {
         return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 }

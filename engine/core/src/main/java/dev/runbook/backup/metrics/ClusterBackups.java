@@ -8,30 +8,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is known of the backups of one cluster.
+ * The backup status of one cluster.
  *
- * @param latest the newest complete backup; empty where there is none
- * @param checks all known, in any order
- * @param futureDated number of backups that are ignored because they are dated in the future
+ * @param latest the newest complete backup, or empty if there is none
+ * @param checks all known check results, in any order
+ * @param futureDatedCount the number of backups that are ignored because they are dated in the future
  */
-public record ClusterBackups(String cluster, Optional<Latest> latest, List<BackupCheck> checks, int futureDated) {
+public record ClusterBackups(
+        String cluster, Optional<LatestBackup> latest, List<BackupCheck> checks, int futureDatedCount) {
     public ClusterBackups {
         checks = List.copyOf(checks);
     }
 
     /**
-     * A complete backup.
+     * The newest complete backup of a cluster.
      *
-     * @param size in bytes, as stored
-     * @param duration of taking and storing it, where it was measured
+     * @param size the stored size in bytes
+     * @param duration the time it took to create and store the backup, if measured
      */
-    public record Latest(BackupName name, long size, Optional<Duration> duration) {}
+    public record LatestBackup(BackupName name, long size, Optional<Duration> duration) {}
 
     Optional<BackupCheck> lastCheck(BackupCheck.Kind kind) {
         return checks.stream().filter(check -> check.kind() == kind).max(Comparator.comparing(BackupCheck::at));
     }
 
-    Optional<BackupCheck> lastPassed(BackupCheck.Kind kind) {
+    Optional<BackupCheck> lastPassedCheck(BackupCheck.Kind kind) {
         return checks.stream()
                 .filter(check -> check.kind() == kind && check.passed())
                 .max(Comparator.comparing(BackupCheck::at));

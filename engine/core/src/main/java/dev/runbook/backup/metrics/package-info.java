@@ -1,7 +1,7 @@
 /**
- * The state of backups in Prometheus' text format.
+ * Renders the backup status in the Prometheus text format.
  *
- * <p>Knows names and checks of backups; writes no file.
+ * <p>May depend on backup names and check results. This package writes no files.
  */
 @NullMarked
 package dev.runbook.backup.metrics;

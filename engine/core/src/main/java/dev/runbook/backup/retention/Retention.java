@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Applies a policy to the backups of one cluster. Whatever the policy: the newest complete and the newest verified backup are
- * kept, and so is what may still be uploaded.
+ * Applies a retention policy to the backups of one cluster. Regardless of the policy, the newest complete backup, the
+ * newest verified backup, and backups that may still be uploading are always kept.
  */
 public final class Retention {
-    /** An upload without a manifest is under way for at most this long. */
-    private static final Duration UPLOAD = Duration.ofDays(1);
+    /** The maximum time for which a backup without a manifest is assumed to be still uploading. */
+    private static final Duration MAX_UPLOAD_DURATION = Duration.ofDays(1);
 
     private final RetentionPolicy policy;
     private final Instant now;
@@ -38,28 +38,28 @@ public final class Retention {
     }
 
     /**
-     * What happens to a backup.
+     * The decision to keep or delete a backup.
      *
-     * @param reason short, such as {@code last, daily}
+     * @param reason a short explanation, such as {@code last, daily}
      */
     public record Decision(StoredBackup backup, boolean kept, String reason) {}
 
     /**
-     * Decides on each backup, newest first.
+     * Returns a decision for each backup, newest first.
      *
-     * @param backups all of one cluster, each once
+     * @param backups all backups of one cluster, without duplicates
      */
     public static List<Decision> decide(RetentionPolicy policy, List<StoredBackup> backups, Instant now) {
         return new Retention(policy, backups, now).decide();
     }
 
     private List<Decision> decide() {
-        safeguard();
-        // Both, so that a backup whose check failed neither counts for a good one, nor is lost to a check that was
-        // wrong.
-        applyRules(newestFirst(StoredBackup::isComplete));
-        applyRules(newestFirst(StoredBackup::isTrusted));
-        var oversized = oversized();
+        applySafeguards();
+        // Apply the rules both with and without the backups that failed a check. A failed backup then cannot displace a
+        // good backup, and a false alarm cannot cause a backup to be deleted.
+        applyRules(selectNewestFirst(StoredBackup::isComplete));
+        applyRules(selectNewestFirst(StoredBackup::isTrusted));
+        var oversized = findOverSizeLimit();
         return newestFirst.stream().map(backup -> decide(backup, oversized)).toList();
     }
 
@@ -77,21 +77,21 @@ public final class Retention {
                 backup, false, backup.isComplete() ? "no rule keeps it" : "incomplete, and a newer one is complete");
     }
 
-    private void safeguard() {
+    private void applySafeguards() {
         if (policy.equals(RetentionPolicy.EMPTY)) {
             newestFirst.forEach(backup -> keep(backup, "the policy is empty"));
             return;
         }
-        newestFirst(StoredBackup::isComplete).stream().findFirst().ifPresent(it -> keep(it, "newest complete"));
-        var trusted = newestFirst(StoredBackup::isTrusted).stream().findFirst();
+        selectNewestFirst(StoredBackup::isComplete).stream().findFirst().ifPresent(it -> keep(it, "newest complete"));
+        var trusted = selectNewestFirst(StoredBackup::isTrusted).stream().findFirst();
         trusted.ifPresent(it -> keep(it, "newest without a failed check"));
-        newestFirst(backup -> backup.condition() == Condition.VERIFIED).stream()
+        selectNewestFirst(backup -> backup.condition() == Condition.VERIFIED).stream()
                 .findFirst()
                 .ifPresent(it -> keep(it, "newest verified"));
         for (var backup : newestFirst) {
-            if (isFuture(backup)) {
+            if (isFutureDated(backup)) {
                 keep(backup, "from the future: a clock was wrong");
-            } else if (!backup.isComplete() && backup.name().taken().isAfter(now.minus(UPLOAD))) {
+            } else if (!backup.isComplete() && backup.name().taken().isAfter(now.minus(MAX_UPLOAD_DURATION))) {
                 keep(backup, "may still be uploaded");
             } else if (!backup.isComplete()
                     && trusted.filter(it ->
@@ -106,41 +106,44 @@ public final class Retention {
         safeguards.computeIfAbsent(backup, _ -> new LinkedHashSet<>()).add(reason);
     }
 
-    private boolean isFuture(StoredBackup backup) {
+    private boolean isFutureDated(StoredBackup backup) {
         return backup.name().taken().isAfter(now);
     }
 
-    private List<StoredBackup> newestFirst(Predicate<StoredBackup> wanted) {
+    private List<StoredBackup> selectNewestFirst(Predicate<StoredBackup> filter) {
         return newestFirst.stream()
-                .filter(backup -> !isFuture(backup))
-                .filter(wanted)
+                .filter(backup -> !isFutureDated(backup))
+                .filter(filter)
                 .toList();
     }
 
-    /** As restic's {@code forget}: the oldest backup is kept too while intervals are left, so that the history grows. */
+    /**
+     * Applies the retention rules like restic's {@code forget} command. The oldest backup is also kept while a rule has
+     * unused intervals, so that the history can grow.
+     */
     private void applyRules(List<StoredBackup> backups) {
-        var counts = policy.counts();
-        var latest = new EnumMap<Interval, Object>(Interval.class);
+        var counts = policy.copyCounts();
+        var latest = new EnumMap<RetentionInterval, Object>(RetentionInterval.class);
         for (var backup : backups) {
             var taken = backup.name().taken();
             var reasons = new LinkedHashSet<String>();
             if (policy.keepsAll()) {
                 reasons.add("no rule limits the number");
             }
-            if (policy.within().isPresent()
+            if (policy.keepWithin().isPresent()
                     && taken.isAfter(backups.getFirst()
                             .name()
                             .taken()
-                            .minus(policy.within().get()))) {
+                            .minus(policy.keepWithin().get()))) {
                 reasons.add("within");
             }
-            for (var left : counts.entrySet()) {
-                var current = left.getKey().of(taken);
-                boolean first = !current.equals(latest.get(left.getKey()));
-                if (left.getValue() > 0 && (first || backup.equals(backups.getLast()))) {
-                    latest.put(left.getKey(), current);
-                    left.setValue(left.getValue() - 1);
-                    reasons.add(left.getKey().toString());
+            for (var remaining : counts.entrySet()) {
+                var current = remaining.getKey().bucketKey(taken);
+                boolean first = !current.equals(latest.get(remaining.getKey()));
+                if (remaining.getValue() > 0 && (first || backup.equals(backups.getLast()))) {
+                    latest.put(remaining.getKey(), current);
+                    remaining.setValue(remaining.getValue() - 1);
+                    reasons.add(remaining.getKey().toString());
                 }
             }
             if (!reasons.isEmpty()) {
@@ -149,15 +152,15 @@ public final class Retention {
         }
     }
 
-    /** What the total size costs, oldest first. */
-    private Set<StoredBackup> oversized() {
+    /** Returns the backups that must be deleted to stay within the total size limit, oldest first. */
+    private Set<StoredBackup> findOverSizeLimit() {
         var removed = new LinkedHashSet<StoredBackup>();
         long total = newestFirst.stream()
                 .filter(backup -> safeguards.containsKey(backup) || rules.containsKey(backup))
                 .mapToLong(StoredBackup::size)
                 .sum();
         for (var backup : newestFirst.reversed()) {
-            if (policy.largestTotal().orElse(Long.MAX_VALUE) >= total) {
+            if (policy.maxTotalSize().orElse(Long.MAX_VALUE) >= total) {
                 break;
             }
             if (rules.containsKey(backup) && !safeguards.containsKey(backup)) {

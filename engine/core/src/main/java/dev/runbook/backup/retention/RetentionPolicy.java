@@ -6,39 +6,43 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How many backups of a cluster are kept. A backup that one of the rules keeps is kept; without any rule, all are.
+ * The rules that determine which backups of a cluster are kept. A backup is kept if any rule keeps it. If there are no
+ * rules, all backups are kept.
  *
- * @param newestOf for how many intervals the newest backup of each is kept; intervals without a backup do not count
- * @param within every backup is kept that is not older than the newest one by this
- * @param largestTotal in bytes; the oldest are removed until the rest is not larger, though rules keep them
+ * @param intervalCounts the number of intervals of each type for which the newest backup is kept. Intervals without a
+ *     backup are not counted.
+ * @param keepWithin keeps every backup taken within this duration before the newest backup
+ * @param maxTotalSize the maximum total size in bytes. The oldest backups are deleted until the rest fit, even if a
+ *     rule would keep them.
  */
-public record RetentionPolicy(Map<Interval, Integer> newestOf, Optional<Duration> within, Optional<Long> largestTotal) {
+public record RetentionPolicy(
+        Map<RetentionInterval, Integer> intervalCounts, Optional<Duration> keepWithin, Optional<Long> maxTotalSize) {
     public static final RetentionPolicy EMPTY = new RetentionPolicy(Map.of(), Optional.empty(), Optional.empty());
 
     public RetentionPolicy {
-        newestOf = Map.copyOf(newestOf);
-        newestOf.forEach((interval, count) -> {
+        intervalCounts = Map.copyOf(intervalCounts);
+        intervalCounts.forEach((interval, count) -> {
             if (count < 1) {
                 throw new IllegalArgumentException(interval + " backups to keep: " + count + " is less than 1");
             }
         });
-        if (within.filter(duration -> !duration.isPositive()).isPresent()) {
+        if (keepWithin.filter(duration -> !duration.isPositive()).isPresent()) {
             throw new IllegalArgumentException("a duration to keep backups for must be positive");
         }
-        if (largestTotal.filter(size -> size < 1).isPresent()) {
+        if (maxTotalSize.filter(size -> size < 1).isPresent()) {
             throw new IllegalArgumentException("a total size of backups must be positive");
         }
     }
 
-    /** Whether no rule says what is kept; a total size does not. */
+    /** Returns whether the policy has no retention rules. The size limit does not count as a rule. */
     boolean keepsAll() {
-        return newestOf.isEmpty() && within.isEmpty();
+        return intervalCounts.isEmpty() && keepWithin.isEmpty();
     }
 
-    /** The intervals still to be filled, to be counted down. */
-    EnumMap<Interval, Integer> counts() {
-        var counts = new EnumMap<Interval, Integer>(Interval.class);
-        counts.putAll(newestOf);
+    /** Returns a mutable copy of the interval counts, which the caller decrements. */
+    EnumMap<RetentionInterval, Integer> copyCounts() {
+        var counts = new EnumMap<RetentionInterval, Integer>(RetentionInterval.class);
+        counts.putAll(intervalCounts);
         return counts;
     }
 }

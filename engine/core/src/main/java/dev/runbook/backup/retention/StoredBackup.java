@@ -3,20 +3,20 @@ package dev.runbook.backup.retention;
 import dev.runbook.backup.BackupName;
 
 /**
- * A backup as retention sees it.
+ * The properties of a backup that retention decisions are based on.
  *
- * @param size in bytes, of all its objects
+ * @param size the total size of the backup's objects in bytes
  */
 public record StoredBackup(BackupName name, long size, Condition condition) {
-    /** What is known of a backup's contents. */
+    /** The known integrity of a backup. */
     public enum Condition {
-        /** A manifest is missing: an upload that is under way or was interrupted. */
+        /** A manifest is missing because an upload is in progress or was interrupted. */
         INCOMPLETE,
-        /** Its last check did not pass. */
+        /** The backup's last check failed. */
         CHECK_FAILED,
-        /** Complete, and never checked. */
+        /** The backup is complete but has never been checked. */
         COMPLETE,
-        /** Its last check passed. */
+        /** The backup's last check passed. */
         VERIFIED
     }
 

@@ -1,7 +1,7 @@
 /**
- * Which backups of a store are kept and which may be removed: a pure decision.
+ * Decides which backups are kept and which may be deleted, without side effects.
  *
- * <p>Knows names of backups; neither stores nor clocks.
+ * <p>May depend on backup names, but not on stores or clocks.
  */
 @NullMarked
 package dev.runbook.backup.retention;

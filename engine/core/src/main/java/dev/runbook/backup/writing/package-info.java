@@ -1,7 +1,8 @@
 /**
- * Backups on their way into a store: sealed, uploaded, read back, described.
+ * Writes backups to a store: compresses, encrypts and uploads each part, reads it back, and writes its manifest.
  *
- * <p>Implements {@code node}'s seam for them, and is the one room of {@code backup} that knows {@code node}.
+ * <p>Implements the backup interface of {@code node}, and is the only subpackage of {@code backup} that may depend on
+ * {@code node}.
  */
 @NullMarked
 package dev.runbook.backup.writing;

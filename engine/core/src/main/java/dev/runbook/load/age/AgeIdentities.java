@@ -1,24 +1,26 @@
 package dev.runbook.load.age;
 
+import dev.runbook.seal.BackupCryptoException;
 import dev.runbook.seal.Identities;
-import dev.runbook.seal.SealFailure;
 import java.util.List;
 
-/** The call's identities of age. Looked for when the first value that needs one is read, and never before. */
+/**
+ * Supplies the age identities for a command. The identities are looked up only when the first encrypted value is read.
+ */
 @FunctionalInterface
 public interface AgeIdentities {
-    AgeIdentities NONE = () -> new Found(Identities.NONE, List.of());
+    AgeIdentities NONE = () -> new SearchResult(Identities.NONE, List.of());
 
     /**
-     * What there is.
+     * The result of searching for age identities.
      *
-     * @param places where it was looked for, those without an identity too
+     * @param locations the locations that were searched, including those without an identity
      */
-    record Found(Identities identities, List<String> places) {
-        public Found {
-            places = List.copyOf(places);
+    record SearchResult(Identities identities, List<String> locations) {
+        public SearchResult {
+            locations = List.copyOf(locations);
         }
     }
 
-    Found find() throws SealFailure;
+    SearchResult find() throws BackupCryptoException;
 }

@@ -7,8 +7,8 @@ import static java.util.stream.Collectors.joining;
 
 import dev.runbook.model.Position;
 import dev.runbook.model.Problem;
-import dev.runbook.seal.SealFailure;
-import dev.runbook.seal.SealedInput;
+import dev.runbook.seal.BackupCryptoException;
+import dev.runbook.seal.DecodingStreams;
 import dev.runbook.yaml.LineText;
 import dev.runbook.yaml.YamlValue;
 import dev.runbook.yaml.YamlValue.Scalar;
@@ -23,15 +23,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Decrypts what an inventory has encrypted for age, each file once and only when it is needed. */
+/** Decrypts age-encrypted inventory content. Each file is decrypted at most once, and only when it is needed. */
 public final class AgeSecrets {
-    private static final int LONGEST_START = 64;
-    private static final int LARGEST = 16 << 20;
-    private static final String NAME_IDENTITY = "set SOPS_AGE_KEY_FILE to a file with an identity that decrypts it";
+    private static final int MAX_HEADER_BYTES = 64;
+    private static final int MAX_PLAINTEXT_BYTES = 16 << 20;
+    private static final String IDENTITY_HINT = "set SOPS_AGE_KEY_FILE to a file with an identity that decrypts it";
 
     private final AgeIdentities identities;
     private final Consumer<Problem> problems;
-    private Optional<AgeIdentities.Found> found = Optional.empty();
+    private Optional<AgeIdentities.SearchResult> searchResult = Optional.empty();
     private final Map<String, SopsFile> files = new HashMap<>();
     private final Map<String, Map<Position, String>> values = new HashMap<>();
 
@@ -40,43 +40,46 @@ public final class AgeSecrets {
         this.problems = problems;
     }
 
-    /** The file as it was before SOPS, with each encrypted value as an opaque one. Any other file stays as it is. */
+    /**
+     * Returns the original structure of a SOPS file, with each encrypted value replaced by an opaque placeholder. Other
+     * files are returned unchanged.
+     */
     public YamlValue read(YamlValue root) {
         return SopsFile.of(root)
                 .map(file -> {
                     files.put(root.position().file(), file);
-                    return file.opaque();
+                    return file.maskEncryptedValues();
                 })
                 .orElse(root);
     }
 
-    public static boolean isValue(Scalar scalar) {
+    public static boolean isEncryptedValue(Scalar scalar) {
         return scalar.tag().equals(Optional.of(SopsFile.TAG));
     }
 
-    /** The text of a value that SOPS has encrypted; empty after a problem with its file. */
-    public Optional<String> value(Scalar scalar) {
-        return Optional.ofNullable(
-                values.computeIfAbsent(scalar.position().file(), this::values).get(scalar.position()));
+    /** Returns the plaintext of a SOPS-encrypted value, or empty if a problem was reported for its file. */
+    public Optional<String> decryptValue(Scalar scalar) {
+        return Optional.ofNullable(values.computeIfAbsent(scalar.position().file(), this::decryptAllValues)
+                .get(scalar.position()));
     }
 
-    private Map<Position, String> values(String name) {
+    private Map<Position, String> decryptAllValues(String name) {
         var file = files.get(name);
         if (file == null) {
-            // A tag of this name that the operator has written.
+            // The operator wrote this tag by hand in a file that is not a SOPS file.
             return Map.of();
         }
         try {
-            return file.decrypt(dataKey(name, file));
-        } catch (SopsFile.Changed e) {
+            return file.decrypt(decryptDataKey(name, file));
+        } catch (SopsFile.IntegrityException e) {
             problems.accept(Problem.at(
                     e.position(),
                     "sops-changed",
                     e.getMessage() + ", so none of the file's values is decrypted",
                     "copy the changes aside, restore the file from its history, and make them with `sops " + name
                             + "`"));
-        } catch (SealFailure e) {
-            problems.accept(Problem.at(file.place(), "sops-key", String.valueOf(e.getMessage()), e.next())
+        } catch (BackupCryptoException e) {
+            problems.accept(Problem.at(file.metadataPosition(), "sops-key", String.valueOf(e.getMessage()), e.hint())
                     .asWarning());
         } catch (IOException e) {
             throw new IllegalStateException("read from memory", e);
@@ -84,12 +87,12 @@ public final class AgeSecrets {
         return Map.of();
     }
 
-    private byte[] dataKey(String name, SopsFile file) throws IOException {
+    private byte[] decryptDataKey(String name, SopsFile file) throws IOException {
         var recipients = file.recipients();
         if (recipients.isEmpty()) {
-            throw new SealFailure(
-                    SealFailure.Kind.UNSUPPORTED,
-                    "SOPS has encrypted these values for " + String.join(" and ", file.otherKeys())
+            throw new BackupCryptoException(
+                    BackupCryptoException.Kind.UNSUPPORTED,
+                    "SOPS has encrypted these values for " + String.join(" and ", file.otherKeyTypes())
                             + ", and only age is supported",
                     "add a recipient of age: `sops rotate -i --add-age age1... " + name + "`");
         }
@@ -97,81 +100,86 @@ public final class AgeSecrets {
             try {
                 return decrypt(
                         name, new ByteArrayInputStream(recipient.dataKey().getBytes(US_ASCII)));
-            } catch (SealFailure e) {
-                if (!isForAnother(e)) {
+            } catch (BackupCryptoException e) {
+                if (!isMissingIdentity(e)) {
                     throw e;
                 }
             }
         }
-        throw new SealFailure(
-                SealFailure.Kind.WRONG_KEY,
+        throw new BackupCryptoException(
+                BackupCryptoException.Kind.WRONG_KEY,
                 "SOPS has encrypted these values for "
                         + recipients.stream().map(SopsFile.Recipient::publicKey).collect(joining(" and ")) + ", and "
-                        + (found().identities().keys().isEmpty()
+                        + (findIdentities().identities().keys().isEmpty()
                                 ? "no identity was found"
                                 : "no identity found is theirs")
-                        + places(),
-                NAME_IDENTITY);
+                        + describeSearchedLocations(),
+                IDENTITY_HINT);
     }
 
-    private static boolean isForAnother(SealFailure failure) {
-        return failure.kind() == SealFailure.Kind.WRONG_KEY || failure.kind() == SealFailure.Kind.LOCKED;
+    private static boolean isMissingIdentity(BackupCryptoException failure) {
+        return failure.kind() == BackupCryptoException.Kind.WRONG_KEY
+                || failure.kind() == BackupCryptoException.Kind.LOCKED;
     }
 
-    /** Where identities were looked for, once they were. */
-    private String places() {
-        var places = found.map(AgeIdentities.Found::places).orElse(List.of());
-        return places.isEmpty() ? "" : " (looked in " + String.join(", ", places) + ")";
+    /**
+     * Returns a message suffix that lists the locations searched for identities, or an empty string before the search.
+     */
+    private String describeSearchedLocations() {
+        var locations = searchResult.map(AgeIdentities.SearchResult::locations).orElse(List.of());
+        return locations.isEmpty() ? "" : " (looked in " + String.join(", ", locations) + ")";
     }
 
-    private AgeIdentities.Found found() throws SealFailure {
-        if (found.isEmpty()) {
-            found = Optional.of(identities.find());
+    private AgeIdentities.SearchResult findIdentities() throws BackupCryptoException {
+        if (searchResult.isEmpty()) {
+            searchResult = Optional.of(identities.find());
         }
-        return found.get();
+        return searchResult.get();
     }
 
-    private byte[] decrypt(String name, InputStream sealed) throws IOException {
-        try (var plain = SealedInput.openAny(name, sealed, found().identities())) {
-            return plain.readNBytes(LARGEST);
+    private byte[] decrypt(String name, InputStream ciphertext) throws IOException {
+        try (var plain =
+                DecodingStreams.openAny(name, ciphertext, findIdentities().identities())) {
+            return plain.readNBytes(MAX_PLAINTEXT_BYTES);
         }
     }
 
-    /** The first line of a file that age has encrypted as a whole; empty for any other. */
-    public static Optional<LineText> start(Path path, String name) {
+    /** Returns the first line of a file that is entirely age-encrypted, or empty for any other file. */
+    public static Optional<LineText> readEncryptedHeader(Path path, String name) {
         try (var in = Files.newInputStream(path)) {
-            var start = in.readNBytes(LONGEST_START);
-            return SealedInput.isEncrypted(start)
+            var start = in.readNBytes(MAX_HEADER_BYTES);
+            return DecodingStreams.isEncrypted(start)
                     ? Optional.of(new LineText(
                             name,
                             new String(start, ISO_8859_1).lines().findFirst().orElse("")))
                     : Optional.empty();
         } catch (IOException e) {
-            // Whoever reads the file says why it cannot be read.
+            // The code that reads the file later reports the error.
             return Optional.empty();
         }
     }
 
     /**
-     * The text of a file that is encrypted as a whole; empty after a problem.
+     * Returns the plaintext of a file that is entirely age-encrypted, or empty if a problem was reported.
      *
-     * @param place for the problem
+     * @param position the position at which to report a problem
      */
-    public Optional<String> file(Path path, Position place) {
+    public Optional<String> decryptFile(Path path, Position position) {
         try (var in = Files.newInputStream(path)) {
-            return Optional.of(new String(decrypt(place.file(), in), UTF_8));
-        } catch (SealFailure e) {
+            return Optional.of(new String(decrypt(position.file(), in), UTF_8));
+        } catch (BackupCryptoException e) {
             problems.accept(Problem.at(
-                            place,
+                            position,
                             "age-file",
-                            e.getMessage() + (isForAnother(e) ? places() : "") + ", so its variables are not read",
-                            isForAnother(e) ? NAME_IDENTITY : e.next())
+                            e.getMessage() + (isMissingIdentity(e) ? describeSearchedLocations() : "")
+                                    + ", so its variables are not read",
+                            isMissingIdentity(e) ? IDENTITY_HINT : e.hint())
                     .asWarning());
         } catch (IOException e) {
             problems.accept(Problem.at(
-                    place,
+                    position,
                     "file-unreadable",
-                    place.file() + " cannot be read: " + e.getMessage(),
+                    position.file() + " cannot be read: " + e.getMessage(),
                     "check its permissions"));
         }
         return Optional.empty();

@@ -20,30 +20,31 @@ import java.util.Optional;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A YAML or JSON file in which SOPS has encrypted values and left the names as they were.
+ * A YAML or JSON file in which SOPS has encrypted the values but not the keys.
  *
- * @param content all but what SOPS has added
- * @param place of what SOPS has added
- * @param settings what SOPS has added
+ * @param content the document without the SOPS metadata
+ * @param metadataPosition the position of the SOPS metadata
+ * @param metadata the SOPS metadata
  */
-record SopsFile(Mapping content, Position place, Mapping settings) {
-    /** The tag of a value that is encrypted. */
+record SopsFile(Mapping content, Position metadataPosition, Mapping metadata) {
+    /** The YAML tag that marks an encrypted value. */
     static final String TAG = "!sops";
 
-    private static final String NAME = "sops";
+    private static final String METADATA_KEY = "sops";
     private static final int KEY_LENGTH = 32;
 
-    /** What SOPS begins its hash with where it covers encrypted values only. */
-    private static final String ONLY_ENCRYPTED = "8a3fd2ad54ce66527b1034f3d147be0b0b975b3bf44f72c6fdadec8176f27d69";
+    /** The bytes with which SOPS initializes the MAC when {@code mac_only_encrypted} is set. */
+    private static final String MAC_ONLY_ENCRYPTED_PREFIX =
+            "8a3fd2ad54ce66527b1034f3d147be0b0b975b3bf44f72c6fdadec8176f27d69";
 
-    /** A value that is not what SOPS has written there. */
-    static final class Changed extends Exception {
+    /** Thrown when a value differs from what SOPS wrote. */
+    static final class IntegrityException extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final transient Position position;
 
-        Changed(Position position, String why) {
-            super(why);
+        IntegrityException(Position position, String reason) {
+            super(reason);
             this.position = position;
         }
 
@@ -52,69 +53,84 @@ record SopsFile(Mapping content, Position place, Mapping settings) {
         }
     }
 
-    /** The data key of the file, encrypted for one identity. */
+    /** The file's data key, encrypted for one age recipient. */
     record Recipient(String publicKey, String dataKey) {}
 
     static Optional<SopsFile> of(YamlValue root) {
         if (!(root instanceof Mapping mapping)) {
             return Optional.empty();
         }
-        var added = mapping.find(NAME);
+        var added = mapping.find(METADATA_KEY);
         if (added.isEmpty()
-                || !(added.get().value() instanceof Mapping settings)
-                || settings.find("lastmodified").isEmpty()) {
+                || !(added.get().value() instanceof Mapping metadata)
+                || metadata.find("lastmodified").isEmpty()) {
             return Optional.empty();
         }
         var others = mapping.entries().stream()
-                .filter(entry -> !entry.name().equals(NAME))
+                .filter(entry -> !entry.name().equals(METADATA_KEY))
                 .toList();
         return Optional.of(new SopsFile(
-                new Mapping(mapping.position(), others), added.get().key().position(), settings));
+                new Mapping(mapping.position(), others), added.get().key().position(), metadata));
     }
 
-    /** The content with each encrypted value as an opaque one. */
-    YamlValue opaque() {
-        return opaque(content);
+    /** Returns the content with each encrypted value replaced by an opaque placeholder. */
+    YamlValue maskEncryptedValues() {
+        return maskEncryptedValues(content);
     }
 
-    private static YamlValue opaque(YamlValue value) {
+    private static YamlValue maskEncryptedValues(YamlValue value) {
         return switch (value) {
             case Mapping mapping ->
                 new Mapping(
                         mapping.position(),
                         mapping.entries().stream()
-                                .map(entry -> new Entry(entry.key(), opaque(entry.value())))
+                                .map(entry -> new Entry(entry.key(), maskEncryptedValues(entry.value())))
                                 .toList());
             case Sequence sequence ->
                 new Sequence(
                         sequence.position(),
-                        sequence.items().stream().map(SopsFile::opaque).toList());
+                        sequence.items().stream()
+                                .map(SopsFile::maskEncryptedValues)
+                                .toList());
             case Scalar scalar
-            when SopsValue.isOne(scalar.text()) ->
+            when SopsValue.isEncrypted(scalar.text()) ->
                 new Scalar(
-                        start(scalar), scalar.text(), scalar.style(), Kind.OPAQUE, Optional.of(TAG), scalar.source());
+                        startPosition(scalar),
+                        scalar.text(),
+                        scalar.style(),
+                        Kind.OPAQUE,
+                        Optional.of(TAG),
+                        scalar.source());
             case Scalar scalar -> scalar;
         };
     }
 
-    /** All of the text would be marked in problems, which is long and says nothing. */
-    private static Position start(Scalar scalar) {
-        var place = scalar.position();
-        return new Position(place.file(), place.line(), place.column(), 1, place.lineText());
+    /**
+     * Returns the position of the value's first character, so that error messages do not underline the entire
+     * ciphertext.
+     */
+    private static Position startPosition(Scalar scalar) {
+        var metadataPosition = scalar.position();
+        return new Position(
+                metadataPosition.file(),
+                metadataPosition.line(),
+                metadataPosition.column(),
+                1,
+                metadataPosition.lineText());
     }
 
-    /** Those that age encrypted the data key for. */
+    /** Returns the age recipients for which the data key is encrypted. */
     List<Recipient> recipients() {
-        return settings.find("age").map(Entry::value).orElse(null) instanceof Sequence keys
+        return metadata.find("age").map(Entry::value).orElse(null) instanceof Sequence keys
                 ? keys.items().stream()
-                        .map(key -> new Recipient(text(key, "recipient"), text(key, "enc")))
+                        .map(key -> new Recipient(readString(key, "recipient"), readString(key, "enc")))
                         .toList()
                 : List.of();
     }
 
-    /** Whatever else has the data key, by the names of SOPS: {@code pgp}, {@code kms}, ... */
-    List<String> otherKeys() {
-        return settings.entries().stream()
+    /** Returns the other SOPS key types that can decrypt the data key, such as {@code pgp} and {@code kms}. */
+    List<String> otherKeyTypes() {
+        return metadata.entries().stream()
                 .filter(entry -> !entry.name().equals("age")
                         && entry.value() instanceof Sequence keys
                         && !keys.items().isEmpty())
@@ -122,48 +138,51 @@ record SopsFile(Mapping content, Position place, Mapping settings) {
                 .toList();
     }
 
-    /** All encrypted values by their positions, once every value of the file is proven to be what SOPS has written. */
-    Map<Position, String> decrypt(byte[] dataKey) throws Changed {
+    /** Verifies the file's MAC and returns all decrypted values by position. */
+    Map<Position, String> decrypt(byte[] dataKey) throws IntegrityException {
         if (dataKey.length != KEY_LENGTH) {
-            throw new Changed(place, "the file's data key (sops.age) is damaged");
+            throw new IntegrityException(metadataPosition, "the file's data key (sops.age) is damaged");
         }
         var key = new SecretKeySpec(dataKey, "AES");
-        var onlyEncrypted = text(settings, "mac_only_encrypted").equals("true");
+        var onlyEncrypted = readString(metadata, "mac_only_encrypted").equals("true");
         try {
             var hash = MessageDigest.getInstance("SHA-512");
             if (onlyEncrypted) {
-                hash.update(HexFormat.of().parseHex(ONLY_ENCRYPTED));
+                hash.update(HexFormat.of().parseHex(MAC_ONLY_ENCRYPTED_PREFIX));
             }
             var values = new HashMap<Position, String>();
             walk(content, "", (scalar, path) -> {
-                if (SopsValue.isOne(scalar.text())) {
-                    var plain = decrypted(scalar, key, path);
-                    values.put(start(scalar), new String(plain, UTF_8));
+                if (SopsValue.isEncrypted(scalar.text())) {
+                    var plain = decryptScalar(scalar, key, path);
+                    values.put(startPosition(scalar), new String(plain, UTF_8));
                     hash.update(plain);
                 } else if (!onlyEncrypted) {
-                    hash.update(hashed(scalar).getBytes(UTF_8));
+                    hash.update(toMacInput(scalar).getBytes(UTF_8));
                 }
             });
             var expected = SopsValue.decrypt(
-                    text(settings, "mac"), key, text(settings, "lastmodified").getBytes(UTF_8));
+                    readString(metadata, "mac"),
+                    key,
+                    readString(metadata, "lastmodified").getBytes(UTF_8));
             if (MessageDigest.isEqual(
                     expected,
                     HexFormat.of().withUpperCase().formatHex(hash.digest()).getBytes(UTF_8))) {
                 return values;
             }
         } catch (GeneralSecurityException e) {
-            throw new Changed(place, "the file's checksum (sops.mac) is missing or damaged");
+            throw new IntegrityException(metadataPosition, "the file's checksum (sops.mac) is missing or damaged");
         }
-        throw new Changed(place, "the file was changed without SOPS: its values do not match its checksum");
+        throw new IntegrityException(
+                metadataPosition, "the file was changed without SOPS: its values do not match its checksum");
     }
 
     @FunctionalInterface
     private interface Visitor {
-        void visit(Scalar scalar, String path) throws Changed;
+        void visit(Scalar scalar, String path) throws IntegrityException;
     }
 
-    /** In the order of the file; items of a list all have the path of the list. */
-    private static void walk(YamlValue value, String path, Visitor visitor) throws Changed {
+    /** Visits the non-null scalars in document order. List items have the same path as their list. */
+    private static void walk(YamlValue value, String path, Visitor visitor) throws IntegrityException {
         switch (value) {
             case Mapping mapping -> {
                 for (var entry : mapping.entries()) {
@@ -180,27 +199,30 @@ record SopsFile(Mapping content, Position place, Mapping settings) {
         }
     }
 
-    private static byte[] decrypted(Scalar scalar, SecretKeySpec key, String path) throws Changed {
+    private static byte[] decryptScalar(Scalar scalar, SecretKeySpec key, String path) throws IntegrityException {
         try {
             return SopsValue.decrypt(scalar.text(), key, path.getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new Changed(start(scalar), "this value was changed, moved or renamed without SOPS");
+            throw new IntegrityException(
+                    startPosition(scalar), "this value was changed, moved or renamed without SOPS");
         }
     }
 
-    /** A value in plain text as SOPS hashes it, which writes numbers and booleans in its own way. */
-    private static String hashed(Scalar scalar) {
+    /**
+     * Returns an unencrypted value in the form that SOPS hashes. SOPS has its own formatting for numbers and booleans.
+     */
+    private static String toMacInput(Scalar scalar) {
         return switch (scalar.kind()) {
-            case BOOL -> Boolean.TRUE.equals(scalar.plain()) ? "True" : "False";
+            case BOOL -> Boolean.TRUE.equals(scalar.toJavaValue()) ? "True" : "False";
             case FLOAT ->
-                scalar.plain() instanceof Double number && Double.isFinite(number)
+                scalar.toJavaValue() instanceof Double number && Double.isFinite(number)
                         ? new BigDecimal(number.toString()).stripTrailingZeros().toPlainString()
                         : scalar.text();
             case NULL, INT, STRING, OPAQUE -> scalar.text();
         };
     }
 
-    private static String text(YamlValue value, String name) {
+    private static String readString(YamlValue value, String name) {
         return value instanceof Mapping mapping
                         && mapping.find(name).map(Entry::value).orElse(null) instanceof Scalar scalar
                 ? scalar.text()

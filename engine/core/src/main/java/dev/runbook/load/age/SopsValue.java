@@ -7,19 +7,22 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** A value as SOPS encrypts it. The names on the way to it are authenticated with it, so that it fits in its own place only. */
+/**
+ * Decrypts a single SOPS value. The value's key path is authenticated as well, so the value cannot be moved to another
+ * key.
+ */
 final class SopsValue {
-    private static final Pattern FORM =
+    private static final Pattern ENCRYPTED_VALUE =
             Pattern.compile("ENC\\[AES256_GCM,data:([^,]*),iv:([^,]+),tag:([^,]+),type:\\w+]");
 
     private SopsValue() {}
 
-    static boolean isOne(String text) {
-        return FORM.matcher(text).matches();
+    static boolean isEncrypted(String text) {
+        return ENCRYPTED_VALUE.matcher(text).matches();
     }
 
-    static byte[] decrypt(String text, SecretKeySpec key, byte[] place) throws GeneralSecurityException {
-        var parts = FORM.matcher(text);
+    static byte[] decrypt(String text, SecretKeySpec key, byte[] additionalData) throws GeneralSecurityException {
+        var parts = ENCRYPTED_VALUE.matcher(text);
         if (!parts.matches()) {
             throw new GeneralSecurityException("not encrypted");
         }
@@ -31,7 +34,7 @@ final class SopsValue {
                     Cipher.DECRYPT_MODE,
                     key,
                     new GCMParameterSpec(tag.length * Byte.SIZE, decoder.decode(parts.group(2))));
-            cipher.updateAAD(place);
+            cipher.updateAAD(additionalData);
             cipher.update(decoder.decode(parts.group(1)));
             return cipher.doFinal(tag);
         } catch (IllegalArgumentException e) {

@@ -1,7 +1,7 @@
 /**
- * What is encrypted for age identities: whole files, and single values by SOPS.
+ * Decrypts age-encrypted files and SOPS-encrypted values.
  *
- * <p>Decrypts in memory only. May touch {@code model}, {@code yaml} and {@code seal}.
+ * <p>Plaintext is kept only in memory. May depend on {@code model}, {@code yaml} and {@code seal}.
  */
 @NullMarked
 package dev.runbook.load.age;

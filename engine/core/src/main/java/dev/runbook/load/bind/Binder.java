@@ -1,7 +1,7 @@
 package dev.runbook.load.bind;
 
 import dev.runbook.load.expression.TemplateReader;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.Problem;
 import dev.runbook.step.StepType;
 import dev.runbook.step.ValueType;
@@ -10,31 +10,31 @@ import dev.runbook.yaml.YamlValue.Entry;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Binds calls of step types, and single values. */
+/** Binds YAML to the parameters of a step type, or to a single typed value. */
 public final class Binder {
-    private final Surroundings surroundings;
+    private final InvocationEnvironment environment;
     private final Consumer<Problem> problems;
 
-    public Binder(Surroundings surroundings, Consumer<Problem> problems) {
-        this.surroundings = surroundings;
+    public Binder(InvocationEnvironment environment, Consumer<Problem> problems) {
+        this.environment = environment;
         this.problems = problems;
     }
 
-    /** Empty when a problem was reported. */
-    public <P extends Record> Optional<StepCall<P>> call(
+    /** Binds the parameters of a step. Returns empty if a problem was reported. */
+    public <P extends Record> Optional<StepCall<P>> bindCall(
             StepType<P> type, Entry entry, TemplateReader templates, int step) {
-        var slots = new SlotReader(Optional.of(templates), step, surroundings, problems);
+        var slots = new SlotReader(Optional.of(templates), step, environment, problems);
         var shape = Shapes.ofRecord(type.parameters());
-        var place = entry.key().position();
+        var position = entry.key().position();
         return new RecordReader(slots, problems)
-                .read(shape, entry.value(), place, type.name())
-                .map(slot -> new StepCall<>(type, slot, entry, surroundings));
+                .read(shape, entry.value(), position, type.name())
+                .map(slot -> new StepCall<>(type, slot, entry, environment));
     }
 
-    /** A value without expressions; empty when a problem was reported. */
-    public Optional<Object> value(YamlValue value, ValueType type) {
-        return new SlotReader(Optional.empty(), 0, surroundings, problems)
+    /** Binds a value that contains no expressions. Returns empty if a problem was reported. */
+    public Optional<Object> bindValue(YamlValue value, ValueType type) {
+        return new SlotReader(Optional.empty(), 0, environment, problems)
                 .read(value, Shapes.of(type))
-                .flatMap(SlotReader::ready);
+                .flatMap(SlotReader::constantValue);
     }
 }

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Reads the fields of a record from a mapping. */
+/** Reads the fields of a parameter record from a YAML mapping. */
 final class RecordReader {
-    /** What step types declare, by its text: each step of a runbook needs the same ones. */
+    /** Caches the parsed default values by their text, because many steps of a runbook use the same defaults. */
     private static final Map<String, YamlValue> DEFAULTS = new ConcurrentHashMap<>();
 
     private final SlotReader slots;
@@ -29,21 +29,22 @@ final class RecordReader {
     }
 
     /**
-     * Empty when a problem was reported.
+     * Reads a record. Returns empty if a problem was reported.
      *
-     * @param place where to report problems of the record as a whole
-     * @param noun name of the record for messages
+     * @param position the position at which to report problems with the record as a whole
+     * @param noun the name of the record in messages
      */
-    Optional<Slot> read(Shape.RecordShape shape, YamlValue value, Position place, String noun) {
+    Optional<Slot> read(Shape.RecordShape shape, YamlValue value, Position position, String noun) {
         return switch (value) {
-            case Mapping mapping -> fields(shape, mapping, place, noun);
-            case Scalar scalar when scalar.isNull() -> fields(shape, new Mapping(place, List.of()), place, noun);
-            case Scalar scalar -> shorthand(shape, scalar, place);
-            case YamlValue.Sequence sequence -> shorthand(shape, sequence, place);
+            case Mapping mapping -> readFields(shape, mapping, position, noun);
+            case Scalar scalar
+            when scalar.isNull() -> readFields(shape, new Mapping(position, List.of()), position, noun);
+            case Scalar scalar -> readShorthand(shape, scalar, position);
+            case YamlValue.Sequence sequence -> readShorthand(shape, sequence, position);
         };
     }
 
-    private Optional<Slot> fields(Shape.RecordShape shape, Mapping mapping, Position place, String noun) {
+    private Optional<Slot> readFields(Shape.RecordShape shape, Mapping mapping, Position position, String noun) {
         var names = shape.fields().stream().map(Shape.Field::name).toList();
         var failed = false;
         for (var entry : mapping.entries()) {
@@ -56,56 +57,58 @@ final class RecordReader {
                 failed = true;
             }
         }
-        // A field that looks like a misspelt missing one is reported once, as the misspelling.
-        var isMisspelt = failed;
+        // If an unknown field looks like a misspelling of a missing field, report only the misspelling.
+        var hasUnknownField = failed;
         List<Slot> components = new ArrayList<>();
         for (var field : shape.fields()) {
-            var given = mapping.find(field.name()).map(YamlValue.Entry::value).filter(it -> !isNull(it));
-            var slot = given.isPresent()
-                    ? slots.ofField(field.name()).read(given.get(), field.shape())
-                    : absent(field, mapping, place, noun, isMisspelt);
+            var provided =
+                    mapping.find(field.name()).map(YamlValue.Entry::value).filter(it -> !isNull(it));
+            var slot = provided.isPresent()
+                    ? slots.forField(field.name()).read(provided.get(), field.shape())
+                    : handleMissingField(field, mapping, position, noun, hasUnknownField);
             failed |= slot.isEmpty();
             slot.ifPresent(components::add);
         }
-        return failed ? Optional.empty() : build(shape, components, place, mapping);
+        return failed ? Optional.empty() : build(shape, components, position, mapping);
     }
 
-    private Optional<Slot> absent(Shape.Field field, Mapping mapping, Position place, String noun, boolean isMisspelt) {
-        if (field.fallback().isPresent()) {
-            return Optional.of(fallback(field));
+    private Optional<Slot> handleMissingField(
+            Shape.Field field, Mapping mapping, Position position, String noun, boolean hasUnknownField) {
+        if (field.defaultValue().isPresent()) {
+            return Optional.of(readDefault(field));
         }
         if (!field.isRequired()) {
-            return Optional.of(new Slot.Ready(empty(field.shape())));
+            return Optional.of(new Slot.Constant(emptyValue(field.shape())));
         }
-        var isSlip = isMisspelt
+        var isTypo = hasUnknownField
                 && mapping.keys().stream()
-                        .anyMatch(key ->
-                                DidYouMean.nearest(key, List.of(field.name())).isPresent());
-        if (!isSlip) {
+                        .anyMatch(key -> DidYouMean.findNearest(key, List.of(field.name()))
+                                .isPresent());
+        if (!isTypo) {
             var at = mapping.find(field.name())
                     .map(entry -> entry.key().position())
-                    .orElse(place);
+                    .orElse(position);
             problems.accept(Problem.at(
                     at,
                     "missing-field",
                     noun + " needs " + field.name(),
-                    "add " + field.name() + ": with " + field.shape().expected()));
+                    "add " + field.name() + ": with " + field.shape().describeExpected()));
         }
         return Optional.empty();
     }
 
-    private Slot fallback(Shape.Field field) {
-        var value = DEFAULTS.computeIfAbsent(field.fallback().orElseThrow(), RecordReader::parsed);
+    private Slot readDefault(Shape.Field field) {
+        var value = DEFAULTS.computeIfAbsent(field.defaultValue().orElseThrow(), RecordReader::parseDefault);
         return slots.read(value, field.shape())
                 .orElseThrow(() -> new IllegalStateException("the default of " + field.name() + " does not fit it"));
     }
 
-    private static YamlValue parsed(String text) {
+    private static YamlValue parseDefault(String text) {
         var document = YamlDocument.parse("default " + text, text, Dialect.RUNBOOK);
         return document.root().orElseThrow(() -> new IllegalStateException("bad default: " + document.problems()));
     }
 
-    private static Object empty(Shape shape) {
+    private static Object emptyValue(Shape shape) {
         return switch (shape) {
             case Shape.OptionalShape maybe -> Optional.empty();
             case Shape.ListShape many -> List.of();
@@ -114,34 +117,40 @@ final class RecordReader {
         };
     }
 
-    private Optional<Slot> shorthand(Shape.RecordShape shape, YamlValue value, Position place) {
-        var only = shape.shorthand();
+    private Optional<Slot> readShorthand(Shape.RecordShape shape, YamlValue value, Position position) {
+        var only = shape.shorthandField();
         if (only.isEmpty()) {
             problems.accept(Problem.at(
-                    value.position(), "wrong-type", "expected " + shape.expected() + ", not " + value.described(), ""));
+                    value.position(),
+                    "wrong-type",
+                    "expected " + shape.describeExpected() + ", not " + value.describe(),
+                    ""));
             return Optional.empty();
         }
         List<Slot> components = new ArrayList<>();
         for (var field : shape.fields()) {
             if (field.equals(only.get())) {
-                slots.ofField(field.name()).read(value, field.shape()).ifPresent(components::add);
+                slots.forField(field.name()).read(value, field.shape()).ifPresent(components::add);
             } else {
-                components.add(field.fallback().isPresent() ? fallback(field) : new Slot.Ready(empty(field.shape())));
+                components.add(
+                        field.defaultValue().isPresent()
+                                ? readDefault(field)
+                                : new Slot.Constant(emptyValue(field.shape())));
             }
         }
-        return components.size() < shape.fields().size() ? Optional.empty() : build(shape, components, place, value);
+        return components.size() < shape.fields().size() ? Optional.empty() : build(shape, components, position, value);
     }
 
-    private Optional<Slot> build(Shape.RecordShape shape, List<Slot> components, Position place, YamlValue written) {
+    private Optional<Slot> build(Shape.RecordShape shape, List<Slot> components, Position position, YamlValue source) {
         var values = components.stream()
-                .flatMap(slot -> SlotReader.ready(slot).stream())
+                .flatMap(slot -> SlotReader.constantValue(slot).stream())
                 .toList();
         if (values.size() < components.size()) {
-            return Optional.of(new Slot.Built(shape, components, place));
+            return Optional.of(new Slot.RecordSlot(shape, components, position));
         }
-        return switch (Construction.of(shape, values, place, Optional.of(written))) {
-            case Construction.Made(var made) -> Optional.of(new Slot.Ready(made));
-            case Construction.Refused(var problem) -> {
+        return switch (ConstructionResult.construct(shape, values, position, Optional.of(source))) {
+            case ConstructionResult.Created(var made) -> Optional.of(new Slot.Constant(made));
+            case ConstructionResult.Rejected(var problem) -> {
                 problems.accept(problem);
                 yield Optional.empty();
             }

@@ -6,19 +6,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Values that a parameter may have, from its Java type. */
+/** The type of a step parameter, derived from its Java type. */
 public sealed interface Shape {
-    /** Description of the expected value, with an example where it helps. */
-    default String expected() {
+    /** Returns a description of the expected value, with an example where useful. */
+    default String describeExpected() {
         return switch (this) {
             case StringShape() -> "a text";
             case BooleanShape() -> "true or false";
-            case IntegerShape whole -> "a whole number, such as 3";
+            case IntegerShape integer -> "a whole number, such as 3";
             case DurationShape() -> "a duration, such as 90s, 10m or 1h30m";
             case PathShape() -> "a path on this machine, such as ./snapshot.db";
             case SecretShape() -> "a secret";
             case EnumShape(var names) -> "one of " + String.join(", ", names.keySet());
-            case OptionalShape(var value) -> value.expected();
+            case OptionalShape(var value) -> value.describeExpected();
             case ListShape many -> "a list";
             case MapShape named -> "a mapping of names";
             case RecordShape(var type, var fields) ->
@@ -32,9 +32,9 @@ public sealed interface Shape {
     record BooleanShape() implements Shape {}
 
     /**
-     * A whole number.
+     * An integer parameter.
      *
-     * @param isInt for a Java int; a long otherwise
+     * @param isInt true for a Java int, false for a long
      */
     record IntegerShape(boolean isInt) implements Shape {}
 
@@ -45,9 +45,9 @@ public sealed interface Shape {
     record SecretShape() implements Shape {}
 
     /**
-     * A constant of an enum.
+     * An enum parameter.
      *
-     * @param names constants by name in YAML
+     * @param names the enum constants by their YAML name
      */
     record EnumShape(Map<String, Object> names) implements Shape {
         static EnumShape of(Class<?> type) {
@@ -66,29 +66,29 @@ public sealed interface Shape {
     record MapShape(Shape value) implements Shape {}
 
     record RecordShape(Class<? extends Record> type, List<Field> fields) implements Shape {
-        /** The field that a value without a mapping sets: the only required one. */
-        public Optional<Field> shorthand() {
+        /** Returns the only required field, which can be set by a bare value instead of a mapping. */
+        public Optional<Field> shorthandField() {
             var required = fields.stream().filter(Field::isRequired).toList();
             return required.size() == 1 ? Optional.of(required.getFirst()) : Optional.empty();
         }
     }
 
     /**
-     * A component of a record.
+     * A component of a parameter record.
      *
-     * @param name as written in YAML
-     * @param fallback as it would be written in YAML
-     * @param doc its meaning; may be empty
+     * @param name the name in YAML
+     * @param defaultValue the default value in YAML syntax
+     * @param doc the description, which may be empty
      */
-    record Field(String name, Shape shape, Optional<String> fallback, String doc) {
+    record Field(String name, Shape shape, Optional<String> defaultValue, String doc) {
         public boolean isRequired() {
-            return fallback.isEmpty()
+            return defaultValue.isEmpty()
                     && switch (shape) {
                         case OptionalShape maybe -> false;
                         case ListShape many -> false;
                         case MapShape named -> false;
                         case StringShape(), BooleanShape(), DurationShape(), PathShape(), SecretShape() -> true;
-                        case IntegerShape whole -> true;
+                        case IntegerShape integer -> true;
                         case EnumShape choice -> true;
                         case RecordShape fields -> true;
                     };

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Derives shapes from Java types. */
+/** Derives parameter type descriptions from Java types. */
 public final class Shapes {
     private static final Pattern WORD_START = Pattern.compile("(?<=[a-z0-9])([A-Z])");
 
@@ -33,8 +33,9 @@ public final class Shapes {
     private static final ClassValue<Shape.RecordShape> RECORDS = new ClassValue<>() {
         @Override
         protected Shape.RecordShape computeValue(Class<?> type) {
-            var fields =
-                    Arrays.stream(type.getRecordComponents()).map(Shapes::field).toList();
+            var fields = Arrays.stream(type.getRecordComponents())
+                    .map(Shapes::toField)
+                    .toList();
             return new Shape.RecordShape(type.asSubclass(Record.class), fields);
         }
     };
@@ -57,18 +58,18 @@ public final class Shapes {
         };
     }
 
-    /** {@code skipHashCheck} is written {@code skip_hash_check}. */
-    static String yamlName(String component) {
+    /** Converts a component name to snake case. For example, {@code skipHashCheck} becomes {@code skip_hash_check}. */
+    static String toYamlName(String component) {
         return WORD_START.matcher(component).replaceAll("_$1").toLowerCase(Locale.ROOT);
     }
 
-    private static Shape.Field field(RecordComponent component) {
-        var fallback =
+    private static Shape.Field toField(RecordComponent component) {
+        var defaultValue =
                 Optional.ofNullable(component.getAnnotation(Default.class)).map(Default::value);
         var doc = Optional.ofNullable(component.getAnnotation(Doc.class))
                 .map(Doc::value)
                 .orElse("");
-        return new Shape.Field(yamlName(component.getName()), of(component.getGenericType()), fallback, doc);
+        return new Shape.Field(toYamlName(component.getName()), of(component.getGenericType()), defaultValue, doc);
     }
 
     private static Shape of(Type type) {

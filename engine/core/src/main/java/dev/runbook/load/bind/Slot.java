@@ -8,40 +8,40 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A checked parameter: a value, or an expression to evaluate on a host. */
+/** A validated parameter, which is either a constant or an expression to evaluate for each host. */
 sealed interface Slot {
-    /** A value that is the same on every host; its compact constructor, if any, has run. */
-    record Ready(Object value) implements Slot {}
+    /** A value that is the same on every host. If the value is a record, its constructor has already validated it. */
+    record Constant(Object value) implements Slot {}
 
-    /** An expression, or a text with expressions. */
+    /** An expression, or a string that contains expressions. */
     record Computed(Template template, Shape shape) implements Slot {}
 
     /** A list that contains an expression. */
-    record Items(List<Slot> items) implements Slot {}
+    record ListSlot(List<Slot> items) implements Slot {}
 
     /** A mapping that contains an expression. */
-    record Keyed(Map<String, Slot> entries) implements Slot {}
+    record MapSlot(Map<String, Slot> entries) implements Slot {}
 
-    /** An optional value that is computed. */
-    record Wrapped(Slot value) implements Slot {}
+    /** An optional value that is computed from an expression. */
+    record OptionalSlot(Slot value) implements Slot {}
 
     /** A record that contains an expression. */
-    record Built(Shape.RecordShape shape, List<Slot> components, Position position) implements Slot {}
+    record RecordSlot(Shape.RecordShape shape, List<Slot> components, Position position) implements Slot {}
 
-    /** The names that its expressions use. */
+    /** Returns the names that the parameter's expressions refer to. */
     default Set<String> references() {
-        return names().collect(Collectors.toUnmodifiableSet());
+        return streamReferences().collect(Collectors.toUnmodifiableSet());
     }
 
-    private Stream<String> names() {
+    private Stream<String> streamReferences() {
         return switch (this) {
-            case Ready ready -> Stream.empty();
+            case Constant ready -> Stream.empty();
             case Computed(var template, var shape) -> template.references().stream();
-            case Items(var items) -> items.stream().flatMap(Slot::names);
-            case Keyed(var entries) -> entries.values().stream().flatMap(Slot::names);
-            case Wrapped(var value) -> value.names();
-            case Built(var shape, var components, var position) ->
-                components.stream().flatMap(Slot::names);
+            case ListSlot(var items) -> items.stream().flatMap(Slot::streamReferences);
+            case MapSlot(var entries) -> entries.values().stream().flatMap(Slot::streamReferences);
+            case OptionalSlot(var value) -> value.streamReferences();
+            case RecordSlot(var shape, var components, var position) ->
+                components.stream().flatMap(Slot::streamReferences);
         };
     }
 }

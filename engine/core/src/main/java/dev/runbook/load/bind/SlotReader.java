@@ -3,7 +3,7 @@ package dev.runbook.load.bind;
 import dev.runbook.load.expression.ExpressionType;
 import dev.runbook.load.expression.Template;
 import dev.runbook.load.expression.TemplateReader;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.Problem;
 import dev.runbook.step.ValueType;
 import dev.runbook.yaml.YamlValue;
@@ -20,38 +20,46 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Checks YAML values against shapes. A value without expressions is converted at once. */
+/** Validates YAML values against parameter types. Values without expressions are converted immediately. */
 final class SlotReader {
     private final Optional<TemplateReader> templates;
     private final int step;
-    private final Surroundings surroundings;
+    private final InvocationEnvironment environment;
     private final String noun;
     private final Consumer<Problem> problems;
 
-    /** @param templates empty where expressions are not allowed */
-    SlotReader(Optional<TemplateReader> templates, int step, Surroundings surroundings, Consumer<Problem> problems) {
-        this(templates, step, surroundings, "a value here", problems);
+    /**
+     * Creates a reader for the values of one step.
+     *
+     * @param templates the expression reader, or empty if expressions are not allowed
+     */
+    SlotReader(
+            Optional<TemplateReader> templates,
+            int step,
+            InvocationEnvironment environment,
+            Consumer<Problem> problems) {
+        this(templates, step, environment, "a value here", problems);
     }
 
     private SlotReader(
             Optional<TemplateReader> templates,
             int step,
-            Surroundings surroundings,
+            InvocationEnvironment environment,
             String noun,
             Consumer<Problem> problems) {
         this.noun = noun;
         this.templates = templates;
         this.step = step;
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.problems = problems;
     }
 
-    /** The same reader, which puts the field's name before the problems of its value. */
-    SlotReader ofField(String name) {
+    /** Returns a reader that prefixes type errors with the field's name. */
+    SlotReader forField(String name) {
         return new SlotReader(
                 templates,
                 step,
-                surroundings,
+                environment,
                 name,
                 problem -> problems.accept(
                         problem.summary().startsWith("expected ")
@@ -59,98 +67,103 @@ final class SlotReader {
                                 : problem));
     }
 
-    /** Empty when a problem was reported. */
+    /** Reads a value. Returns empty if a problem was reported. */
     Optional<Slot> read(YamlValue value, Shape shape) {
         if (value instanceof Scalar scalar && TemplateReader.hasExpression(scalar) && templates.isPresent()) {
-            return templates.get().read(scalar, step).flatMap(template -> computed(template, shape));
+            return templates.get().read(scalar, step).flatMap(template -> checkExpression(template, shape));
         }
         return switch (shape) {
             case Shape.OptionalShape(var inner)
-            when value instanceof Scalar scalar && scalar.isNull() -> Optional.of(new Slot.Ready(Optional.empty()));
-            case Shape.OptionalShape(var inner) -> read(value, inner).map(SlotReader::wrapped);
-            case Shape.ListShape(var item) when value instanceof Sequence sequence -> items(sequence, item);
-            case Shape.MapShape(var inner) when value instanceof Mapping mapping -> keyed(mapping, inner);
+            when value instanceof Scalar scalar && scalar.isNull() -> Optional.of(new Slot.Constant(Optional.empty()));
+            case Shape.OptionalShape(var inner) -> read(value, inner).map(SlotReader::wrapInOptional);
+            case Shape.ListShape(var item) when value instanceof Sequence sequence -> readList(sequence, item);
+            case Shape.MapShape(var inner) when value instanceof Mapping mapping -> readMap(mapping, inner);
             case Shape.RecordShape fields ->
                 new RecordReader(this, problems).read(fields, value, value.position(), noun);
             case Shape.StringShape(),
                     Shape.BooleanShape(),
                     Shape.DurationShape(),
                     Shape.PathShape(),
-                    Shape.SecretShape() -> literal(value, shape);
-            case Shape.IntegerShape whole -> literal(value, shape);
-            case Shape.EnumShape choice -> literal(value, shape);
-            case Shape.ListShape many -> refuse(value, shape);
-            case Shape.MapShape named -> refuse(value, shape);
+                    Shape.SecretShape() -> readLiteral(value, shape);
+            case Shape.IntegerShape integer -> readLiteral(value, shape);
+            case Shape.EnumShape choice -> readLiteral(value, shape);
+            case Shape.ListShape many -> reject(value, shape);
+            case Shape.MapShape named -> reject(value, shape);
         };
     }
 
-    private static Slot wrapped(Slot inner) {
-        return inner instanceof Slot.Ready(var ready) ? new Slot.Ready(Optional.of(ready)) : new Slot.Wrapped(inner);
+    private static Slot wrapInOptional(Slot inner) {
+        return inner instanceof Slot.Constant(var ready)
+                ? new Slot.Constant(Optional.of(ready))
+                : new Slot.OptionalSlot(inner);
     }
 
-    private Optional<Slot> literal(YamlValue value, Shape shape) {
+    private Optional<Slot> readLiteral(YamlValue value, Shape shape) {
         if (!(value instanceof Scalar scalar) || scalar.isNull() || scalar.isOpaque()) {
-            return refuse(value, shape);
+            return reject(value, shape);
         }
-        // A number keeps its text as written: the version 1.20 does not become 1.2.
+        // Preserve the original text of a number, so that version 1.20 does not become 1.2.
         var isText = shape instanceof Shape.StringShape && (scalar.kind() == Kind.INT || scalar.kind() == Kind.FLOAT);
-        var isSpelled = shape instanceof Shape.EnumShape || shape instanceof Shape.SecretShape;
-        var plain = isText || isSpelled ? scalar.text() : Objects.requireNonNull(scalar.plain());
-        return switch (Conversion.of(plain, shape, surroundings)) {
-            case Conversion.Done(var done) -> Optional.of(new Slot.Ready(done));
-            case Conversion.Refused(var code, var summary, var next) -> {
-                problems.accept(Problem.at(value.position(), code, summary, next));
+        var usesRawText = shape instanceof Shape.EnumShape || shape instanceof Shape.SecretShape;
+        var plain = isText || usesRawText ? scalar.text() : Objects.requireNonNull(scalar.toJavaValue());
+        return switch (ConversionResult.convert(plain, shape, environment)) {
+            case ConversionResult.Converted(var done) -> Optional.of(new Slot.Constant(done));
+            case ConversionResult.Rejected(var code, var summary, var hint) -> {
+                problems.accept(Problem.at(value.position(), code, summary, hint));
                 yield Optional.empty();
             }
         };
     }
 
-    private Optional<Slot> refuse(YamlValue value, Shape shape) {
+    private Optional<Slot> reject(YamlValue value, Shape shape) {
         problems.accept(Problem.at(
-                value.position(), "wrong-type", "expected " + shape.expected() + ", not " + value.described(), ""));
+                value.position(),
+                "wrong-type",
+                "expected " + shape.describeExpected() + ", not " + value.describe(),
+                ""));
         return Optional.empty();
     }
 
-    private Optional<Slot> items(Sequence sequence, Shape item) {
+    private Optional<Slot> readList(Sequence sequence, Shape item) {
         List<Slot> slots = new ArrayList<>();
         sequence.items().forEach(value -> read(value, item).ifPresent(slots::add));
         if (slots.size() < sequence.items().size()) {
             return Optional.empty();
         }
-        var values = slots.stream().map(SlotReader::ready).toList();
+        var values = slots.stream().map(SlotReader::constantValue).toList();
         return Optional.of(
                 values.stream().allMatch(Optional::isPresent)
-                        ? new Slot.Ready(
+                        ? new Slot.Constant(
                                 values.stream().flatMap(Optional::stream).toList())
-                        : new Slot.Items(slots));
+                        : new Slot.ListSlot(slots));
     }
 
-    private Optional<Slot> keyed(Mapping mapping, Shape inner) {
+    private Optional<Slot> readMap(Mapping mapping, Shape inner) {
         Map<String, Slot> slots = new LinkedHashMap<>();
         mapping.entries().forEach(entry -> read(entry.value(), inner).ifPresent(slot -> slots.put(entry.name(), slot)));
         if (slots.size() < mapping.entries().size()) {
             return Optional.empty();
         }
         Map<String, Object> values = new LinkedHashMap<>();
-        slots.forEach((name, slot) -> ready(slot).ifPresent(value -> values.put(name, value)));
+        slots.forEach((name, slot) -> constantValue(slot).ifPresent(value -> values.put(name, value)));
         return Optional.of(
                 values.size() == slots.size()
-                        ? new Slot.Ready(Collections.unmodifiableMap(values))
-                        : new Slot.Keyed(slots));
+                        ? new Slot.Constant(Collections.unmodifiableMap(values))
+                        : new Slot.MapSlot(slots));
     }
 
-    static Optional<Object> ready(Slot slot) {
-        return slot instanceof Slot.Ready(var value) ? Optional.of(value) : Optional.empty();
+    static Optional<Object> constantValue(Slot slot) {
+        return slot instanceof Slot.Constant(var value) ? Optional.of(value) : Optional.empty();
     }
 
-    /** Checks the known part of an expression's type now, and the rest when it is evaluated. */
-    private Optional<Slot> computed(Template template, Shape shape) {
+    /** Checks the statically known type of an expression. The remaining checks happen during evaluation. */
+    private Optional<Slot> checkExpression(Template template, Shape shape) {
         var inner = shape instanceof Shape.OptionalShape(var value) ? value : shape;
-        if (template instanceof Template.Whole(var scalar, var expression)) {
+        if (template instanceof Template.SingleExpression(var scalar, var expression)) {
             var mismatch = switch (expression.type()) {
                 case ExpressionType.Dynamic() -> false;
                 case ExpressionType.Other(var name) -> !(inner instanceof Shape.MapShape);
-                case ExpressionType.Known(var type, var mayBeMissing) -> !fits(type, inner);
+                case ExpressionType.Known(var type, var mayBeMissing) -> !isAssignable(type, inner);
             };
             if (mismatch) {
                 problems.accept(Problem.at(
@@ -159,14 +172,14 @@ final class SlotReader {
                                         && type == ValueType.SECRET
                                 ? "secret-use"
                                 : "wrong-type",
-                        "expected " + shape.expected() + ", but the expression is "
-                                + expression.type().described(),
+                        "expected " + shape.describeExpected() + ", but the expression is "
+                                + expression.type().describe(),
                         ""));
                 return Optional.empty();
             }
-            var isUnsure =
+            var isOptionalInput =
                     expression.type() instanceof ExpressionType.Known(var type, var mayBeMissing) && mayBeMissing;
-            if (isUnsure && !(shape instanceof Shape.OptionalShape)) {
+            if (isOptionalInput && !(shape instanceof Shape.OptionalShape)) {
                 problems.accept(Problem.at(
                         expression.position(),
                         "missing-value",
@@ -178,17 +191,17 @@ final class SlotReader {
         return Optional.of(new Slot.Computed(template, shape));
     }
 
-    private static boolean fits(ValueType type, Shape shape) {
+    private static boolean isAssignable(ValueType type, Shape shape) {
         return switch (shape) {
             case Shape.StringShape() ->
                 type != ValueType.SECRET && type != ValueType.STRING_LIST && type != ValueType.BOOL;
             case Shape.BooleanShape() -> type == ValueType.BOOL;
-            case Shape.IntegerShape whole -> type == ValueType.INT;
+            case Shape.IntegerShape integer -> type == ValueType.INT;
             case Shape.DurationShape() -> type == ValueType.DURATION || type == ValueType.STRING;
             case Shape.PathShape() -> type == ValueType.PATH || type == ValueType.STRING;
             case Shape.SecretShape() -> type == ValueType.SECRET || type == ValueType.STRING;
             case Shape.EnumShape choice -> type == ValueType.STRING;
-            case Shape.OptionalShape(var inner) -> fits(type, inner);
+            case Shape.OptionalShape(var inner) -> isAssignable(type, inner);
             case Shape.ListShape many -> type == ValueType.STRING_LIST;
             case Shape.MapShape named -> false;
             case Shape.RecordShape(var record, var fields) -> false;

@@ -1,12 +1,12 @@
 package dev.runbook.load.bind;
 
-import dev.runbook.load.expression.Bound;
-import dev.runbook.load.expression.Scope;
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.expression.BindResult;
+import dev.runbook.load.expression.ExpressionScope;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.model.Position;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Effects;
-import dev.runbook.step.NeededFacts;
+import dev.runbook.step.FactLevel;
 import dev.runbook.step.StepType;
 import dev.runbook.step.WrittenParameter;
 import dev.runbook.yaml.YamlValue;
@@ -21,48 +21,51 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A step type with its parameters, checked as far as they can be without a host.
+ * A step type with its parameters, validated as far as possible without a host.
  *
- * @param <P> the parameters of the type
+ * @param <P> the parameter record of the step type
  */
 public final class StepCall<P extends Record> {
     private final StepType<P> type;
     private final Slot parameters;
     private final Entry entry;
-    private final Surroundings surroundings;
+    private final InvocationEnvironment environment;
 
-    StepCall(StepType<P> type, Slot parameters, Entry entry, Surroundings surroundings) {
+    StepCall(StepType<P> type, Slot parameters, Entry entry, InvocationEnvironment environment) {
         this.type = type;
         this.parameters = parameters;
         this.entry = entry;
-        this.surroundings = surroundings;
+        this.environment = environment;
     }
 
     public StepType<P> type() {
         return type;
     }
 
-    /** Of the step type's key, for problems that the type itself reports. */
+    /** Returns the position of the step type's key, for problems that the step type reports. */
     public Position position() {
         return entry.key().position();
     }
 
-    /** Position of a field, by its path of names; the nearest written parent, else the step. */
+    /**
+     * Returns the position of the field at the given path. Falls back to the nearest parent that is present, and then
+     * to the step.
+     */
     public Position position(List<String> field) {
         var value = entry.value();
         var position = position();
         for (var name : field) {
-            var inside = inside(value, name);
-            if (inside.isEmpty()) {
+            var child = findChild(value, name);
+            if (child.isEmpty()) {
                 return position;
             }
-            value = inside.get();
+            value = child.get();
             position = value.position();
         }
         return position;
     }
 
-    private static Optional<YamlValue> inside(YamlValue value, String name) {
+    private static Optional<YamlValue> findChild(YamlValue value, String name) {
         return switch (value) {
             case Mapping mapping -> mapping.find(name).map(Entry::value);
             case Sequence sequence ->
@@ -75,41 +78,43 @@ public final class StepCall<P extends Record> {
     }
 
     /**
-     * The parameters as far as they are known without any host's facts.
+     * Returns the parameters as far as they are known before facts are gathered.
      *
      * @param inputs the inputs that have a value
      */
-    public WrittenParameter written(Map<String, Object> inputs) {
-        return new WrittenSlots(inputs).fields(Shapes.ofRecord(type.parameters()), parameters, entry.value());
+    public WrittenParameter staticParameters(Map<String, Object> inputs) {
+        return new StaticParameterConverter(inputs)
+                .convertFields(Shapes.ofRecord(type.parameters()), parameters, entry.value());
     }
 
-    /** The step's effects, as far as they are known without any host's facts. */
+    /** Returns the step's effects as far as they are known before facts are gathered. */
     public Effects effects(Map<String, Object> inputs) {
-        return type.effects(written(inputs));
+        return type.effects(staticParameters(inputs));
     }
 
     /** Returns the facts that the step's plan depends on. */
-    public NeededFacts facts(Map<String, Object> inputs) {
-        return type.facts(written(inputs));
+    public FactLevel requiredFacts(Map<String, Object> inputs) {
+        return type.requiredFacts(staticParameters(inputs));
     }
 
-    /** Whether it works on the hosts that can be reached, when others cannot. */
+    /** Returns whether the step can run on the reachable hosts while other hosts are unreachable. */
     public boolean toleratesAbsentHosts(Map<String, Object> inputs) {
-        return type.toleratesAbsentHosts(written(inputs));
+        return type.toleratesAbsentHosts(staticParameters(inputs));
     }
 
-    /** The qualified names that its expressions use. */
+    /** Returns the qualified names that the step's expressions refer to. */
     public Set<String> references() {
         return parameters.references();
     }
 
-    /** The parameters on one host. */
-    public Bound<P> bind(Scope scope) {
+    /** Evaluates the parameters for one host. */
+    public BindResult<P> bind(ExpressionScope scope) {
         var problems = new ArrayList<Problem>();
-        return new SlotBinder(scope, surroundings, problems::add)
+        return new SlotBinder(scope, environment, problems::add)
                 .bind(parameters)
-                .<Bound<P>>map(value -> new Bound.Ok<>(type.parameters().cast(value)))
-                .orElseGet(() -> new Bound.Failed<>(problems));
+                .<BindResult<P>>map(
+                        value -> new BindResult.Ok<>(type.parameters().cast(value)))
+                .orElseGet(() -> new BindResult.Failed<>(problems));
     }
 
     @Override

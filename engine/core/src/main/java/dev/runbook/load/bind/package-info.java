@@ -1,8 +1,9 @@
 /**
- * Binds YAML to the parameter record of a step type: once when a runbook is loaded, with all literal values checked, and
- * again for each host where expressions are involved.
+ * Binds YAML to the parameter record of a step type. Literal values are validated when the runbook is loaded, and
+ * expressions are evaluated later for each host.
  *
- * <p>May touch {@code model}, {@code step}, {@code yaml}, {@code load.source} and {@code load.expression}; knows nothing of runbooks.
+ * <p>May depend on {@code model}, {@code step}, {@code yaml}, {@code load.source} and {@code load.expression}. Does not
+ * depend on the runbook format.
  */
 @NullMarked
 package dev.runbook.load.bind;

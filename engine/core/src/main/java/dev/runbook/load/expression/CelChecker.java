@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Parses and type-checks with CEL. The only class, with {@link CelExpression}, that makes CEL's classes load. */
+/**
+ * Parses and type-checks expressions with CEL. Only this class and {@link CelExpression} cause the CEL classes to be
+ * loaded.
+ */
 final class CelChecker {
     private final Declarations declarations;
     private final Consumer<Problem> problems;
@@ -32,20 +35,23 @@ final class CelChecker {
                 .setOptions(CelOptions.current().build())
                 .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
                 .addVar("vars", MapType.create(SimpleType.STRING, SimpleType.DYN));
-        // Dotted names are single variables of CEL, so that an unknown one fails here and not on a host.
-        declarations.values().forEach((name, declared) -> builder.addVar(name, celType(declared)));
+        // Declare each dotted name as a single CEL variable, so that an unknown name fails at load time instead of on a
+        // host.
+        declarations.values().forEach((name, declared) -> builder.addVar(name, toCelType(declared)));
         compiler = builder.build();
     }
 
     Optional<CelExpression> check(ExpressionSource source) {
         var result = compiler.compile(source.text());
         if (result.hasError()) {
-            new CelProblems(source, declarations).of(result.getErrors()).forEach(problems);
+            new CelErrorTranslator(source, declarations)
+                    .translate(result.getErrors())
+                    .forEach(problems);
             return Optional.empty();
         }
         try {
             var tree = result.getAst();
-            var references = references(tree, source);
+            var references = findReferences(tree, source);
             var secret = references.entrySet().stream()
                     .filter(reference -> {
                         var declared = declarations.values().get(reference.getKey());
@@ -53,53 +59,58 @@ final class CelChecker {
                     })
                     .findFirst();
             if (secret.isPresent()) {
-                problems.accept(ExpressionCompiler.secretUse(secret.get().getValue()));
+                problems.accept(
+                        ExpressionCompiler.secretMisuseProblem(secret.get().getValue()));
                 return Optional.empty();
             }
-            return Optional.of(new CelExpression(tree, source, type(tree.getResultType()), references));
+            return Optional.of(new CelExpression(tree, source, toExpressionType(tree.getResultType()), references));
         } catch (CelValidationException impossible) {
             throw new IllegalStateException("CEL reports errors after it had none", impossible);
         }
     }
 
-    /** The declared names that an expression uses, each with its first position. References to functions are skipped. */
-    private Map<String, Position> references(CelAbstractSyntaxTree tree, ExpressionSource source) {
+    /**
+     * Returns the declared names that an expression uses, each with its first position. References to functions are
+     * skipped.
+     */
+    private Map<String, Position> findReferences(CelAbstractSyntaxTree tree, ExpressionSource source) {
         Map<String, Position> references = new LinkedHashMap<>();
         var offsets = tree.getSource().getPositionsMap();
         tree.getReferenceMap().forEach((id, reference) -> {
             var name = reference.name();
             if (name.equals("vars") || declarations.values().containsKey(name)) {
-                // A selection's offset is that of its last dot; the name begins before it.
+                // CEL reports the offset of the last dot of a field selection, so search backward for the start of the
+                // name.
                 var end = source.text().offsetByCodePoints(0, offsets.getOrDefault(id, 0));
                 var start =
                         name.contains(".") ? Math.max(0, source.text().lastIndexOf(name.split("\\.", 2)[0], end)) : end;
-                references.putIfAbsent(name, source.at(start, name.length()));
+                references.putIfAbsent(name, source.positionAt(start, name.length()));
             }
         });
         return references;
     }
 
-    private static CelType celType(Declarations.Declared declared) {
+    private static CelType toCelType(Declarations.Declaration declared) {
         return switch (declared.type()) {
             case ExpressionType.Known(var type, var mayBeMissing) ->
-                mayBeMissing && type != ValueType.SECRET ? NullableType.create(celType(type)) : celType(type);
+                mayBeMissing && type != ValueType.SECRET ? NullableType.create(toCelType(type)) : toCelType(type);
             case ExpressionType.Dynamic() -> SimpleType.DYN;
             case ExpressionType.Other(var name) -> SimpleType.DYN;
         };
     }
 
-    private static CelType celType(ValueType type) {
+    private static CelType toCelType(ValueType type) {
         return switch (type) {
             case STRING, DURATION, PATH -> SimpleType.STRING;
             case INT -> SimpleType.INT;
             case BOOL -> SimpleType.BOOL;
             case STRING_LIST -> ListType.create(SimpleType.STRING);
-            // Passes the check of CEL, so that the misuse of the secret is reported instead.
+            // Let a secret pass the CEL type check, so that the more specific secret-use error is reported.
             case SECRET -> SimpleType.DYN;
         };
     }
 
-    private static ExpressionType type(CelType type) {
+    private static ExpressionType toExpressionType(CelType type) {
         return switch (type.kind()) {
             case BOOL -> new ExpressionType.Known(ValueType.BOOL, false);
             case INT -> new ExpressionType.Known(ValueType.INT, false);

@@ -18,12 +18,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** An expression that CEL evaluates. */
+/** An expression that is evaluated by CEL. */
 final class CelExpression implements Expression {
     private static final Pattern MISSING_KEY =
             Pattern.compile(".*key '([^']+)' is not present in map.*", Pattern.DOTALL);
 
-    /** Created when the first expression is evaluated, because loading only checks expressions. */
+    /**
+     * Creates the CEL runtime lazily on the first evaluation, because loading a runbook only type-checks expressions.
+     */
     private static final class Holder {
         static final CelRuntime CEL = CelRuntimeFactory.plannerRuntimeBuilder().build();
     }
@@ -64,23 +66,23 @@ final class CelExpression implements Expression {
     }
 
     @Override
-    public Evaluated evaluate(Scope scope) {
+    public EvaluationResult evaluate(ExpressionScope scope) {
         Map<String, Object> values = new HashMap<>();
         for (var name : references.keySet()) {
             var value = scope.find(name);
             if (value.isEmpty() && !name.startsWith("inputs.")) {
-                return new Evaluated.Failed(Expression.noValue(name, scope, positionOf(name)));
+                return new EvaluationResult.Failed(Expression.missingValueProblem(name, scope, positionOf(name)));
             }
             values.put(name, value.map(CelExpression::toCel).orElse(NullValue.NULL_VALUE));
         }
         try {
             return fromCel(Holder.CEL.createProgram(tree).eval(values));
         } catch (CelEvaluationException failed) {
-            return new Evaluated.Failed(problem(failed, scope));
+            return new EvaluationResult.Failed(toProblem(failed, scope));
         }
     }
 
-    /** Durations and paths are text in expressions. */
+    /** Converts a value for CEL. Durations and paths become strings. */
     private static Object toCel(Object value) {
         return switch (value) {
             case Duration duration -> Durations.format(duration);
@@ -89,17 +91,17 @@ final class CelExpression implements Expression {
         };
     }
 
-    private static Evaluated fromCel(Object value) {
+    private static EvaluationResult fromCel(Object value) {
         return value instanceof NullValue || value instanceof dev.cel.common.values.NullValue
-                ? new Evaluated.Missing()
-                : new Evaluated.Value(value);
+                ? new EvaluationResult.Missing()
+                : new EvaluationResult.Value(value);
     }
 
-    private Problem problem(CelEvaluationException failed, Scope scope) {
+    private Problem toProblem(CelEvaluationException failed, ExpressionScope scope) {
         var message = String.valueOf(failed.getMessage());
         var key = MISSING_KEY.matcher(message);
         if (failed.getErrorCode() == CelErrorCode.ATTRIBUTE_NOT_FOUND && key.matches()) {
-            return UnknownName.ofVariable(
+            return UnknownNameProblems.forVariable(
                     key.group(1), scope, positionOfKey(key.group(1)).orElseGet(this::position));
         }
         return Problem.at(
@@ -112,6 +114,6 @@ final class CelExpression implements Expression {
 
     private Optional<Position> positionOfKey(String key) {
         var at = source.text().indexOf(key);
-        return at < 0 ? Optional.empty() : Optional.of(source.at(at, key.length()));
+        return at < 0 ? Optional.empty() : Optional.of(source.positionAt(at, key.length()));
     }
 }

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The names that expressions of one runbook may use.
+ * The names that the expressions of a runbook may use.
  *
- * @param values by qualified name
- * @param unknownSteps ids of steps whose type is itself a problem, so that their outputs are unknown
+ * @param values the declarations by qualified name
+ * @param unknownSteps the IDs of steps with an invalid type, whose outputs are therefore unknown
  */
-public record Declarations(Map<String, Declared> values, Set<String> unknownSteps) {
+public record Declarations(Map<String, Declaration> values, Set<String> unknownSteps) {
     /**
      * A declared name.
      *
-     * @param availableFrom the index of the first step that may use it
+     * @param availableFrom the index of the first step that may use the name
      */
-    public record Declared(ExpressionType type, int availableFrom) {
+    public record Declaration(ExpressionType type, int availableFrom) {
         boolean isSecret() {
             return type instanceof ExpressionType.Known(var known, var mayBeMissing) && known == ValueType.SECRET;
         }
@@ -27,16 +27,16 @@ public record Declarations(Map<String, Declared> values, Set<String> unknownStep
     private static final ExpressionType STRING = new ExpressionType.Known(ValueType.STRING, false);
 
     public Declarations {
-        Map<String, Declared> all = new LinkedHashMap<>(values);
-        all.put("host.name", new Declared(STRING, 0));
-        all.put("host.groups", new Declared(new ExpressionType.Known(ValueType.STRING_LIST, false), 0));
-        all.put("run.id", new Declared(STRING, 0));
+        Map<String, Declaration> all = new LinkedHashMap<>(values);
+        all.put("host.name", new Declaration(STRING, 0));
+        all.put("host.groups", new Declaration(new ExpressionType.Known(ValueType.STRING_LIST, false), 0));
+        all.put("run.id", new Declaration(STRING, 0));
         values = Map.copyOf(all);
         unknownSteps = Set.copyOf(unknownSteps);
     }
 
-    /** The last parts of the names with this prefix, such as the inputs of {@code inputs.}. */
-    List<String> below(String prefix) {
+    /** Returns the name segments that follow a prefix. For example, {@code inputs.} yields the input names. */
+    List<String> namesUnder(String prefix) {
         return values.keySet().stream()
                 .filter(name -> name.startsWith(prefix))
                 .map(name -> name.substring(prefix.length()).split("\\.", 2)[0])

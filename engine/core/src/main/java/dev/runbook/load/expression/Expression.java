@@ -5,18 +5,18 @@ import dev.runbook.model.Problem;
 import java.util.Optional;
 import java.util.Set;
 
-/** A checked expression. */
+/** An expression that has been parsed and type-checked. */
 public sealed interface Expression permits Expression.Name, Expression.HostVariable, CelExpression {
     ExpressionType type();
 
     Position position();
 
-    /** The qualified names it uses; {@code vars} for any variable of a host. */
+    /** Returns the qualified names that the expression uses. Any host variable is reported as {@code vars}. */
     Set<String> references();
 
-    Evaluated evaluate(Scope scope);
+    EvaluationResult evaluate(ExpressionScope scope);
 
-    /** A single name: most expressions are one, and need no CEL. */
+    /** An expression that consists of a single name. Most expressions have this form and do not need CEL. */
     record Name(String name, ExpressionType type, Position position) implements Expression {
         @Override
         public Set<String> references() {
@@ -24,18 +24,18 @@ public sealed interface Expression permits Expression.Name, Expression.HostVaria
         }
 
         @Override
-        public Evaluated evaluate(Scope scope) {
+        public EvaluationResult evaluate(ExpressionScope scope) {
             Optional<Object> value = scope.find(name);
             if (value.isPresent()) {
-                return new Evaluated.Value(value.get());
+                return new EvaluationResult.Value(value.get());
             }
             return type instanceof ExpressionType.Known(var known, var mayBeMissing) && mayBeMissing
-                    ? new Evaluated.Missing()
-                    : new Evaluated.Failed(noValue(name, scope, position));
+                    ? new EvaluationResult.Missing()
+                    : new EvaluationResult.Failed(missingValueProblem(name, scope, position));
         }
     }
 
-    /** A single variable of a host. */
+    /** An expression that consists of a single host variable. */
     record HostVariable(String variable, Position position) implements Expression {
         @Override
         public ExpressionType type() {
@@ -48,15 +48,16 @@ public sealed interface Expression permits Expression.Name, Expression.HostVaria
         }
 
         @Override
-        public Evaluated evaluate(Scope scope) {
+        public EvaluationResult evaluate(ExpressionScope scope) {
             return scope.variable(variable)
-                    .flatMap(HostValues::plain)
-                    .<Evaluated>map(Evaluated.Value::new)
-                    .orElseGet(() -> new Evaluated.Failed(UnknownName.ofVariable(variable, scope, position)));
+                    .flatMap(HostValues::toPlainValue)
+                    .<EvaluationResult>map(EvaluationResult.Value::new)
+                    .orElseGet(() ->
+                            new EvaluationResult.Failed(UnknownNameProblems.forVariable(variable, scope, position)));
         }
     }
 
-    static Problem noValue(String name, Scope scope, Position position) {
+    static Problem missingValueProblem(String name, ExpressionScope scope, Position position) {
         return Problem.at(
                 position,
                 "missing-value",

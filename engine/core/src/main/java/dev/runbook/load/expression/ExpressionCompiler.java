@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks expressions against the names of a runbook.
+ * Compiles expressions and checks them against the names that a runbook declares.
  *
- * <p>A single name is resolved here: CEL takes some 200 ms to load its classes, which a runbook of plain references
- * should not pay. The meaning is the same.
+ * <p>An expression that is a single name is resolved without CEL, with the same result. This avoids about 200 ms of
+ * class loading for runbooks that use only plain references.
  */
 public final class ExpressionCompiler {
     private static final Pattern NAME =
@@ -29,16 +29,16 @@ public final class ExpressionCompiler {
     }
 
     /**
-     * Empty when a problem was reported.
+     * Compiles an expression. Returns empty if a problem was reported.
      *
-     * @param step the index of the step that the expression belongs to
+     * @param step the index of the step that contains the expression
      */
     public Optional<Expression> compile(ExpressionSource source, int step) {
         var text = source.text().strip();
         var position = source.position();
         if (text.isEmpty()) {
             problems.accept(Problem.at(
-                    source.at(0, 1),
+                    source.positionAt(0, 1),
                     "expression-syntax",
                     "the expression is empty",
                     "write a name, as in ${{ inputs.x }}"));
@@ -50,16 +50,17 @@ public final class ExpressionCompiler {
             return Optional.of(new Expression.HostVariable(name, position));
         }
         if (NAME.matcher(text).matches()) {
-            return name(text, position, step);
+            return compileName(text, position, step);
         }
-        return cel().check(source)
+        return celChecker()
+                .check(source)
                 .filter(expression -> expression.references().stream()
                         .allMatch(name -> isAvailable(name, expression.positionOf(name), step)))
                 .map(expression -> expression);
     }
 
-    /** The problem of a secret that is used within a larger expression or text. */
-    public static Problem secretUse(Position position) {
+    /** Returns the problem for a secret that is used inside a larger expression or string. */
+    public static Problem secretMisuseProblem(Position position) {
         return Problem.at(
                 position,
                 "secret-use",
@@ -67,10 +68,10 @@ public final class ExpressionCompiler {
                 "write ${{ inputs.NAME }} and nothing else");
     }
 
-    private Optional<Expression> name(String name, Position position, int step) {
+    private Optional<Expression> compileName(String name, Position position, int step) {
         var declared = declarations.values().get(name);
         if (declared == null) {
-            UnknownName.of(name, position, declarations).ifPresent(problems);
+            UnknownNameProblems.of(name, position, declarations).ifPresent(problems);
             return Optional.empty();
         }
         return isAvailable(name, position, step)
@@ -91,7 +92,7 @@ public final class ExpressionCompiler {
         return false;
     }
 
-    private CelChecker cel() {
+    private CelChecker celChecker() {
         var known = cel;
         if (known == null) {
             known = new CelChecker(declarations, problems);

@@ -6,21 +6,21 @@ import dev.runbook.yaml.YamlValue.Scalar;
 /**
  * The text of an expression and its position.
  *
- * @param offset of the expression in the scalar's text
+ * @param offset the offset of the expression in the scalar's text
  */
 public record ExpressionSource(Scalar scalar, int offset, String text) {
-    public static ExpressionSource whole(Scalar scalar) {
+    public static ExpressionSource ofEntireScalar(Scalar scalar) {
         return new ExpressionSource(scalar, 0, scalar.text());
     }
 
-    /** Position of a part of the expression. */
-    Position at(int from, int length) {
-        return scalar.within(offset + from, Math.max(1, length));
+    /** Returns the position of a substring of the expression. */
+    Position positionAt(int from, int length) {
+        return scalar.positionOf(offset + from, Math.max(1, length));
     }
 
-    /** Position of the expression without the white space around. */
+    /** Returns the position of the expression, excluding surrounding whitespace. */
     Position position() {
         var stripped = text.strip();
-        return at(text.indexOf(stripped), stripped.length());
+        return positionAt(text.indexOf(stripped), stripped.length());
     }
 }

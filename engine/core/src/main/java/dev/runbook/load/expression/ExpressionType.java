@@ -3,31 +3,31 @@ package dev.runbook.load.expression;
 import dev.runbook.step.ValueType;
 import java.util.Locale;
 
-/** The type of an expression, as far as it is known before evaluation. */
+/** The static type of an expression. */
 public sealed interface ExpressionType {
     /**
      * A type that an input or output can have.
      *
-     * @param mayBeMissing an input that is not required and has no default
+     * @param mayBeMissing whether the value comes from an optional input without a default
      */
     record Known(ValueType type, boolean mayBeMissing) implements ExpressionType {}
 
-    /** Known only after evaluation, as with variables of hosts. */
+    /** A type that is known only after evaluation, such as the type of a host variable. */
     record Dynamic() implements ExpressionType {}
 
-    /** A type of CEL that no parameter has, such as a map. */
+    /** A CEL type that inputs and outputs cannot have, such as a map. */
     record Other(String name) implements ExpressionType {}
 
-    /** Description for messages. */
-    default String described() {
+    /** Returns a description of the type for messages. */
+    default String describe() {
         return switch (this) {
-            case Known(var type, var mayBeMissing) -> described(type);
+            case Known(var type, var mayBeMissing) -> describe(type);
             case Dynamic() -> "a value of any type";
             case Other(var name) -> "a value of type " + name;
         };
     }
 
-    private static String described(ValueType type) {
+    private static String describe(ValueType type) {
         return switch (type) {
             case STRING -> "a text";
             case INT -> "a whole number";

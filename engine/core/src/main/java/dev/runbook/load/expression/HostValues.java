@@ -10,30 +10,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A host's variables as plain values, without those that are null or that only Ansible can read, at any depth. */
+/**
+ * Converts a host's variables to plain Java values. Null values and values that only Ansible can read are omitted at
+ * any depth.
+ */
 final class HostValues {
     private HostValues() {}
 
     static Map<String, Object> of(Host host) {
         Map<String, Object> values = new LinkedHashMap<>();
-        host.vars().forEach((name, value) -> plain(value).ifPresent(plain -> values.put(name, plain)));
+        host.vars().forEach((name, value) -> toPlainValue(value).ifPresent(plain -> values.put(name, plain)));
         return values;
     }
 
-    static Optional<Object> plain(YamlValue value) {
+    static Optional<Object> toPlainValue(YamlValue value) {
         return switch (value) {
             case Scalar scalar when scalar.isOpaque() -> Optional.empty();
-            case Scalar scalar -> Optional.ofNullable(scalar.plain());
-            case Sequence sequence -> Optional.of(list(sequence));
+            case Scalar scalar -> Optional.ofNullable(scalar.toJavaValue());
+            case Sequence sequence -> Optional.of(toList(sequence));
             case Mapping mapping -> {
                 Map<String, Object> values = new LinkedHashMap<>();
-                mapping.entries().forEach(entry -> plain(entry.value()).ifPresent(it -> values.put(entry.name(), it)));
+                mapping.entries()
+                        .forEach(entry -> toPlainValue(entry.value()).ifPresent(it -> values.put(entry.name(), it)));
                 yield Optional.of(values);
             }
         };
     }
 
-    private static List<Object> list(Sequence sequence) {
-        return sequence.items().stream().flatMap(item -> plain(item).stream()).toList();
+    private static List<Object> toList(Sequence sequence) {
+        return sequence.items().stream()
+                .flatMap(item -> toPlainValue(item).stream())
+                .toList();
     }
 }

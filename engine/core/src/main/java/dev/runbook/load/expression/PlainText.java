@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Converts values to text. */
+/** Converts scalar values to strings. */
 public final class PlainText {
     private PlainText() {}
 
-    /** Empty for lists, mappings and secrets. */
+    /** Returns the value as a string, or empty for lists, mappings and secrets. */
     public static Optional<String> of(Object value) {
         return switch (value) {
             case String text -> Optional.of(text);

@@ -6,30 +6,30 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A scalar with expressions in it. */
+/** A YAML scalar that contains expressions. */
 public sealed interface Template {
     Scalar scalar();
 
     Set<String> references();
 
-    Evaluated evaluate(Scope scope);
+    EvaluationResult evaluate(ExpressionScope scope);
 
-    /** A single expression, whose value keeps its type. */
-    record Whole(Scalar scalar, Expression expression) implements Template {
+    /** A template that consists of a single expression, whose value keeps its type. */
+    record SingleExpression(Scalar scalar, Expression expression) implements Template {
         @Override
         public Set<String> references() {
             return expression.references();
         }
 
         @Override
-        public Evaluated evaluate(Scope scope) {
+        public EvaluationResult evaluate(ExpressionScope scope) {
             return expression.evaluate(scope);
         }
     }
 
-    /** A text with expressions in it; its value is a text. */
-    record Mixed(Scalar scalar, List<Part> parts) implements Template {
-        public Mixed {
+    /** A template that mixes literal text with expressions and evaluates to a string. */
+    record Interpolated(Scalar scalar, List<Part> parts) implements Template {
+        public Interpolated {
             parts = List.copyOf(parts);
         }
 
@@ -44,44 +44,45 @@ public sealed interface Template {
         }
 
         @Override
-        public Evaluated evaluate(Scope scope) {
+        public EvaluationResult evaluate(ExpressionScope scope) {
             var text = new StringBuilder();
             for (var part : parts) {
                 switch (part) {
                     case Part.Literal(var fixed) -> text.append(fixed);
                     case Part.Embedded(var expression) -> {
                         switch (expression.evaluate(scope)) {
-                            case Evaluated.Failed failed -> {
+                            case EvaluationResult.Failed failed -> {
                                 return failed;
                             }
-                            case Evaluated.Missing missing -> {
-                                return new Evaluated.Failed(notText(expression, "nothing", scope));
+                            case EvaluationResult.Missing missing -> {
+                                return new EvaluationResult.Failed(notStringProblem(expression, "nothing", scope));
                             }
-                            case Evaluated.Value(var value) -> {
-                                var shown = PlainText.of(value);
-                                if (shown.isEmpty()) {
-                                    return new Evaluated.Failed(notText(expression, "a list or mapping", scope));
+                            case EvaluationResult.Value(var value) -> {
+                                var formatted = PlainText.of(value);
+                                if (formatted.isEmpty()) {
+                                    return new EvaluationResult.Failed(
+                                            notStringProblem(expression, "a list or mapping", scope));
                                 }
-                                text.append(shown.get());
+                                text.append(formatted.get());
                             }
                         }
                     }
                 }
             }
-            return new Evaluated.Value(text.toString());
+            return new EvaluationResult.Value(text.toString());
         }
 
-        private static Problem notText(Expression expression, String what, Scope scope) {
+        private static Problem notStringProblem(Expression expression, String actual, ExpressionScope scope) {
             return Problem.at(
                     expression.position(),
                     "wrong-type",
-                    "on host " + scope.host().name() + " the expression gives " + what
+                    "on host " + scope.host().name() + " the expression gives " + actual
                             + ", which cannot be part of a text",
                     "");
         }
     }
 
-    /** A part of a mixed text. */
+    /** A literal or an embedded expression within an interpolated string. */
     sealed interface Part {
         record Literal(String text) implements Part {}
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Finds the expressions in scalars. */
+/** Parses the expressions that are embedded in YAML scalars. */
 public final class TemplateReader {
     private static final String OPEN = "${{";
     private static final String CLOSE = "}}";
@@ -27,7 +27,7 @@ public final class TemplateReader {
         return scalar.text().contains(OPEN);
     }
 
-    /** Reads a scalar that has an expression; empty when a problem was reported. */
+    /** Parses a scalar that contains an expression. Returns empty if a problem was reported. */
     public Optional<Template> read(Scalar scalar, int step) {
         var text = scalar.text();
         List<Part> parts = new ArrayList<>();
@@ -42,10 +42,10 @@ public final class TemplateReader {
             if (open > at) {
                 parts.add(new Part.Literal(text.substring(at, open)));
             }
-            var close = close(text, open + OPEN.length());
+            var close = findClosingBraces(text, open + OPEN.length());
             if (close < 0) {
                 problems.accept(Problem.at(
-                        scalar.within(open, OPEN.length()),
+                        scalar.positionOf(open, OPEN.length()),
                         "expression-syntax",
                         "the expression that opens here is not closed",
                         "close it with }}"));
@@ -58,17 +58,17 @@ public final class TemplateReader {
             expression.ifPresent(found -> parts.add(new Part.Embedded(found)));
             at = close + CLOSE.length();
         }
-        return failed ? Optional.empty() : template(scalar, parts);
+        return failed ? Optional.empty() : buildTemplate(scalar, parts);
     }
 
-    /** An expression with or without its braces. */
-    public Optional<Expression> readBare(Scalar scalar, int step) {
+    /** Parses a single expression whose enclosing braces are optional. */
+    public Optional<Expression> readWithOptionalBraces(Scalar scalar, int step) {
         if (!hasExpression(scalar)) {
-            return compiler.compile(ExpressionSource.whole(scalar), step);
+            return compiler.compile(ExpressionSource.ofEntireScalar(scalar), step);
         }
         return read(scalar, step).flatMap(template -> switch (template) {
-            case Template.Whole(var whole, var expression) -> Optional.of(expression);
-            case Template.Mixed mixed -> {
+            case Template.SingleExpression(var whole, var expression) -> Optional.of(expression);
+            case Template.Interpolated mixed -> {
                 problems.accept(Problem.at(
                         scalar.position(),
                         "expression-syntax",
@@ -79,32 +79,32 @@ public final class TemplateReader {
         });
     }
 
-    private Optional<Template> template(Scalar scalar, List<Part> parts) {
+    private Optional<Template> buildTemplate(Scalar scalar, List<Part> parts) {
         var visible = parts.stream()
                 .filter(part -> !(part instanceof Part.Literal(var text) && text.isBlank()))
                 .toList();
         if (visible.size() == 1 && visible.getFirst() instanceof Part.Embedded(var expression)) {
-            return Optional.of(new Template.Whole(scalar, expression));
+            return Optional.of(new Template.SingleExpression(scalar, expression));
         }
         for (var part : parts) {
             if (part instanceof Part.Embedded(var expression) && isSecret(expression.type())) {
-                refuseSecret(expression.position());
+                rejectSecret(expression.position());
                 return Optional.empty();
             }
         }
-        return Optional.of(new Template.Mixed(scalar, parts));
+        return Optional.of(new Template.Interpolated(scalar, parts));
     }
 
-    private void refuseSecret(Position position) {
-        problems.accept(ExpressionCompiler.secretUse(position));
+    private void rejectSecret(Position position) {
+        problems.accept(ExpressionCompiler.secretMisuseProblem(position));
     }
 
     private static boolean isSecret(ExpressionType type) {
         return type instanceof ExpressionType.Known(var known, var mayBeMissing) && known == ValueType.SECRET;
     }
 
-    /** Offset of the closing braces, outside strings and CEL's own braces. */
-    private static int close(String text, int from) {
+    /** Returns the offset of the closing braces, or -1. Braces in string literals and nested CEL braces are skipped. */
+    private static int findClosingBraces(String text, int from) {
         var quote = '\0';
         var depth = 0;
         for (var i = from; i < text.length(); i++) {

@@ -1,8 +1,8 @@
 /**
- * Expressions in {@code ${{ }}}: checked when a runbook is loaded, evaluated when it is planned.
+ * Expressions in {@code ${{ }}}, which are checked when a runbook is loaded and evaluated when it is planned.
  *
- * <p>May touch {@code model}, {@code step}'s value types, {@code yaml}, {@code load.inventory}, {@code cel} and CEL; knows nothing of
- * steps and their parameters.
+ * <p>May depend on {@code model}, the value types of {@code step}, {@code yaml}, {@code load.inventory}, {@code cel}
+ * and CEL. Does not depend on steps or their parameters.
  */
 @NullMarked
 package dev.runbook.load.expression;

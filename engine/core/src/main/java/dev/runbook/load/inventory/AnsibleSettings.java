@@ -1,6 +1,6 @@
 package dev.runbook.load.inventory;
 
-import dev.runbook.load.source.Surroundings;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.load.source.TextFile;
 import dev.runbook.load.ssh.SshArguments;
 import dev.runbook.model.Problem;
@@ -21,17 +21,17 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Ansible's own settings for connections: the environment's, then those of the one {@code ansible.cfg} that Ansible finds. They
- * count where a host has no variable for the same.
+ * Ansible's connection settings, from the environment and then from the {@code ansible.cfg} that Ansible would use. A
+ * host variable takes precedence over the equivalent setting.
  */
 public final class AnsibleSettings {
-    private static final String VAULT = "defaults.vault_password_file";
-    private static final List<String> IGNORED =
+    private static final String VAULT_PASSWORD_SETTING = "defaults.vault_password_file";
+    private static final List<String> IGNORE_EXTENSIONS_SETTINGS =
             List.of("inventory.ignore_extensions", "defaults.inventory_ignore_extensions");
 
     /**
-     * By section and key the variables that say the same, the present name first. In the environment it is the key's name
-     * behind ANSIBLE_.
+     * Maps each section and key to the equivalent host variables, with the current name first. The environment variable
+     * is the key's name prefixed with ANSIBLE_.
      */
     private static final Map<String, List<String>> SETTINGS = new LinkedHashMap<>();
 
@@ -39,8 +39,8 @@ public final class AnsibleSettings {
         SETTINGS.put("defaults.remote_user", List.of("ansible_user", "ansible_ssh_user"));
         SETTINGS.put("defaults.remote_port", List.of("ansible_port", "ansible_ssh_port"));
         SETTINGS.put("defaults.private_key_file", List.of("ansible_ssh_private_key_file", "ansible_private_key_file"));
-        SETTINGS.put(VAULT, List.of());
-        IGNORED.forEach(setting -> SETTINGS.put(setting, List.of()));
+        SETTINGS.put(VAULT_PASSWORD_SETTING, List.of());
+        IGNORE_EXTENSIONS_SETTINGS.forEach(setting -> SETTINGS.put(setting, List.of()));
         SETTINGS.put("defaults.transport", List.of("ansible_connection"));
         SETTINGS.put("privilege_escalation.become", List.of("ansible_become"));
         SETTINGS.put("privilege_escalation.become_method", List.of("ansible_become_method"));
@@ -53,18 +53,22 @@ public final class AnsibleSettings {
         SETTINGS.put("ssh_connection.ssh_executable", List.of("ansible_ssh_executable"));
     }
 
-    private final Surroundings surroundings;
+    private final InvocationEnvironment environment;
     private final Optional<Path> file;
     private final Map<String, Scalar> found = new LinkedHashMap<>();
 
-    /** @param problems takes that of a file that cannot be read */
-    AnsibleSettings(Surroundings surroundings, Consumer<Problem> problems) {
-        this.surroundings = surroundings;
-        this.file = candidates().filter(Files::isRegularFile).findFirst();
+    /**
+     * Reads the settings.
+     *
+     * @param problems receives a warning if the configuration file cannot be read
+     */
+    AnsibleSettings(InvocationEnvironment environment, Consumer<Problem> problems) {
+        this.environment = environment;
+        this.file = configFileCandidates().filter(Files::isRegularFile).findFirst();
         file.ifPresent(path -> found.putAll(read(path, problems)));
         SETTINGS.keySet().forEach(setting -> {
             var name = "ANSIBLE_" + setting.substring(setting.indexOf('.') + 1).toUpperCase(Locale.ROOT);
-            var value = surroundings.ansible().get(name);
+            var value = environment.ansible().get(name);
             if (value != null) {
                 var line = new LineText("$" + name, value.isEmpty() ? " " : value);
                 found.put(setting, line.scalar(line.position(0, 0, Math.max(1, value.length())), value, Kind.STRING));
@@ -72,56 +76,60 @@ public final class AnsibleSettings {
         });
     }
 
-    /** The file with the vault's password; it counts from the folder of ansible.cfg. */
+    /** Returns the vault password file. A relative path is resolved against the directory of ansible.cfg. */
     Optional<Path> vaultPasswordFile() {
-        return Optional.ofNullable(found.get(VAULT))
-                .map(value -> surroundings.resolve(value.text()))
+        return Optional.ofNullable(found.get(VAULT_PASSWORD_SETTING))
+                .map(value -> environment.resolve(value.text()))
                 .filter(Files::exists);
     }
 
-    /** The endings of files that Ansible passes over in a folder of inventories, where a setting names them. */
-    Optional<List<String>> ignoredEndings() {
-        return Optional.ofNullable(surroundings.ansible().get("ANSIBLE_INVENTORY_IGNORE"))
-                .or(() -> IGNORED.stream()
+    /** Returns the file extensions that Ansible ignores in an inventory directory, if they are configured. */
+    Optional<List<String>> ignoredExtensions() {
+        return Optional.ofNullable(environment.ansible().get("ANSIBLE_INVENTORY_IGNORE"))
+                .or(() -> IGNORE_EXTENSIONS_SETTINGS.stream()
                         .flatMap(setting -> Optional.ofNullable(found.get(setting)).stream())
                         .findFirst()
                         .map(Scalar::text))
-                .map(endings -> Stream.of(endings.split(",", -1))
+                .map(extensions -> Stream.of(extensions.split(",", -1))
                         .map(String::strip)
-                        .filter(ending -> !ending.isEmpty())
+                        .filter(extension -> !extension.isEmpty())
                         .toList());
     }
 
-    /** Ansible's order; a folder that everyone may write to could have anyone's file. */
-    private Stream<Path> candidates() {
-        var named = Optional.ofNullable(surroundings.ansible().get("ANSIBLE_CONFIG"))
+    /**
+     * Returns the possible configuration files in Ansible's search order. A world-writable working directory is
+     * skipped, because anyone could have put a file there.
+     */
+    private Stream<Path> configFileCandidates() {
+        var named = Optional.ofNullable(environment.ansible().get("ANSIBLE_CONFIG"))
                 .filter(value -> !value.isEmpty())
-                .map(surroundings::resolve)
+                .map(environment::resolve)
                 .map(path -> Files.isDirectory(path) ? path.resolve("ansible.cfg") : path);
-        var here = surroundings.currentFolder();
+        var workingDirectory = environment.workingDirectory();
         return Stream.of(
                         named,
-                        Optional.of(here.resolve("ansible.cfg")).filter(_ -> !isOpen(here)),
-                        Optional.of(surroundings.home().resolve(".ansible.cfg")),
+                        Optional.of(workingDirectory.resolve("ansible.cfg"))
+                                .filter(_ -> !isWorldWritable(workingDirectory)),
+                        Optional.of(environment.home().resolve(".ansible.cfg")),
                         Optional.of(Path.of("/etc/ansible/ansible.cfg")))
                 .flatMap(Optional::stream);
     }
 
-    private static boolean isOpen(Path folder) {
+    private static boolean isWorldWritable(Path directory) {
         try {
-            return Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_WRITE);
+            return Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE);
         } catch (IOException | UnsupportedOperationException e) {
             return false;
         }
     }
 
-    /** What a host's connection is made with: its variables, and the settings where it has none. */
-    public static Map<String, YamlValue> variables(Host host, Surroundings surroundings) {
-        return new AnsibleSettings(surroundings, _ -> {}).below(host.vars());
+    /** Returns the variables that determine a host's connection, using the Ansible settings as defaults. */
+    public static Map<String, YamlValue> connectionVariables(Host host, InvocationEnvironment environment) {
+        return new AnsibleSettings(environment, _ -> {}).applyDefaults(host.vars());
     }
 
-    /** The variables of a host with the settings below them. */
-    Map<String, YamlValue> below(Map<String, YamlValue> vars) {
+    /** Returns the host's variables with the Ansible settings applied as defaults. */
+    Map<String, YamlValue> applyDefaults(Map<String, YamlValue> vars) {
         Map<String, YamlValue> all = new LinkedHashMap<>(vars);
         found.forEach((setting, value) -> {
             var names = SETTINGS.getOrDefault(setting, List.of());
@@ -133,47 +141,48 @@ public final class AnsibleSettings {
     }
 
     /**
-     * Says which files beside inventories have settings that are not read. Whoever calls Ansible from there has them.
+     * Warns about ansible.cfg files next to the inventories that are not read. Their settings would apply if Ansible
+     * were run from that directory.
      *
-     * @param inventories the folders of the inventories, absolute
+     * @param inventories the absolute paths of the inventory directories
      */
-    void unread(List<Path> inventories, Consumer<Problem> problems) {
+    void warnAboutIgnoredConfigFiles(List<Path> inventories, Consumer<Problem> problems) {
         inventories.stream()
                 .distinct()
-                .map(folder -> folder.resolve("ansible.cfg"))
+                .map(directory -> directory.resolve("ansible.cfg"))
                 .filter(path -> Files.isRegularFile(path) && !file.equals(Optional.of(path)))
                 .forEach(path -> {
                     var keys = read(path, problems).keySet().stream()
                             .map(setting -> setting.substring(setting.indexOf('.') + 1))
                             .toList();
                     if (!keys.isEmpty()) {
-                        problems.accept(Problem.ofCall(
+                        problems.accept(Problem.onCommandLine(
                                         "ansible-cfg-not-read",
-                                        shown(path) + " sets " + String.join(", ", keys)
+                                        displayPath(path) + " sets " + String.join(", ", keys)
                                                 + ", and it is not read: as for Ansible, the current folder's counts",
-                                        "if it is meant, set ANSIBLE_CONFIG=" + shown(path))
+                                        "if it is meant, set ANSIBLE_CONFIG=" + displayPath(path))
                                 .asWarning());
                     }
                 });
     }
 
-    private String shown(Path path) {
-        return path.startsWith(surroundings.currentFolder())
-                ? surroundings.currentFolder().relativize(path).toString()
+    private String displayPath(Path path) {
+        return path.startsWith(environment.workingDirectory())
+                ? environment.workingDirectory().relativize(path).toString()
                 : path.toString();
     }
 
     private Map<String, Scalar> read(Path path, Consumer<Problem> problems) {
-        return switch (TextFile.read(path, shown(path))) {
+        return switch (TextFile.read(path, displayPath(path))) {
             case TextFile.Unreadable(var problem) -> {
                 problems.accept(problem.asWarning());
                 yield Map.of();
             }
-            case TextFile.Text(var name, var content) -> settings(path, new LineText(name, content));
+            case TextFile.Text(var name, var content) -> parseSettings(path, new LineText(name, content));
         };
     }
 
-    private static Map<String, Scalar> settings(Path path, LineText text) {
+    private static Map<String, Scalar> parseSettings(Path path, LineText text) {
         Map<String, Scalar> settings = new LinkedHashMap<>();
         var section = "";
         for (int number = 0; number < text.lineCount(); number++) {
@@ -186,18 +195,19 @@ public final class AnsibleSettings {
                 var value = parts[1].split("\\s;", 2)[0].strip();
                 if (!value.isEmpty()
                         && (!parts[0].endsWith("_args")
-                                || SshArguments.parse(value).matter())) {
-                    var place = text.position(number, line.indexOf(value), value.length());
+                                || SshArguments.parse(value).affectsConnection())) {
+                    var position = text.position(number, line.indexOf(value), value.length());
                     settings.put(
-                            section + "." + parts[0], text.scalar(place, inFolder(path, parts[0], value), Kind.STRING));
+                            section + "." + parts[0],
+                            text.scalar(position, resolvePath(path, parts[0], value), Kind.STRING));
                 }
             }
         }
         return settings;
     }
 
-    /** A path in ansible.cfg counts from its folder. */
-    private static String inFolder(Path file, String key, String value) {
+    /** Resolves a path in ansible.cfg against the directory of that file. */
+    private static String resolvePath(Path file, String key, String value) {
         return key.endsWith("_file") && !value.startsWith("~")
                 ? file.resolveSibling(value).normalize().toString()
                 : value;

@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads a host's variables by type, and collects the problems of those that are read only. */
+/** Provides typed access to a host's variables. Problems are collected only for variables that are actually read. */
 final class ConnectionVars {
-    private static final String OPAQUE = "opaque-variable";
+    private static final String OPAQUE_VARIABLE_CODE = "opaque-variable";
 
-    /** Variables in which no two hosts have the same value. */
-    private static final List<String> PER_HOST = List.of("ansible_host", "ansible_ssh_host");
+    /** Variables whose value differs for every host. */
+    private static final List<String> PER_HOST_VARIABLES = List.of("ansible_host", "ansible_ssh_host");
 
     private final Map<String, YamlValue> vars;
     private final List<Problem> problems = new ArrayList<>();
@@ -29,23 +29,30 @@ final class ConnectionVars {
         return problems;
     }
 
-    /** The value of the first of these names that has one. */
+    /** Returns the value of the first of the named variables that is set. */
     Optional<Scalar> find(String... names) {
         for (var name : names) {
             var value = vars.get(name);
             if (value instanceof Scalar scalar && scalar.isOpaque()) {
-                refuse(scalar, OPAQUE, unreadable(name, scalar), inPlace(name, scalar));
+                reject(
+                        scalar,
+                        OPAQUE_VARIABLE_CODE,
+                        describeUnreadable(name, scalar),
+                        hintForOpaqueValue(name, scalar));
             } else if (value instanceof Scalar scalar && !scalar.isNull()) {
                 return Optional.of(scalar);
             } else if (value != null && !(value instanceof Scalar)) {
-                refuse(value, "wrong-type", name + " is a text, but this is " + value.described(), "");
+                reject(value, "wrong-type", name + " is a text, but this is " + value.describe(), "");
             }
         }
         return Optional.empty();
     }
 
-    /** The first of these that has a value which needs no Ansible to read; no problem for the others. */
-    Optional<Scalar> readable(String... names) {
+    /**
+     * Returns the first of the named variables that can be read without Ansible. Reports no problems for the other
+     * variables.
+     */
+    Optional<Scalar> findReadable(String... names) {
         for (var name : names) {
             if (vars.get(name) instanceof Scalar scalar && !scalar.isOpaque() && !scalar.isNull()) {
                 return Optional.of(scalar);
@@ -55,91 +62,95 @@ final class ConnectionVars {
     }
 
     /**
-     * The problem of the first of these that only Ansible can read.
+     * Returns the problem for the first of the named variables that only Ansible can read.
      *
-     * @param next what to do about it
+     * @param hint the hint for fixing the problem
      */
-    Optional<Problem> opaque(String next, String... names) {
+    Optional<Problem> findOpaqueProblem(String hint, String... names) {
         for (var name : names) {
             if (vars.get(name) instanceof Scalar scalar && scalar.isOpaque()) {
-                return Optional.of(Problem.at(scalar.position(), OPAQUE, unreadable(name, scalar), next));
+                return Optional.of(
+                        Problem.at(scalar.position(), OPAQUE_VARIABLE_CODE, describeUnreadable(name, scalar), hint));
             }
         }
         return Optional.empty();
     }
 
-    private static String unreadable(String name, Scalar scalar) {
-        return name + " is " + OpaqueValues.described(name, scalar);
+    private static String describeUnreadable(String name, Scalar scalar) {
+        return name + " is " + OpaqueValues.describe(name, scalar);
     }
 
-    /** Where to write a value in plain. A value of {@code -e} is for every host, and shown to every user of the machine. */
-    private static String inPlace(String name, Scalar scalar) {
+    /**
+     * Returns a hint on how to provide a readable value. The {@code -e} option is not suggested for passwords or
+     * per-host values, because it applies to every host and is visible to all local users.
+     */
+    private static String hintForOpaqueValue(String name, Scalar scalar) {
         if (InventoryLoader.isPassword(name)) {
-            return (AgeSecrets.isValue(scalar)
+            return (AgeSecrets.isEncryptedValue(scalar)
                             ? "set SOPS_AGE_KEY_FILE to a file with an identity that decrypts it"
                             : "give the password of Ansible Vault with --vault-password-file FILE or --ask-vault-pass")
                     + ", or write all: {hosts: {HOST: {" + name
                     + ": ...}}} for each host into a file that only you can read, and add it with -i";
         }
-        return PER_HOST.contains(name)
+        return PER_HOST_VARIABLES.contains(name)
                 ? "give it in plain text"
                 : "give it in plain text, or for all hosts with -e " + name + "=...";
     }
 
-    Optional<String> text(String... names) {
+    Optional<String> readString(String... names) {
         return find(names).map(Scalar::text);
     }
 
-    Optional<Integer> port(String... names) {
-        var given = find(names);
-        if (given.isEmpty()) {
+    Optional<Integer> readPort(String... names) {
+        var configured = find(names);
+        if (configured.isEmpty()) {
             return Optional.empty();
         }
-        var text = given.get().text();
+        var text = configured.get().text();
         if (text.matches("\\d{1,5}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= 65535) {
             return Optional.of(Integer.parseInt(text));
         }
-        refuse(
-                given.get(),
+        reject(
+                configured.get(),
                 "wrong-type",
                 names[0] + " is a port from 1 to 65535, but this is "
-                        + given.get().described(),
+                        + configured.get().describe(),
                 "");
         return Optional.empty();
     }
 
-    /** The position of a variable's value, of whatever type. */
-    Optional<Position> place(String name) {
+    /** Returns the position of a variable's value, regardless of its type. */
+    Optional<Position> positionOf(String name) {
         return vars.get(name) instanceof Scalar scalar && scalar.isNull()
                 ? Optional.empty()
                 : Optional.ofNullable(vars.get(name)).map(YamlValue::position);
     }
 
-    boolean flag(String name) {
-        var given = find(name);
-        if (given.isEmpty()) {
+    boolean readBoolean(String name) {
+        var configured = find(name);
+        if (configured.isEmpty()) {
             return false;
         }
-        // In quotes and on the command line a boolean is text, which Ansible accepts.
-        return switch (given.get().text().toLowerCase(Locale.ROOT)) {
+        // A boolean that is quoted or comes from the command line is a string, which Ansible also accepts.
+        return switch (configured.get().text().toLowerCase(Locale.ROOT)) {
             case "true", "yes", "on", "1" -> true;
             case "false", "no", "off", "0" -> false;
             default -> {
-                refuse(
-                        given.get(),
+                reject(
+                        configured.get(),
                         "wrong-type",
-                        name + " is yes or no, but this is " + given.get().described(),
+                        name + " is yes or no, but this is " + configured.get().describe(),
                         "");
                 yield false;
             }
         };
     }
 
-    void refuse(Problem problem) {
+    void reject(Problem problem) {
         problems.add(problem);
     }
 
-    void refuse(YamlValue value, String code, String summary, String next) {
-        problems.add(Problem.at(value.position(), code, summary, next));
+    void reject(YamlValue value, String code, String summary, String hint) {
+        problems.add(Problem.at(value.position(), code, summary, hint));
     }
 }

@@ -8,20 +8,21 @@ import java.util.Set;
 /**
  * A group of hosts.
  *
- * @param children the groups directly in it
- * @param hosts the names of its own hosts and of its children's, in the order of the inventory
- * @param ordered the same in the order in which positions such as {@code etcd[0]} count: its own, then its children's
+ * @param children the direct child groups
+ * @param hosts the names of the hosts in this group and its descendants, in inventory order
+ * @param subscriptOrder the same hosts in the order used by subscripts such as {@code etcd[0]}, with the group's own
+ *     hosts first
  */
-public record Group(String name, List<String> children, Set<String> hosts, List<String> ordered) {
-    /** Every host is in this group. */
+public record Group(String name, List<String> children, Set<String> hosts, List<String> subscriptOrder) {
+    /** The name of the group that contains every host. */
     public static final String ALL = "all";
 
-    /** Hosts that are in no other group. */
+    /** The name of the group of hosts that belong to no other group. */
     public static final String UNGROUPED = "ungrouped";
 
     public Group {
         children = List.copyOf(children);
-        ordered = List.copyOf(ordered);
+        subscriptOrder = List.copyOf(subscriptOrder);
         hosts = Collections.unmodifiableSet(new LinkedHashSet<>(hosts));
     }
 }

@@ -16,17 +16,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Nesting of groups: the hosts of each, and the precedence of their variables. */
+/** The hierarchy of groups, which determines the hosts of each group and the precedence of group variables. */
 final class GroupTree {
     private final InventoryDraft draft;
     private final Map<String, Set<String>> parents = new HashMap<>();
     private final Map<String, Integer> depths = new HashMap<>();
     private final Map<String, Set<String>> members = new HashMap<>();
 
-    /** Checks the groups, and puts groups without a parent into {@code all}. */
+    /** Validates the groups and makes groups without a parent children of {@code all}. */
     GroupTree(InventoryDraft draft, Consumer<Problem> problems) {
         this.draft = draft;
-        refuseCycles(problems);
+        rejectCycles(problems);
         draft.groups.forEach((name, group) -> group.children.forEach((child, position) -> {
             parents.computeIfAbsent(child, ignored -> new HashSet<>()).add(name);
             checkChild(child, position, problems);
@@ -34,7 +34,7 @@ final class GroupTree {
         collectUngrouped();
     }
 
-    /** The groups directly in a group. */
+    /** Returns the direct children of a group. */
     List<String> children(String group) {
         if (!group.equals(Group.ALL)) {
             return List.copyOf(draft.group(group).children.keySet());
@@ -44,7 +44,7 @@ final class GroupTree {
                 .toList();
     }
 
-    /** The hosts of a group and of the groups below it. */
+    /** Returns the hosts of a group and of its descendants. */
     Set<String> hosts(String group) {
         var known = members.get(group);
         if (known != null) {
@@ -59,20 +59,23 @@ final class GroupTree {
         return hosts;
     }
 
-    /** The same hosts in Ansible's order: the group's own, then its children's, then those of their children. */
-    List<String> ordered(String group) {
+    /** Returns the hosts of a group in Ansible's breadth-first order, starting with the group's own hosts. */
+    List<String> hostsInSubscriptOrder(String group) {
         Set<String> ordered = new LinkedHashSet<>();
         Set<String> seen = new LinkedHashSet<>(List.of(group));
-        for (Deque<String> waiting = new ArrayDeque<>(seen); !waiting.isEmpty(); ) {
-            var next = waiting.removeFirst();
+        for (Deque<String> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
+            var next = queue.removeFirst();
             ordered.addAll(draft.group(next).hosts);
-            children(next).stream().filter(seen::add).forEach(waiting::addLast);
+            children(next).stream().filter(seen::add).forEach(queue::addLast);
         }
         return List.copyOf(ordered);
     }
 
-    /** The groups of a host in ascending precedence of their variables: by depth, then ansible_group_priority, then name. */
-    List<String> byPrecedence(String host) {
+    /**
+     * Returns the groups of a host in ascending order of variable precedence, sorted by depth, ansible_group_priority
+     * and name.
+     */
+    List<String> groupsByPrecedence(String host) {
         return draft.groups.keySet().stream()
                 .filter(group -> !group.equals(Group.ALL) && hosts(group).contains(host))
                 .sorted(this::comparePrecedence)
@@ -85,7 +88,7 @@ final class GroupTree {
         return byPriority != 0 ? byPriority : group.compareTo(other);
     }
 
-    /** The length of the longest path from {@code all}. */
+    /** Returns the length of the longest path from {@code all} to the group. */
     private int depth(String group) {
         var known = depths.get(group);
         if (known != null) {
@@ -104,7 +107,7 @@ final class GroupTree {
 
     private long priority(String group) {
         return draft.group(group).vars.get("ansible_group_priority") instanceof Scalar scalar
-                        && scalar.plain() instanceof Long priority
+                        && scalar.toJavaValue() instanceof Long priority
                 ? priority
                 : 1;
     }
@@ -116,14 +119,17 @@ final class GroupTree {
                 grouped.addAll(group.hosts);
             }
         });
-        // A host above the first section may be in a group further down.
+        // A host listed before the first section may also appear in a group later in the file.
         draft.group(Group.UNGROUPED).hosts.removeAll(grouped);
         draft.hosts.keySet().stream()
                 .filter(host -> !grouped.contains(host))
                 .forEach(draft.group(Group.UNGROUPED).hosts::add);
     }
 
-    /** Ansible creates an empty group for a child without a definition; where its name is misspelt, hosts would be lost. */
+    /**
+     * Reports a child group that is never defined. Ansible would create an empty group, so a misspelled name would
+     * silently drop hosts.
+     */
     private void checkChild(String child, Position position, Consumer<Problem> problems) {
         if (draft.group(child).defined) {
             return;
@@ -136,20 +142,20 @@ final class GroupTree {
                 position,
                 "unknown-group",
                 "the group " + child + " is used here, but no inventory gives it hosts or children",
-                DidYouMean.nearest(child, known)
+                DidYouMean.findNearest(child, known)
                         .map(name -> "did you mean " + name + "?")
                         .orElse("write hosts: {} below it if it is meant to be empty"));
-        problems.accept(DidYouMean.nearest(child, known).isPresent() ? problem : problem.asWarning());
+        problems.accept(DidYouMean.findNearest(child, known).isPresent() ? problem : problem.asWarning());
     }
 
-    private void refuseCycles(Consumer<Problem> problems) {
+    private void rejectCycles(Consumer<Problem> problems) {
         Set<String> done = new HashSet<>();
         for (var name : List.copyOf(draft.groups.keySet())) {
-            follow(name, new ArrayDeque<>(), done, problems);
+            detectCycles(name, new ArrayDeque<>(), done, problems);
         }
     }
 
-    private void follow(String name, Deque<String> path, Set<String> done, Consumer<Problem> problems) {
+    private void detectCycles(String name, Deque<String> path, Set<String> done, Consumer<Problem> problems) {
         if (!done.add(name)) {
             return;
         }
@@ -157,17 +163,17 @@ final class GroupTree {
         GroupDraft group = draft.group(name);
         for (var child : Map.copyOf(group.children).entrySet()) {
             if (path.contains(child.getKey()) || child.getKey().equals(Group.ALL)) {
-                problems.accept(cycle(child.getKey(), child.getValue(), path));
-                // The edge is removed, so that the rest can be read and checked.
+                problems.accept(cycleProblem(child.getKey(), child.getValue(), path));
+                // Remove the edge that causes the cycle, so that the rest of the inventory can still be checked.
                 group.children.remove(child.getKey());
             } else {
-                follow(child.getKey(), path, done, problems);
+                detectCycles(child.getKey(), path, done, problems);
             }
         }
         path.removeLast();
     }
 
-    private static Problem cycle(String child, Position position, Deque<String> path) {
+    private static Problem cycleProblem(String child, Position position, Deque<String> path) {
         if (child.equals(Group.ALL)) {
             return Problem.at(position, "cyclic-group", "the group all cannot be inside another", "remove it here");
         }

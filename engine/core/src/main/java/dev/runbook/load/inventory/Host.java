@@ -9,28 +9,33 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One host of an inventory.
+ * A host in an inventory.
  *
- * @param groups the groups it is in, directly or through their children, without {@code all}
- * @param vars its variables after precedence, each with its position
+ * @param groups the groups that contain the host directly or indirectly, excluding {@code all}
+ * @param vars the host's effective variables, each with its source position
  */
-public record Host(String name, List<String> groups, Map<String, YamlValue> vars, HostConnection reach) {
+public record Host(String name, List<String> groups, Map<String, YamlValue> vars, HostConnection connectionSettings) {
     public Host {
         groups = List.copyOf(groups);
         vars = Collections.unmodifiableMap(new LinkedHashMap<>(vars));
     }
 
-    /** How to reach the host. A successful load has checked this for every host that its runbook selects. */
+    /**
+     * Returns the connection settings of the host. A successful load has validated them for every host that the runbook
+     * selects.
+     */
     public Connection connection() {
-        return switch (reach) {
+        return switch (connectionSettings) {
             case HostConnection.Usable(var connection, var warnings) -> connection;
             case HostConnection.Unusable(var problems) ->
                 throw new IllegalStateException("host " + name + " has no usable connection: " + problems);
         };
     }
 
-    /** A variable's text, if it is no collection and no value that only Ansible can read. */
-    public Optional<String> text(String variable) {
+    /**
+     * Returns a variable's text, or empty if the variable is unset, is a collection, or can be read only by Ansible.
+     */
+    public Optional<String> variableText(String variable) {
         return vars.get(variable) instanceof YamlValue.Scalar scalar && !scalar.isNull() && !scalar.isOpaque()
                 ? Optional.of(scalar.text())
                 : Optional.empty();

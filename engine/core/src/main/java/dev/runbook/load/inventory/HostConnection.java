@@ -4,7 +4,7 @@ import dev.runbook.model.Connection;
 import dev.runbook.model.Problem;
 import java.util.List;
 
-/** How a host is reached, from its connection variables. Their problems are reported only when the host is used. */
+/** The result of reading a host's connection variables. Problems are reported only if the host is used. */
 public sealed interface HostConnection {
     record Usable(Connection connection, List<Problem> warnings) implements HostConnection {
         public Usable {

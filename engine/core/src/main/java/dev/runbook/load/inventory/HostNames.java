@@ -2,15 +2,16 @@ package dev.runbook.load.inventory;
 
 import java.util.List;
 
-/** Names of hosts in a message: all of a few, else the first with the number of the others. */
+/** Formats host names for messages. A long list is shortened to the first few names and a count of the rest. */
 public final class HostNames {
-    private static final int SHOWN = 8;
+    private static final int MAX_NAMES = 8;
 
     private HostNames() {}
 
-    public static String of(List<String> names) {
-        return names.size() <= SHOWN
+    public static String format(List<String> names) {
+        return names.size() <= MAX_NAMES
                 ? String.join(", ", names)
-                : String.join(", ", names.subList(0, SHOWN - 1)) + " and " + (names.size() - SHOWN + 1) + " more";
+                : String.join(", ", names.subList(0, MAX_NAMES - 1)) + " and " + (names.size() - MAX_NAMES + 1)
+                        + " more";
     }
 }

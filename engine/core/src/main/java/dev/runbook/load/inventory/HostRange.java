@@ -6,53 +6,57 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Names with ranges, as in {@code cp[1:3].example}, {@code n[01:10:2]} and {@code rack-[a:c]}; both ends are inclusive. */
+/**
+ * Expands host names with ranges, such as {@code cp[1:3].example}, {@code n[01:10:2]} and {@code rack-[a:c]}. Both
+ * bounds are inclusive.
+ */
 final class HostRange {
     private static final Pattern RANGE =
             Pattern.compile("\\[(?:(\\d+):(\\d+)(?::(\\d+))?|([a-zA-Z]):([a-zA-Z])(?::(\\d+))?)]");
     private static final Pattern BRACKETED = Pattern.compile("\\[([^]]+)](?::(\\d{1,5}))?");
     private static final Pattern WITH_PORT = Pattern.compile("((?:[^:\\[\\]]|\\[[^]]*])+):(\\d{1,5})");
-    private static final int MAXIMUM = 10_000;
+    private static final int MAX_HOSTS = 10_000;
 
     private HostRange() {}
 
-    /** The hosts that one entry stands for, and the port behind them. */
+    /** The host names that an inventory entry expands to, and its optional port. */
     record Entry(List<String> names, Optional<String> port) {}
 
     /**
-     * Reads an entry as Ansible does in every kind of inventory: {@code cp[1:3]}, {@code cp1:2222}, {@code [::1]:2222}.
+     * Parses a host entry as Ansible does in every inventory format, for example {@code cp[1:3]}, {@code cp1:2222} or
+     * {@code [::1]:2222}.
      *
-     * @throws IllegalArgumentException with a message for the operator
+     * @throws IllegalArgumentException if a range is invalid, with a message for the operator
      */
-    static Entry entry(String written) {
-        var bracketed = BRACKETED.matcher(written);
-        if (bracketed.matches() && !RANGE.matcher(written).matches()) {
+    static Entry parseEntry(String hostSpec) {
+        var bracketed = BRACKETED.matcher(hostSpec);
+        if (bracketed.matches() && !RANGE.matcher(hostSpec).matches()) {
             return new Entry(List.of(bracketed.group(1)), Optional.ofNullable(bracketed.group(2)));
         }
-        var withPort = WITH_PORT.matcher(written);
+        var withPort = WITH_PORT.matcher(hostSpec);
         return withPort.matches()
                 ? new Entry(expand(withPort.group(1)), Optional.of(withPort.group(2)))
-                : new Entry(expand(written), Optional.empty());
+                : new Entry(expand(hostSpec), Optional.empty());
     }
 
     /**
-     * Expands a name with ranges.
+     * Expands the ranges in a host name.
      *
-     * @throws IllegalArgumentException with a message for the operator
+     * @throws IllegalArgumentException if a range is invalid, with a message for the operator
      */
     static List<String> expand(String name) {
         List<String> names = List.of(name);
-        // From the left, so that the right-most range varies fastest, as in Ansible.
+        // Expand from left to right, so that the rightmost range varies fastest, as in Ansible.
         for (var matcher = RANGE.matcher(name); matcher.find(); ) {
-            var values = values(matcher.toMatchResult());
+            var values = expandRange(matcher.toMatchResult());
             List<String> expanded = new ArrayList<>();
             for (var prefix : names) {
                 for (var value : values) {
                     expanded.add(prefix.replaceFirst(Pattern.quote(matcher.group()), value));
                 }
             }
-            if (expanded.size() > MAXIMUM) {
-                throw new IllegalArgumentException("the range stands for more than " + MAXIMUM + " hosts");
+            if (expanded.size() > MAX_HOSTS) {
+                throw new IllegalArgumentException("the range stands for more than " + MAX_HOSTS + " hosts");
             }
             names = expanded;
         }
@@ -62,18 +66,18 @@ final class HostRange {
         return names;
     }
 
-    private static List<String> values(MatchResult range) {
+    private static List<String> expandRange(MatchResult range) {
         var numeric = range.group(1) != null;
-        var first = numeric ? number(range.group(1)) : range.group(4).charAt(0);
-        var last = numeric ? number(range.group(2)) : range.group(5).charAt(0);
+        var first = numeric ? parseBound(range.group(1)) : range.group(4).charAt(0);
+        var last = numeric ? parseBound(range.group(2)) : range.group(5).charAt(0);
         var stepText = numeric ? range.group(3) : range.group(6);
-        var step = stepText == null ? 1 : number(stepText);
+        var step = stepText == null ? 1 : parseBound(stepText);
         if (first > last || step == 0) {
             throw new IllegalArgumentException("the range " + range.group() + " is empty");
         }
-        if ((last - first) / step >= MAXIMUM) {
+        if ((last - first) / step >= MAX_HOSTS) {
             throw new IllegalArgumentException(
-                    "the range " + range.group() + " stands for more than " + MAXIMUM + " hosts");
+                    "the range " + range.group() + " stands for more than " + MAX_HOSTS + " hosts");
         }
         var width = numeric && range.group(1).startsWith("0") ? range.group(1).length() : 1;
         List<String> values = new ArrayList<>();
@@ -83,7 +87,7 @@ final class HostRange {
         return values;
     }
 
-    private static int number(String digits) {
+    private static int parseBound(String digits) {
         if (digits.length() > 9) {
             throw new IllegalArgumentException("the number " + digits + " is too large for a range");
         }

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Hosts and groups of all inventories.
+ * The merged hosts and groups of all inventories.
  *
- * @param hosts in the order in which the inventories first name them
- * @param groups by name, {@code all} first, including empty groups
+ * @param hosts the hosts in order of first appearance
+ * @param groups the groups by name, starting with {@code all} and including empty groups
  */
 public record Inventory(List<Host> hosts, Map<String, Group> groups) {
     public Inventory {
@@ -25,8 +25,8 @@ public record Inventory(List<Host> hosts, Map<String, Group> groups) {
         return hosts.stream().filter(host -> host.name().equals(name)).findFirst();
     }
 
-    /** The hosts of a group and of the groups in it; none when there is no such group. */
-    public List<Host> inGroup(String name) {
+    /** Returns the hosts of a group and its descendants, or an empty list if the group does not exist. */
+    public List<Host> hostsInGroup(String name) {
         var group = groups.get(name);
         return group == null
                 ? List.of()
@@ -35,7 +35,7 @@ public record Inventory(List<Host> hosts, Map<String, Group> groups) {
                         .toList();
     }
 
-    /** Every name that a host pattern may use. */
+    /** Returns all group and host names that a host pattern may use. */
     public List<String> names() {
         List<String> names = new ArrayList<>(groups.keySet());
         hosts.forEach(host -> names.add(host.name()));

@@ -11,35 +11,35 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Hosts and groups as the inventories name them, before precedence and nesting are resolved. Each format of inventory
- * has a reader that adds to the draft, and inventories are merged by adding to the same draft.
+ * The hosts and groups as declared, before variable precedence and group nesting are resolved. Inventories are merged
+ * by letting the parser for each format add to the same draft.
  */
 final class InventoryDraft {
-    /** A group as far as it was read. */
+    /** The definition of a group that has been read so far. */
     static final class GroupDraft {
         final Map<String, YamlValue> vars = new LinkedHashMap<>();
-        /** Children, with the position that names each. */
+        /** The child groups, each with the position at which it is listed. */
         final Map<String, Position> children = new LinkedHashMap<>();
 
         final Set<String> hosts = new LinkedHashSet<>();
-        /** Whether an inventory gives its content: a name without content may be misspelt. */
+        /** Whether an inventory defines the group's content. A group that is only referenced may be a misspelling. */
         boolean defined;
     }
 
     final Map<String, GroupDraft> groups = new LinkedHashMap<>();
     final Map<String, Map<String, YamlValue>> hosts = new LinkedHashMap<>();
 
-    /** The file that first names each host; no entry for hosts of the command line. */
+    /** The file in which each host first appears. Hosts from the command line have no entry. */
     final Map<String, Path> sources = new HashMap<>();
 
-    /** The file that is read now. */
-    Optional<Path> source = Optional.empty();
+    /** The file that is currently being read. */
+    Optional<Path> currentFile = Optional.empty();
 
-    /** What to do about a source that only Ansible reads. */
-    final String conversion;
+    /** The hint to show for an inventory that only Ansible can read. */
+    final String exportHint;
 
-    InventoryDraft(String conversion) {
-        this.conversion = conversion;
+    InventoryDraft(String exportHint) {
+        this.exportHint = exportHint;
         group(Group.ALL).defined = true;
         group(Group.UNGROUPED).defined = true;
     }
@@ -50,7 +50,7 @@ final class InventoryDraft {
 
     void addHost(String group, String host) {
         if (hosts.putIfAbsent(host, new LinkedHashMap<>()) == null) {
-            source.ifPresent(file -> sources.put(host, file));
+            currentFile.ifPresent(file -> sources.put(host, file));
         }
         group(group).hosts.add(host);
     }

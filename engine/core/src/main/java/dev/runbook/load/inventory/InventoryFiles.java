@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The files of an inventory folder, in the order of their names, including those of subfolders. */
+/** Lists the inventory files in a directory and its subdirectories, sorted by name. */
 final class InventoryFiles {
-    /** Folders that contain variables, and those that kubespray puts a kubeconfig and keys into. */
-    private static final Set<String> NOT_INVENTORIES =
+    /** The directories that contain variables, and those in which Kubespray stores a kubeconfig and keys. */
+    private static final Set<String> IGNORED_DIRECTORIES =
             Set.of("group_vars", "host_vars", "vars_plugins", "artifacts", "credentials");
 
     /**
-     * Ansible's INVENTORY_IGNORE_EXTS but for .ini; the two of kubespray's ansible.cfg; and keys, certificates and Terraform's
-     * files, which no inventory is written in.
+     * The file extensions that never denote an inventory. The list combines Ansible's INVENTORY_IGNORE_EXTS (except
+     * .ini), two extensions from Kubespray's ansible.cfg, and key, certificate and Terraform files.
      */
-    private static final List<String> IGNORED = List.of(
+    private static final List<String> IGNORED_EXTENSIONS = List.of(
             ".pyc",
             ".pyo",
             ".swp",
@@ -52,36 +52,40 @@ final class InventoryFiles {
     private InventoryFiles() {}
 
     /**
-     * The files that Ansible reads there.
+     * Returns the files that Ansible would read from the directory.
      *
-     * @param ignored endings that Ansible's settings name; by default .ini, which ansible-core reads from 2.19 on
+     * @param ignored the extensions that Ansible's settings exclude. The default is .ini, which ansible-core reads only
+     *     since version 2.19.
      */
-    static List<Path> below(Path folder, String shown, Optional<List<String>> ignored, Consumer<Problem> problems) {
+    static List<Path> list(
+            Path directory, String displayName, Optional<List<String>> ignored, Consumer<Problem> problems) {
         List<Path> files = new ArrayList<>();
-        collect(folder, MAXIMUM_DEPTH, files, shown, problems);
-        var endings = ignored.orElse(List.of(INI));
+        collect(directory, MAXIMUM_DEPTH, files, displayName, problems);
+        var extensions = ignored.orElse(List.of(INI));
         var read = files.stream()
-                .filter(file -> endings.stream().noneMatch(name(file)::endsWith))
+                .filter(file -> extensions.stream().noneMatch(name(file)::endsWith))
                 .toList();
         var ini = files.stream()
                 .filter(file -> name(file).endsWith(INI) && !read.contains(file))
                 .toList();
-        var names = HostNames.of(ini.stream()
-                .map(file -> Path.of(shown).resolve(folder.relativize(file)).toString())
+        var names = HostNames.format(ini.stream()
+                .map(file ->
+                        Path.of(displayName).resolve(directory.relativize(file)).toString())
                 .toList());
         if (read.isEmpty() && ini.isEmpty()) {
-            problems.accept(Problem.ofCall(
+            problems.accept(Problem.onCommandLine(
                     "file-missing",
-                    "the folder " + shown + " contains no inventory",
+                    "the folder " + displayName + " contains no inventory",
                     "name a folder with inventories"));
         } else if (read.isEmpty()) {
-            problems.accept(Problem.ofCall(
+            problems.accept(Problem.onCommandLine(
                             CODE,
-                            names + " is read, because " + shown + " has no other inventory; Ansible may pass it over",
+                            names + " is read, because " + displayName
+                                    + " has no other inventory; Ansible may pass it over",
                             "name the file instead of the folder")
                     .asWarning());
         } else if (!ini.isEmpty() && ignored.isEmpty()) {
-            problems.accept(Problem.ofCall(
+            problems.accept(Problem.onCommandLine(
                             CODE,
                             names + " is not read: in a folder, Ansible passes over .ini files before its version 2.19",
                             "if its hosts belong to the cluster, name the file with another -i")
@@ -90,27 +94,30 @@ final class InventoryFiles {
         return read.isEmpty() ? ini : read;
     }
 
-    private static void collect(Path folder, int depth, List<Path> files, String shown, Consumer<Problem> problems) {
+    private static void collect(
+            Path directory, int depth, List<Path> files, String displayName, Consumer<Problem> problems) {
         List<Path> entries = new ArrayList<>();
-        try (var listed = Files.newDirectoryStream(folder)) {
+        try (var listed = Files.newDirectoryStream(directory)) {
             listed.forEach(entries::add);
         } catch (IOException failed) {
-            problems.accept(Problem.ofCall(
-                    "file-unreadable", shown + " cannot be read: " + failed.getMessage(), "check its permissions"));
+            problems.accept(Problem.onCommandLine(
+                    "file-unreadable",
+                    displayName + " cannot be read: " + failed.getMessage(),
+                    "check its permissions"));
             return;
         }
         entries.sort(Comparator.comparing(InventoryFiles::name));
         for (var entry : entries) {
             var name = name(entry);
             if (name.startsWith(".")
-                    || NOT_INVENTORIES.contains(name)
-                    || IGNORED.stream().anyMatch(name::endsWith)) {
+                    || IGNORED_DIRECTORIES.contains(name)
+                    || IGNORED_EXTENSIONS.stream().anyMatch(name::endsWith)) {
                 continue;
             }
             if (!Files.isDirectory(entry)) {
                 files.add(entry);
             } else if (depth > 0) {
-                collect(entry, depth - 1, files, shown, problems);
+                collect(entry, depth - 1, files, displayName, problems);
             }
         }
     }

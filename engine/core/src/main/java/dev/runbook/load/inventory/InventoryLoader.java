@@ -1,8 +1,8 @@
 package dev.runbook.load.inventory;
 
 import dev.runbook.load.age.AgeSecrets;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.load.source.SudoPassword;
-import dev.runbook.load.source.Surroundings;
 import dev.runbook.load.source.TextFile;
 import dev.runbook.model.Problem;
 import dev.runbook.yaml.Dialect;
@@ -25,75 +25,80 @@ import java.util.stream.Collectors;
 public final class InventoryLoader {
     private static final Pattern INI_SECTION = Pattern.compile("(?m)^\\[[\\w.:@ -]+]\\s*([#;].*)?$");
 
-    private static final List<String> YAML_ENDINGS = List.of(".yml", ".yaml", ".json");
+    private static final List<String> YAML_EXTENSIONS = List.of(".yml", ".yaml", ".json");
 
     private static final Pattern PASSWORD = Pattern.compile("ansible_\\w*pass(?:word|phrase)?");
 
-    private final Surroundings surroundings;
+    private final InvocationEnvironment environment;
     private final SudoPassword sudoPassword;
-    private final Map<String, YamlValue> overriding;
+    private final Map<String, YamlValue> overrides;
     private final Consumer<Problem> problems;
     private final AgeSecrets age;
 
     /**
-     * A loader for one invocation.
+     * Creates a loader for one command.
      *
-     * @param overriding variables for all hosts that override every other
-     * @param sudoPassword whether the call gives one
+     * @param overrides variables that apply to all hosts and have the highest precedence
+     * @param sudoPassword whether the command line provides a sudo password
      */
     public InventoryLoader(
-            Surroundings surroundings,
+            InvocationEnvironment environment,
             SudoPassword sudoPassword,
-            Map<String, YamlValue> overriding,
+            Map<String, YamlValue> overrides,
             Consumer<Problem> problems) {
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.sudoPassword = sudoPassword;
-        this.overriding = overriding;
+        this.overrides = overrides;
         this.problems = problems;
-        this.age = new AgeSecrets(surroundings.identities(), problems);
+        this.age = new AgeSecrets(environment.identities(), problems);
     }
 
     static boolean isPassword(String variable) {
         return PASSWORD.matcher(variable).matches();
     }
 
-    /** Merges inventories, which are files, folders or lists of hosts; later ones override earlier ones. */
+    /**
+     * Loads and merges inventories, each of which is a file, a directory or a host list. Later inventories override
+     * earlier ones.
+     */
     public Inventory load(List<Path> paths) {
-        var draft = new InventoryDraft(AnsibleConversion.advice(paths, surroundings.currentFolder()));
-        var settings = new AnsibleSettings(surroundings, problems);
-        var opaque = new OpaqueValues(age, surroundings.vault(), settings.vaultPasswordFile(), problems);
+        var draft = new InventoryDraft(InventoryExportHint.buildHint(paths, environment.workingDirectory()));
+        var settings = new AnsibleSettings(environment, problems);
+        var opaque = new OpaqueValues(age, environment.vault(), settings.vaultPasswordFile(), problems);
         List<VarsFiles> varsFiles = new ArrayList<>();
-        List<Path> folders = new ArrayList<>();
+        List<Path> directories = new ArrayList<>();
         for (var path : paths) {
-            if (HostList.isOne(path, surroundings)) {
-                draft.source = Optional.empty();
+            if (HostList.isHostList(path, environment)) {
+                draft.currentFile = Optional.empty();
                 HostList.addTo(draft, path, problems);
                 continue;
             }
-            var absolute = surroundings.currentFolder().resolve(path).normalize();
+            var absolute = environment.workingDirectory().resolve(path).normalize();
             if (Files.isDirectory(absolute)) {
-                for (var file : InventoryFiles.below(absolute, path.toString(), settings.ignoredEndings(), problems)) {
+                for (var file :
+                        InventoryFiles.list(absolute, path.toString(), settings.ignoredExtensions(), problems)) {
                     read(file, path.resolve(absolute.relativize(file)).toString(), draft, true);
                 }
-                folders.add(absolute);
+                directories.add(absolute);
                 varsFiles.add(new VarsFiles(absolute, path, opaque, age, problems));
                 continue;
             }
             read(absolute, path.toString(), draft, false);
             var parent = absolute.getParent();
             if (parent != null) {
-                var shown = path.getParent();
-                varsFiles.add(new VarsFiles(parent, shown == null ? Path.of("") : shown, opaque, age, problems));
-                folders.add(parent);
+                var displayPath = path.getParent();
+                varsFiles.add(
+                        new VarsFiles(parent, displayPath == null ? Path.of("") : displayPath, opaque, age, problems));
+                directories.add(parent);
             }
         }
-        settings.unread(folders, problems);
+        settings.warnAboutIgnoredConfigFiles(directories, problems);
         return assemble(draft, varsFiles, settings, opaque);
     }
 
-    private void read(Path path, String name, InventoryDraft draft, boolean inFolder) {
-        if (AgeSecrets.start(path, name).isPresent()) {
-            problems.accept(Problem.ofCall(
+    private void read(Path path, String name, InventoryDraft draft, boolean fromDirectory) {
+        if (AgeSecrets.readEncryptedHeader(path, name).isPresent()) {
+            problems.accept(Problem.onCommandLine(
                     "inventory-encrypted",
                     name
                             + " is encrypted as a whole, but names and addresses of hosts are no secrets to"
@@ -102,40 +107,40 @@ public final class InventoryLoader {
                             + " decrypt it"));
             return;
         }
-        draft.source = Optional.of(path);
+        draft.currentFile = Optional.of(path);
         switch (TextFile.read(path, name)) {
             case TextFile.Unreadable(var problem) -> problems.accept(problem);
             case TextFile.Text(var file, var content) -> {
                 if (content.startsWith("#!")) {
-                    problems.accept(Problem.ofCall(
+                    problems.accept(Problem.onCommandLine(
                             "inventory-script",
                             file + " is a script that prints an inventory, and scripts are not run",
-                            draft.conversion));
+                            draft.exportHint));
                 } else if (file.endsWith(".toml")) {
-                    problems.accept(Problem.ofCall(
+                    problems.accept(Problem.onCommandLine(
                             "inventory-toml",
                             file + " is an inventory in TOML, which is not supported",
-                            draft.conversion));
+                            draft.exportHint));
                 } else if (file.endsWith(".ini")) {
-                    new IniInventory(draft, new LineText(file, content), problems).read();
+                    new IniInventoryParser(draft, new LineText(file, content), problems).read();
                 } else {
-                    readByContent(file, content, draft, inFolder);
+                    readByContent(file, content, draft, fromDirectory);
                 }
             }
         }
     }
 
-    /** Tries YAML first, like Ansible; without an extension the content decides. */
-    private void readByContent(String file, String content, InventoryDraft draft, boolean inFolder) {
+    /** Detects the format from the content. Like Ansible, tries YAML first and then INI. */
+    private void readByContent(String file, String content, InventoryDraft draft, boolean fromDirectory) {
         var document = YamlDocument.parse(file, content, Dialect.INVENTORY);
-        var object = document.root().flatMap(InventoryLoader::object);
+        var object = document.root().flatMap(InventoryLoader::describeKubernetesObject);
         if (object.isPresent()) {
-            var problem = Problem.ofCall(
+            var problem = Problem.onCommandLine(
                     "inventory-shape",
-                    file + " is " + object.get() + ", not an inventory" + (inFolder ? ", and passed over" : ""),
+                    file + " is " + object.get() + ", not an inventory" + (fromDirectory ? ", and passed over" : ""),
                     "name the file that has the hosts"
-                            + (inFolder ? " instead of the folder, or leave this as it is" : ""));
-            problems.accept(inFolder ? problem.asWarning() : problem);
+                            + (fromDirectory ? " instead of the folder, or leave this as it is" : ""));
+            problems.accept(fromDirectory ? problem.asWarning() : problem);
             return;
         }
         var isMapping =
@@ -143,32 +148,32 @@ public final class InventoryLoader {
         var isEmpty = document.root()
                 .filter(root -> root instanceof YamlValue.Scalar scalar && scalar.isNull())
                 .isPresent();
-        var isNamedYaml = YAML_ENDINGS.stream().anyMatch(file::endsWith);
+        var isNamedYaml = YAML_EXTENSIONS.stream().anyMatch(file::endsWith);
         if (!isMapping
                 && !isEmpty
                 && (!isNamedYaml || INI_SECTION.matcher(content).find())) {
-            new IniInventory(draft, new LineText(file, content), problems).read();
+            new IniInventoryParser(draft, new LineText(file, content), problems).read();
             return;
         }
         document.problems().forEach(problems);
-        document.root().ifPresent(root -> new YamlInventory(draft, problems).read(age.read(root)));
+        document.root().ifPresent(root -> new YamlInventoryParser(draft, problems).read(age.read(root)));
     }
 
-    /** What a file of Kubernetes is, in words; empty for every other. */
-    private static Optional<String> object(YamlValue root) {
+    /** Returns a description of the document if it is a kubeconfig or a Kubernetes object, and otherwise empty. */
+    private static Optional<String> describeKubernetesObject(YamlValue root) {
         if (!(root instanceof YamlValue.Mapping mapping)
                 || mapping.find("apiVersion").isEmpty()
                 || mapping.find("kind").isEmpty()) {
             return Optional.empty();
         }
-        var kind = String.valueOf(mapping.find("kind").get().value().plain());
+        var kind = String.valueOf(mapping.find("kind").get().value().toJavaValue());
         return Optional.of(kind.equals("Config") ? "a kubeconfig" : "a Kubernetes object of kind " + kind);
     }
 
     private Inventory assemble(
             InventoryDraft draft, List<VarsFiles> varsFiles, AnsibleSettings settings, OpaqueValues opaque) {
         var tree = new GroupTree(draft, problems);
-        var connections = new ConnectionReader(surroundings, sudoPassword);
+        var connections = new ConnectionReader(environment, sudoPassword);
         Map<String, Group> groups = new LinkedHashMap<>();
         for (var name : draft.groups.keySet()) {
             var members = tree.hosts(name);
@@ -179,39 +184,39 @@ public final class InventoryLoader {
                             name,
                             tree.children(name),
                             ordered.collect(Collectors.toCollection(LinkedHashSet::new)),
-                            tree.ordered(name)));
+                            tree.hostsInSubscriptOrder(name)));
         }
         List<Host> hosts = new ArrayList<>();
         for (var name : draft.hosts.keySet()) {
-            var memberships = tree.byPrecedence(name);
-            var given = variables(name, memberships, draft, varsFiles);
-            var vars =
-                    opaque.read(given, MagicVariables.with(given, name, Optional.ofNullable(draft.sources.get(name))));
-            var shownGroups =
+            var memberships = tree.groupsByPrecedence(name);
+            var declaredVars = mergeVariables(name, memberships, draft, varsFiles);
+            var vars = opaque.resolveAll(
+                    declaredVars,
+                    MagicVariables.addTo(declaredVars, name, Optional.ofNullable(draft.sources.get(name))));
+            var hostGroups =
                     groups.keySet().stream().filter(memberships::contains).toList();
-            var reach = connections.read(name, settings.below(vars));
-            // From here on only the connection has the passwords, as secrets, so that no expression and no report shows
-            // them.
+            var connectionSettings = connections.read(name, settings.applyDefaults(vars));
+            // Keep passwords only in the connection, as secrets, so that expressions and reports cannot reveal them.
             vars.keySet().removeIf(InventoryLoader::isPassword);
-            OpaqueValues.hide(vars);
-            hosts.add(new Host(name, shownGroups, vars, reach));
+            OpaqueValues.eraseDecryptedValues(vars);
+            hosts.add(new Host(name, hostGroups, vars, connectionSettings));
         }
-        return new Inventory(Bastion.inFront(hosts, problems), groups);
+        return new Inventory(Bastion.applyJumpHost(hosts, problems), groups);
     }
 
     /**
-     * Variables in Ansible's order of ascending precedence: all, groups, group_vars/all, group_vars of groups, the host,
-     * host_vars, and the command line.
+     * Merges a host's variables in Ansible's order of ascending precedence: all, groups, group_vars/all, other
+     * group_vars, the host, host_vars, and the command line.
      */
-    private Map<String, YamlValue> variables(
+    private Map<String, YamlValue> mergeVariables(
             String host, List<String> memberships, InventoryDraft draft, List<VarsFiles> varsFiles) {
         Map<String, YamlValue> vars = new LinkedHashMap<>(draft.group(Group.ALL).vars);
         memberships.forEach(group -> vars.putAll(draft.group(group).vars));
-        varsFiles.forEach(files -> vars.putAll(files.ofGroup(Group.ALL)));
-        memberships.forEach(group -> varsFiles.forEach(files -> vars.putAll(files.ofGroup(group))));
+        varsFiles.forEach(files -> vars.putAll(files.groupVariables(Group.ALL)));
+        memberships.forEach(group -> varsFiles.forEach(files -> vars.putAll(files.groupVariables(group))));
         vars.putAll(draft.hostVars(host));
-        varsFiles.forEach(files -> vars.putAll(files.ofHost(host)));
-        vars.putAll(overriding);
+        varsFiles.forEach(files -> vars.putAll(files.hostVariables(host)));
+        vars.putAll(overrides);
         return vars;
     }
 }

@@ -8,31 +8,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Variables that Ansible sets itself for each host, as far as an inventory alone determines them. */
+/** The magic variables that Ansible sets for each host, limited to those that the inventory alone determines. */
 final class MagicVariables {
     private static final Pattern ADDRESS = Pattern.compile("\\d+(?:\\.\\d+){3}|.*:.*");
 
     private MagicVariables() {}
 
     /**
-     * What a template of a host can name.
+     * Returns the variables that a template can refer to on a host.
      *
-     * @param vars the host's own variables, which can replace the places but not the names
-     * @param source the file that first names the host
+     * @param vars the host's own variables, which can override the inventory paths but not the host names
+     * @param source the file in which the host first appears
      */
-    static Map<String, YamlValue> with(Map<String, YamlValue> vars, String host, Optional<Path> source) {
-        Map<String, YamlValue> named = new LinkedHashMap<>();
+    static Map<String, YamlValue> addTo(Map<String, YamlValue> vars, String host, Optional<Path> source) {
+        Map<String, YamlValue> visibleVars = new LinkedHashMap<>();
         source.ifPresent(file -> {
-            put(named, "inventory_file", file.toString());
-            put(named, "inventory_dir", String.valueOf(file.getParent()));
+            put(visibleVars, "inventory_file", file.toString());
+            put(visibleVars, "inventory_dir", String.valueOf(file.getParent()));
         });
-        named.putAll(vars);
-        put(named, "inventory_hostname", host);
-        put(named, "inventory_hostname_short", ADDRESS.matcher(host).matches() ? host : host.split("\\.", 2)[0]);
-        return named;
+        visibleVars.putAll(vars);
+        put(visibleVars, "inventory_hostname", host);
+        put(visibleVars, "inventory_hostname_short", ADDRESS.matcher(host).matches() ? host : host.split("\\.", 2)[0]);
+        return visibleVars;
     }
 
-    private static void put(Map<String, YamlValue> named, String name, String value) {
-        named.put(name, YamlDocument.text(name, value));
+    private static void put(Map<String, YamlValue> visibleVars, String name, String value) {
+        visibleVars.put(name, YamlDocument.stringScalar(name, value));
     }
 }

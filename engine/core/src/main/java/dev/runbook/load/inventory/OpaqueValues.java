@@ -19,80 +19,92 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads values that otherwise only Ansible reads: a template that does nothing but name variables, and what Ansible Vault, SOPS or
- * age has encrypted. The latter only for passwords, because every other variable may be shown or become an argument of a program.
+ * Resolves values that normally only Ansible can read, namely templates that only reference variables and values
+ * encrypted with Ansible Vault, SOPS or age. Only passwords are decrypted, because any other variable may be printed or
+ * passed as a command argument.
  */
 public final class OpaqueValues {
-    /** The tag of a value from a file that is encrypted as a whole. */
-    private static final String OF_FILE = "!encrypted-file";
+    /** The tag that marks a value from a fully encrypted file. */
+    private static final String ENCRYPTED_FILE_TAG = "!encrypted-file";
 
     private static final Pattern REFERENCE = Pattern.compile("\\{\\{\\s*(\\w+)\\s*}}");
-    private static final int DEEPEST = 10;
+    private static final int MAX_DEPTH = 10;
 
-    /** Values that Ansible puts into a text as they are written: yes would be True there, and 1.10 be 1.1. */
-    private static final Set<Kind> WITHIN_TEXT = Set.of(Kind.STRING, Kind.INT, Kind.OPAQUE);
+    /**
+     * The value kinds that Ansible interpolates exactly as written. Other kinds change, for example yes becomes True
+     * and 1.10 becomes 1.1.
+     */
+    private static final Set<Kind> INTERPOLATABLE_KINDS = Set.of(Kind.STRING, Kind.INT, Kind.OPAQUE);
 
     private final AgeSecrets age;
     private final VaultPasswords vault;
-    private final Optional<Path> configured;
+    private final Optional<Path> configuredPasswordFile;
     private final Consumer<Problem> problems;
     private Optional<List<Secret>> passwords = Optional.empty();
     private final Map<String, Optional<String>> decrypted = new LinkedHashMap<>();
 
-    /** @param configured the file with the vault's password that ansible.cfg names */
-    OpaqueValues(AgeSecrets age, VaultPasswords vault, Optional<Path> configured, Consumer<Problem> problems) {
+    /**
+     * Creates a resolver for one inventory load.
+     *
+     * @param configuredPasswordFile the vault password file named in ansible.cfg
+     */
+    OpaqueValues(
+            AgeSecrets age, VaultPasswords vault, Optional<Path> configuredPasswordFile, Consumer<Problem> problems) {
         this.age = age;
         this.vault = vault;
-        this.configured = configured;
+        this.configuredPasswordFile = configuredPasswordFile;
         this.problems = problems;
     }
 
     /**
-     * The variables, those that can be read as plain text.
+     * Returns the variables with every resolvable value replaced by plain text.
      *
-     * @param named what templates can name: the variables, and those that Ansible sets itself
+     * @param visibleVars the variables that templates can refer to, including Ansible's magic variables
      */
-    Map<String, YamlValue> read(Map<String, YamlValue> vars, Map<String, YamlValue> named) {
+    Map<String, YamlValue> resolveAll(Map<String, YamlValue> vars, Map<String, YamlValue> visibleVars) {
         Map<String, YamlValue> read = new LinkedHashMap<>(vars);
         read.replaceAll((name, value) -> value instanceof Scalar scalar && scalar.isOpaque()
-                ? text(scalar, named, InventoryLoader.isPassword(name), 0)
+                ? resolveText(scalar, visibleVars, InventoryLoader.isPassword(name), 0)
                         .<YamlValue>map(scalar::withText)
                         .orElse(scalar)
                 : value);
         return read;
     }
 
-    private Optional<String> text(Scalar value, Map<String, YamlValue> vars, boolean secret, int depth) {
+    private Optional<String> resolveText(Scalar value, Map<String, YamlValue> vars, boolean secret, int depth) {
         if (!value.isOpaque()) {
             return Optional.of(value.text());
         }
-        if (value.tag().equals(Optional.of(OF_FILE))) {
+        if (value.tag().equals(Optional.of(ENCRYPTED_FILE_TAG))) {
             return Optional.of(value.text()).filter(_ -> secret);
         }
-        if (AgeSecrets.isValue(value)) {
-            return secret ? age.value(value) : Optional.empty();
+        if (AgeSecrets.isEncryptedValue(value)) {
+            return secret ? age.decryptValue(value) : Optional.empty();
         }
-        if (VaultText.isOne(value.text())) {
+        if (VaultText.isEncrypted(value.text())) {
             return secret ? decrypt(value.text(), "a !vault value at " + value.position()) : Optional.empty();
         }
-        return value.tag().isEmpty() && depth < DEEPEST
-                ? template(value.text().strip(), vars, secret, depth + 1)
+        return value.tag().isEmpty() && depth < MAX_DEPTH
+                ? expandTemplate(value.text().strip(), vars, secret, depth + 1)
                 : Optional.empty();
     }
 
-    /** The text of a template, if it does nothing but name variables; a filter, a test or a lookup is for Ansible. */
-    private Optional<String> template(String template, Map<String, YamlValue> vars, boolean secret, int depth) {
+    /**
+     * Expands a template that only references variables. Returns empty if the template uses a filter, test or lookup,
+     * which requires Ansible.
+     */
+    private Optional<String> expandTemplate(String template, Map<String, YamlValue> vars, boolean secret, int depth) {
         if (REFERENCE.matcher(template).replaceAll("").matches("(?s).*[{}].*")) {
             return Optional.empty();
         }
         var text = new StringBuilder();
         var reference = REFERENCE.matcher(template);
         while (reference.find()) {
-            var alone = reference.group().equals(template);
+            var isEntireTemplate = reference.group().equals(template);
             var value = vars.get(reference.group(1)) instanceof Scalar other
                             && (secret || !InventoryLoader.isPassword(reference.group(1)))
-                            && (alone ? !other.isNull() : WITHIN_TEXT.contains(other.kind()))
-                    ? text(other, vars, secret, depth)
+                            && (isEntireTemplate ? !other.isNull() : INTERPOLATABLE_KINDS.contains(other.kind()))
+                    ? resolveText(other, vars, secret, depth)
                     : Optional.<String>empty();
             if (value.isEmpty()) {
                 return Optional.empty();
@@ -102,48 +114,48 @@ public final class OpaqueValues {
         return Optional.of(reference.appendTail(text).toString());
     }
 
-    /** What an opaque value is and why it is not read, for messages. */
-    public static String described(String variable, Scalar value) {
-        if (!AgeSecrets.isValue(value) && !value.tag().equals(Optional.of(OF_FILE))) {
-            return value.described() + ", which only Ansible can read";
+    /** Describes an opaque value and the reason why it cannot be read, for use in messages. */
+    public static String describe(String variable, Scalar value) {
+        if (!AgeSecrets.isEncryptedValue(value) && !value.tag().equals(Optional.of(ENCRYPTED_FILE_TAG))) {
+            return value.describe() + ", which only Ansible can read";
         }
         return InventoryLoader.isPassword(variable)
                 ? "encrypted with SOPS, and could not be decrypted"
                 : "encrypted, and only passwords of connections are decrypted";
     }
 
-    /** The values of an encrypted file, each as opaque as one that is encrypted alone. */
-    static YamlValue ofFile(YamlValue value, Scalar place) {
+    /** Marks a value from an encrypted file as opaque, like an individually encrypted value. */
+    static YamlValue markAsEncrypted(YamlValue value, Scalar placeholder) {
         return value instanceof Scalar scalar && !scalar.isNull()
                 ? new Scalar(
-                        place.position(),
+                        placeholder.position(),
                         scalar.text(),
                         scalar.style(),
                         Kind.OPAQUE,
-                        Optional.of(OF_FILE),
-                        place.source())
-                : place;
+                        Optional.of(ENCRYPTED_FILE_TAG),
+                        placeholder.source())
+                : placeholder;
     }
 
-    /** The variables without the text of encrypted files, which no report may show. */
-    static void hide(Map<String, YamlValue> vars) {
+    /** Erases the plaintext of values from encrypted files, so that no report can show it. */
+    static void eraseDecryptedValues(Map<String, YamlValue> vars) {
         vars.replaceAll(
-                (_, value) -> value instanceof Scalar scalar && scalar.tag().equals(Optional.of(OF_FILE))
+                (_, value) -> value instanceof Scalar scalar && scalar.tag().equals(Optional.of(ENCRYPTED_FILE_TAG))
                         ? new Scalar(scalar.position(), "", scalar.style(), Kind.OPAQUE, scalar.tag(), scalar.source())
                         : value);
     }
 
     /**
-     * Decrypts a text once; many hosts share one.
+     * Decrypts Ansible Vault text and caches the result, because many hosts may share the value.
      *
-     * @param name for the problem that no password fits
+     * @param name the name to report if no password matches
      */
     Optional<String> decrypt(String text, String name) {
         return decrypted.computeIfAbsent(text, _ -> {
-            var known = passwords();
+            var known = loadPasswords();
             var plain = VaultText.decrypt(text, known);
             if (plain.isEmpty() && !known.isEmpty()) {
-                problems.accept(Problem.ofCall(
+                problems.accept(Problem.onCommandLine(
                                 "vault-password",
                                 "no password that was given for Ansible Vault decrypts " + name,
                                 "add its own with another --vault-password-file")
@@ -153,12 +165,12 @@ public final class OpaqueValues {
         });
     }
 
-    private List<Secret> passwords() {
+    private List<Secret> loadPasswords() {
         if (passwords.isEmpty()) {
             try {
-                passwords = Optional.of(vault.find(configured));
-            } catch (VaultPasswords.Unavailable e) {
-                problems.accept(Problem.ofCall(
+                passwords = Optional.of(vault.find(configuredPasswordFile));
+            } catch (VaultPasswords.PasswordUnavailableException e) {
+                problems.accept(Problem.onCommandLine(
                         "vault-password",
                         "the password for Ansible Vault cannot be had: " + e.getMessage(),
                         "correct --vault-password-file, ANSIBLE_VAULT_PASSWORD_FILE or ansible.cfg"));

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Values of INI inventories, which Ansible gives to Python's {@code ast.literal_eval}: numbers, quoted texts, True, False,
- * None, lists, tuples, sets and dictionaries of these. Any other text is a text.
+ * Parses values in INI inventories, which Ansible passes to Python's {@code ast.literal_eval}. Supports numbers, quoted
+ * strings, True, False, None, lists, tuples, sets and dictionaries. Anything else is treated as a plain string.
  */
 final class PythonLiteral {
     private static final int MAXIMUM_DEPTH = 50;
@@ -33,80 +33,80 @@ final class PythonLiteral {
         Scalar scalar(String text, Kind kind);
     }
 
-    /** The text is no literal. */
-    private static final class NoLiteral extends Exception {
+    /** Thrown when the text is not a Python literal. */
+    private static final class NotALiteralException extends Exception {
         private static final long serialVersionUID = 1;
 
-        NoLiteral() {
+        NotALiteralException() {
             super("no literal", null, false, false);
         }
     }
 
     private final String text;
     private final ValueFactory factory;
-    private int at;
+    private int offset;
 
     private PythonLiteral(String text, ValueFactory factory) {
         this.text = text;
         this.factory = factory;
     }
 
-    /** The value, or the text itself where it is no literal. */
+    /** Returns the parsed value, or the text itself as a string if it is not a Python literal. */
     static YamlValue parse(String text, ValueFactory factory) {
         try {
-            return new PythonLiteral(text, factory).whole();
-        } catch (NoLiteral ordinary) {
-            return string(text, factory);
+            return new PythonLiteral(text, factory).parseEntireText();
+        } catch (NotALiteralException ordinary) {
+            return createString(text, factory);
         }
     }
 
-    /** A text; a template is opaque, because only Ansible can read it. */
-    private static Scalar string(String text, ValueFactory factory) {
+    /** Creates a string value. A template is marked as opaque because only Ansible can evaluate it. */
+    private static Scalar createString(String text, ValueFactory factory) {
         return factory.scalar(text, text.contains("{{") || text.contains("{%") ? Kind.OPAQUE : Kind.STRING);
     }
 
-    private YamlValue whole() throws NoLiteral {
-        skip();
-        var first = value(0);
+    private YamlValue parseEntireText() throws NotALiteralException {
+        skipWhitespace();
+        var first = parseValue(0);
         List<YamlValue> items = new ArrayList<>(List.of(first));
         var isTuple = false;
-        while (next(',')) {
+        while (tryConsume(',')) {
             isTuple = true;
-            if (at == text.length()) {
+            if (offset == text.length()) {
                 break;
             }
-            items.add(value(0));
+            items.add(parseValue(0));
         }
-        if (at < text.length()) {
-            throw new NoLiteral();
+        if (offset < text.length()) {
+            throw new NotALiteralException();
         }
-        return isTuple ? sequence(items) : first;
+        return isTuple ? createSequence(items) : first;
     }
 
-    private YamlValue value(int depth) throws NoLiteral {
-        if (depth > MAXIMUM_DEPTH || at == text.length()) {
-            throw new NoLiteral();
+    private YamlValue parseValue(int depth) throws NotALiteralException {
+        if (depth > MAXIMUM_DEPTH || offset == text.length()) {
+            throw new NotALiteralException();
         }
-        return switch (text.charAt(at)) {
-            case '[' -> sequence(items(']', depth));
-            case '(' -> parenthesised(depth);
-            case '{' -> braces(depth);
-            case '\'', '"' -> quoted();
-            default -> atom();
+        return switch (text.charAt(offset)) {
+            case '[' -> createSequence(parseItems(']', depth));
+            case '(' -> parseParentheses(depth);
+            case '{' -> parseDictOrSet(depth);
+            case '\'', '"' -> parseQuotedString();
+            default -> parseAtom();
         };
     }
 
-    private Sequence sequence(List<YamlValue> items) {
+    private Sequence createSequence(List<YamlValue> items) {
         return new Sequence(factory.scalar("", Kind.STRING).position(), items);
     }
 
-    private List<YamlValue> items(char closing, int depth) throws NoLiteral {
+    private List<YamlValue> parseItems(char closing, int depth) throws NotALiteralException {
         List<YamlValue> items = new ArrayList<>();
-        at++;
-        skip();
-        while (!next(closing)) {
-            items.add(value(depth + 1));
-            if (!next(',')) {
+        offset++;
+        skipWhitespace();
+        while (!tryConsume(closing)) {
+            items.add(parseValue(depth + 1));
+            if (!tryConsume(',')) {
                 require(closing);
                 break;
             }
@@ -114,80 +114,80 @@ final class PythonLiteral {
         return items;
     }
 
-    private YamlValue parenthesised(int depth) throws NoLiteral {
-        var start = at;
-        var items = items(')', depth);
-        var isOne = items.size() == 1
-                && !text.substring(start, at).replaceAll("[\\s)]+$", "").endsWith(",");
-        return isOne ? items.getFirst() : sequence(items);
+    private YamlValue parseParentheses(int depth) throws NotALiteralException {
+        var start = offset;
+        var items = parseItems(')', depth);
+        var isSingleValue = items.size() == 1
+                && !text.substring(start, offset).replaceAll("[\\s)]+$", "").endsWith(",");
+        return isSingleValue ? items.getFirst() : createSequence(items);
     }
 
-    private YamlValue braces(int depth) throws NoLiteral {
-        at++;
-        skip();
+    private YamlValue parseDictOrSet(int depth) throws NotALiteralException {
+        offset++;
+        skipWhitespace();
         Map<String, Entry> entries = new LinkedHashMap<>();
         List<YamlValue> items = new ArrayList<>();
-        while (!next('}')) {
-            var key = value(depth + 1);
-            if (items.isEmpty() && next(':')) {
+        while (!tryConsume('}')) {
+            var key = parseValue(depth + 1);
+            if (items.isEmpty() && tryConsume(':')) {
                 if (!(key instanceof Scalar name)) {
-                    throw new NoLiteral();
+                    throw new NotALiteralException();
                 }
-                entries.put(name.text(), new Entry(name, value(depth + 1)));
+                entries.put(name.text(), new Entry(name, parseValue(depth + 1)));
             } else if (entries.isEmpty()) {
                 items.add(key);
             } else {
-                throw new NoLiteral();
+                throw new NotALiteralException();
             }
-            if (!next(',')) {
+            if (!tryConsume(',')) {
                 require('}');
                 break;
             }
         }
         return items.isEmpty()
                 ? new Mapping(factory.scalar("", Kind.STRING).position(), List.copyOf(entries.values()))
-                : sequence(items);
+                : createSequence(items);
     }
 
-    /** Adjacent strings are concatenated. */
-    private Scalar quoted() throws NoLiteral {
+    /** Parses a quoted string. As in Python, adjacent strings are concatenated. */
+    private Scalar parseQuotedString() throws NotALiteralException {
         var value = new StringBuilder();
-        while (at < text.length() && (text.charAt(at) == '\'' || text.charAt(at) == '"')) {
-            var string = new PythonString(text, at).read().orElseThrow(NoLiteral::new);
+        while (offset < text.length() && (text.charAt(offset) == '\'' || text.charAt(offset) == '"')) {
+            var string = new PythonString(text, offset).read().orElseThrow(NotALiteralException::new);
             value.append(string.value());
-            at = string.end();
-            skip();
+            offset = string.end();
+            skipWhitespace();
         }
-        return string(value.toString(), factory);
+        return createString(value.toString(), factory);
     }
 
-    private Scalar atom() throws NoLiteral {
+    private Scalar parseAtom() throws NotALiteralException {
         for (var word : List.of("True", "False", "None")) {
-            if (text.startsWith(word, at) && !isWordAt(at + word.length())) {
-                at += word.length();
-                skip();
+            if (text.startsWith(word, offset) && !isWordAt(offset + word.length())) {
+                offset += word.length();
+                skipWhitespace();
                 return word.equals("None") ? factory.scalar("", Kind.NULL) : factory.scalar(word, Kind.BOOL);
             }
         }
-        var sign = text.charAt(at) == '-' || text.charAt(at) == '+' ? text.substring(at, at + 1) : "";
-        at += sign.length();
-        skip();
-        var number = NUMBER.matcher(text).region(at, text.length());
+        var sign = text.charAt(offset) == '-' || text.charAt(offset) == '+' ? text.substring(offset, offset + 1) : "";
+        offset += sign.length();
+        skipWhitespace();
+        var number = NUMBER.matcher(text).region(offset, text.length());
         if (!number.lookingAt() || isWordAt(number.end())) {
-            throw new NoLiteral();
+            throw new NotALiteralException();
         }
-        at = number.end();
-        skip();
+        offset = number.end();
+        skipWhitespace();
         var digits = number.group().replace("_", "");
         var minus = sign.equals("-") ? "-" : "";
         if (number.group("float") != null) {
             return factory.scalar(minus + digits, Kind.FLOAT);
         }
         var radix = number.group("hex") != null ? 16 : number.group("octal") != null ? 8 : 2;
-        var whole = number.group("int") != null ? new BigInteger(digits) : new BigInteger(digits.substring(2), radix);
-        var shown = (minus.isEmpty() ? whole : whole.negate()).toString();
-        // A number that does not fit a long (an account id, a hash) stays text.
-        return factory.scalar(shown, whole.bitLength() < Long.SIZE ? Kind.INT : Kind.STRING);
+        var integer = number.group("int") != null ? new BigInteger(digits) : new BigInteger(digits.substring(2), radix);
+        var formatted = (minus.isEmpty() ? integer : integer.negate()).toString();
+        // A number that does not fit in a long, such as an account ID or a hash, remains a string.
+        return factory.scalar(formatted, integer.bitLength() < Long.SIZE ? Kind.INT : Kind.STRING);
     }
 
     private boolean isWordAt(int index) {
@@ -195,28 +195,28 @@ final class PythonLiteral {
                 && (Character.isLetterOrDigit(text.charAt(index)) || "_.".indexOf(text.charAt(index)) >= 0);
     }
 
-    private boolean next(char wanted) {
-        if (at < text.length() && text.charAt(at) == wanted) {
-            at++;
-            skip();
+    private boolean tryConsume(char expected) {
+        if (offset < text.length() && text.charAt(offset) == expected) {
+            offset++;
+            skipWhitespace();
             return true;
         }
         return false;
     }
 
-    private void require(char wanted) throws NoLiteral {
-        if (!next(wanted)) {
-            throw new NoLiteral();
+    private void require(char expected) throws NotALiteralException {
+        if (!tryConsume(expected)) {
+            throw new NotALiteralException();
         }
     }
 
-    /** White space, and a comment up to the end. */
-    private void skip() {
-        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-            at++;
+    /** Skips whitespace and a trailing comment. */
+    private void skipWhitespace() {
+        while (offset < text.length() && Character.isWhitespace(text.charAt(offset))) {
+            offset++;
         }
-        if (at < text.length() && text.charAt(at) == '#') {
-            at = text.length();
+        if (offset < text.length() && text.charAt(offset) == '#') {
+            offset = text.length();
         }
     }
 }

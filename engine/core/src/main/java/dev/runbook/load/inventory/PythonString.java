@@ -2,47 +2,47 @@ package dev.runbook.load.inventory;
 
 import java.util.Optional;
 
-/** A quoted string of Python, from its opening quote on. */
+/** Parses a Python string literal, starting at its opening quote. */
 final class PythonString {
     /**
-     * The string's value.
+     * A parsed string literal.
      *
-     * @param end offset after the closing quote
+     * @param end the offset after the closing quote
      */
-    record Read(String value, int end) {}
+    record ParsedString(String value, int end) {}
 
     private final String text;
     private final String quote;
-    private int at;
+    private int offset;
 
     PythonString(String text, int start) {
         this.text = text;
         var single = text.substring(start, start + 1);
         this.quote = text.startsWith(single.repeat(3), start) ? single.repeat(3) : single;
-        this.at = start + quote.length();
+        this.offset = start + quote.length();
     }
 
-    /** Empty when it is not closed, or has an escape that Python refuses. */
-    Optional<Read> read() {
+    /** Parses the string. Returns empty if it is unterminated or contains an escape sequence that Python rejects. */
+    Optional<ParsedString> read() {
         var value = new StringBuilder();
-        while (at < text.length()) {
-            if (text.startsWith(quote, at)) {
-                return Optional.of(new Read(value.toString(), at + quote.length()));
+        while (offset < text.length()) {
+            if (text.startsWith(quote, offset)) {
+                return Optional.of(new ParsedString(value.toString(), offset + quote.length()));
             }
-            var character = text.charAt(at);
-            at++;
+            var character = text.charAt(offset);
+            offset++;
             if (character != '\\') {
                 value.append(character);
-            } else if (at == text.length() || !escape(value)) {
+            } else if (offset == text.length() || !appendEscape(value)) {
                 return Optional.empty();
             }
         }
         return Optional.empty();
     }
 
-    private boolean escape(StringBuilder value) {
-        var character = text.charAt(at);
-        at++;
+    private boolean appendEscape(StringBuilder value) {
+        var character = text.charAt(offset);
+        offset++;
         switch (character) {
             case '\\', '\'', '"' -> value.append(character);
             case 'n' -> value.append('\n');
@@ -53,27 +53,27 @@ final class PythonString {
             case 'f' -> value.append('\f');
             case 'v' -> value.append('\u000B');
             case 'x' -> {
-                return code(value, 2, 16);
+                return appendCodePoint(value, 2, 16);
             }
             case 'u' -> {
-                return code(value, 4, 16);
+                return appendCodePoint(value, 4, 16);
             }
             case 'U' -> {
-                return code(value, 8, 16);
+                return appendCodePoint(value, 8, 16);
             }
             case '0', '1', '2', '3', '4', '5', '6', '7' -> {
-                at--;
+                offset--;
                 var length = 1;
-                while (length < 3 && at + length < text.length() && isOctal(text.charAt(at + length))) {
+                while (length < 3 && offset + length < text.length() && isOctal(text.charAt(offset + length))) {
                     length++;
                 }
-                return code(value, length, 8);
+                return appendCodePoint(value, length, 8);
             }
-            // By name: rare, and Python's table is not at hand.
+            // Named Unicode escapes are not supported, because they are rare and need Python's name table.
             case 'N' -> {
                 return false;
             }
-            // An unknown escape stays as it is.
+            // An unknown escape sequence is left unchanged.
             default -> value.append('\\').append(character);
         }
         return true;
@@ -83,12 +83,12 @@ final class PythonString {
         return character >= '0' && character <= '7';
     }
 
-    private boolean code(StringBuilder value, int length, int radix) {
-        if (at + length > text.length()) {
+    private boolean appendCodePoint(StringBuilder value, int length, int radix) {
+        if (offset + length > text.length()) {
             return false;
         }
-        var digits = text.substring(at, at + length);
-        at += length;
+        var digits = text.substring(offset, offset + length);
+        offset += length;
         if (!digits.matches("[0-9a-fA-F]+")) {
             return false;
         }

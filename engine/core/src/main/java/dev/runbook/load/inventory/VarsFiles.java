@@ -22,65 +22,78 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The folders {@code group_vars} and {@code host_vars} beside an inventory; each file is read once, on demand. */
+/**
+ * Reads the {@code group_vars} and {@code host_vars} directories next to an inventory. Each file is read once, on
+ * demand.
+ */
 final class VarsFiles {
-    private static final List<String> ENDINGS = List.of("", ".yml", ".yaml", ".json");
+    private static final List<String> EXTENSIONS = List.of("", ".yml", ".yaml", ".json");
 
-    /** Files beside those, as Ansible's plugin for SOPS reads them, and such that age has encrypted as a whole. */
-    private static final List<String> SECRET_ENDINGS =
+    /**
+     * The extensions of additional encrypted files, both those that Ansible's SOPS plugin reads and those that are
+     * fully age-encrypted.
+     */
+    private static final List<String> ENCRYPTED_EXTENSIONS =
             List.of(".sops.yml", ".sops.yaml", ".sops.json", ".age", ".yml.age", ".yaml.age", ".json.age");
 
-    private final Path folder;
-    private final Path shownFolder;
+    private final Path directory;
+    private final Path displayDirectory;
     private final OpaqueValues opaque;
     private final AgeSecrets age;
     private final Consumer<Problem> problems;
-    private final Map<String, Map<String, YamlValue>> read = new HashMap<>();
+    private final Map<String, Map<String, YamlValue>> cache = new HashMap<>();
 
     /**
-     * @param folder of the inventory, absolute
-     * @param shownFolder the same as given on the command line
-     * @param opaque decrypts files of Ansible Vault
-     * @param age decrypts all others
+     * Creates a reader for the variable files of one inventory.
+     *
+     * @param directory the absolute path of the inventory directory
+     * @param displayDirectory the same directory as provided on the command line
+     * @param opaque decrypts Ansible Vault files
+     * @param age decrypts SOPS and age files
      */
-    VarsFiles(Path folder, Path shownFolder, OpaqueValues opaque, AgeSecrets age, Consumer<Problem> problems) {
+    VarsFiles(Path directory, Path displayDirectory, OpaqueValues opaque, AgeSecrets age, Consumer<Problem> problems) {
         this.opaque = opaque;
         this.age = age;
-        this.folder = folder;
-        this.shownFolder = shownFolder;
+        this.directory = directory;
+        this.displayDirectory = displayDirectory;
         this.problems = problems;
     }
 
-    Map<String, YamlValue> ofGroup(String group) {
-        return of("group_vars/" + group);
+    Map<String, YamlValue> groupVariables(String group) {
+        return readCached("group_vars/" + group);
     }
 
-    Map<String, YamlValue> ofHost(String host) {
-        return of("host_vars/" + host);
+    Map<String, YamlValue> hostVariables(String host) {
+        return readCached("host_vars/" + host);
     }
 
-    private Map<String, YamlValue> of(String name) {
-        return read.computeIfAbsent(name, this::read);
+    private Map<String, YamlValue> readCached(String name) {
+        return cache.computeIfAbsent(name, this::read);
     }
 
-    /** Reads the first of the possible files, or all files of a folder, like Ansible; then the encrypted ones beside it. */
+    /**
+     * Like Ansible, reads either all files in the named directory or the first matching file. Then reads the encrypted
+     * files with the same name.
+     */
     private Map<String, YamlValue> read(String name) {
         Map<String, YamlValue> vars = new LinkedHashMap<>();
-        var plain = folder.resolve(name);
+        var plain = directory.resolve(name);
         if (Files.isDirectory(plain)) {
-            filesBelow(plain).forEach(file -> add(file, vars));
+            listFilesRecursively(plain).forEach(file -> add(file, vars));
         } else {
-            files(name, ENDINGS).findFirst().ifPresent(file -> add(file, vars));
+            findFiles(name, EXTENSIONS).findFirst().ifPresent(file -> add(file, vars));
         }
-        files(name, SECRET_ENDINGS).forEach(file -> add(file, vars));
+        findFiles(name, ENCRYPTED_EXTENSIONS).forEach(file -> add(file, vars));
         return vars;
     }
 
-    private Stream<Path> files(String name, List<String> endings) {
-        return endings.stream().map(ending -> folder.resolve(name + ending)).filter(Files::isRegularFile);
+    private Stream<Path> findFiles(String name, List<String> extensions) {
+        return extensions.stream()
+                .map(extension -> directory.resolve(name + extension))
+                .filter(Files::isRegularFile);
     }
 
-    private List<Path> filesBelow(Path path) {
+    private List<Path> listFilesRecursively(Path path) {
         List<Path> files = new ArrayList<>();
         try (var entries = Files.newDirectoryStream(path)) {
             List<Path> sorted = new ArrayList<>();
@@ -92,36 +105,36 @@ final class VarsFiles {
                     continue;
                 }
                 if (Files.isDirectory(entry)) {
-                    files.addAll(filesBelow(entry));
-                } else if (isVars(file)) {
+                    files.addAll(listFilesRecursively(entry));
+                } else if (isVariablesFile(file)) {
                     files.add(entry);
                 }
             }
         } catch (IOException failed) {
-            problems.accept(Problem.ofCall(
+            problems.accept(Problem.onCommandLine(
                     "file-unreadable",
-                    shown(path) + " cannot be read: " + failed.getMessage(),
+                    displayPath(path) + " cannot be read: " + failed.getMessage(),
                     "check its permissions"));
         }
         return files;
     }
 
-    private static boolean isVars(String file) {
+    private static boolean isVariablesFile(String file) {
         return !file.contains(".")
                 || file.endsWith(".age")
-                || ENDINGS.stream().anyMatch(ending -> !ending.isEmpty() && file.endsWith(ending));
+                || EXTENSIONS.stream().anyMatch(extension -> !extension.isEmpty() && file.endsWith(extension));
     }
 
     private void add(Path path, Map<String, YamlValue> vars) {
-        var encrypted = AgeSecrets.start(path, shown(path));
+        var encrypted = AgeSecrets.readEncryptedHeader(path, displayPath(path));
         if (encrypted.isPresent()) {
-            addAge(path, encrypted.get(), vars);
+            addAgeFile(path, encrypted.get(), vars);
             return;
         }
-        switch (TextFile.read(path, shown(path))) {
+        switch (TextFile.read(path, displayPath(path))) {
             case TextFile.Unreadable(var problem) -> problems.accept(problem);
             case TextFile.Text(var name, var content)
-            when VaultText.isOne(content) -> addEncrypted(name, content, vars);
+            when VaultText.isEncrypted(content) -> addVaultFile(name, content, vars);
             case TextFile.Text(var name, var content) -> {
                 var document = YamlDocument.parse(name, content, Dialect.INVENTORY);
                 document.problems().forEach(problems);
@@ -130,10 +143,10 @@ final class VarsFiles {
         }
     }
 
-    private void addEncrypted(String name, String content, Map<String, YamlValue> vars) {
+    private void addVaultFile(String name, String content, Map<String, YamlValue> vars) {
         var plain = opaque.decrypt(content, name);
-        if (plain.isEmpty() || !addSecret(plain.get(), new LineText(name, content), vars)) {
-            problems.accept(Problem.ofCall(
+        if (plain.isEmpty() || !addDecryptedVariables(plain.get(), new LineText(name, content), vars)) {
+            problems.accept(Problem.onCommandLine(
                             "vault-file",
                             name + " is encrypted with Ansible Vault, so its variables are not read",
                             "give its password with --vault-password-file FILE or --ask-vault-pass, or write connection"
@@ -142,52 +155,55 @@ final class VarsFiles {
         }
     }
 
-    private void addAge(Path path, LineText start, Map<String, YamlValue> vars) {
-        var place = place(start).position();
-        var plain = age.file(path, place);
-        if (plain.isPresent() && !addSecret(plain.get(), start, vars)) {
+    private void addAgeFile(Path path, LineText encryptedFile, Map<String, YamlValue> vars) {
+        var position = createPlaceholder(encryptedFile).position();
+        var plain = age.decryptFile(path, position);
+        if (plain.isPresent() && !addDecryptedVariables(plain.get(), encryptedFile, vars)) {
             problems.accept(Problem.at(
-                    place,
+                    position,
                     "inventory-shape",
                     "a file of variables is a mapping, and what is encrypted here is none",
-                    "see it with `age -d " + place.file() + "`, and write name: value"));
+                    "see it with `age -d " + position.file() + "`, and write name: value"));
         }
     }
 
     /**
-     * Adds the variables of an encrypted file. What is wrong in it is not said with its lines, which are secret.
+     * Adds the variables of a decrypted file. Parse errors are not reported in detail, because the lines are secret.
      *
-     * @param start the file as it is, of which the first line stands for each value
+     * @param encryptedFile the encrypted file, whose first line serves as the position of every value
      */
-    private static boolean addSecret(String plain, LineText start, Map<String, YamlValue> vars) {
-        var root = YamlDocument.parse(place(start).position().file(), plain, Dialect.INVENTORY)
+    private static boolean addDecryptedVariables(String plain, LineText encryptedFile, Map<String, YamlValue> vars) {
+        var root = YamlDocument.parse(
+                        createPlaceholder(encryptedFile).position().file(), plain, Dialect.INVENTORY)
                 .root();
         if (root.isEmpty() || !(root.get() instanceof Mapping mapping)) {
             return false;
         }
-        Map<String, YamlValue> own = new LinkedHashMap<>();
-        YamlInventory.put(mapping, own);
-        own.forEach((variable, value) -> vars.put(variable, OpaqueValues.ofFile(value, place(start))));
+        Map<String, YamlValue> fileVars = new LinkedHashMap<>();
+        YamlInventoryParser.copyVariables(mapping, fileVars);
+        fileVars.forEach((variable, value) ->
+                vars.put(variable, OpaqueValues.markAsEncrypted(value, createPlaceholder(encryptedFile))));
         return true;
     }
 
-    private static Scalar place(LineText start) {
-        return start.scalar(start.position(0, 0, Math.max(1, start.line(0).length())), "", Kind.OPAQUE);
+    private static Scalar createPlaceholder(LineText encryptedFile) {
+        return encryptedFile.scalar(
+                encryptedFile.position(0, 0, Math.max(1, encryptedFile.line(0).length())), "", Kind.OPAQUE);
     }
 
     private void addRoot(YamlValue root, Map<String, YamlValue> vars) {
         if (root instanceof Mapping mapping) {
-            YamlInventory.put(mapping, vars);
+            YamlInventoryParser.copyVariables(mapping, vars);
         } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
             problems.accept(Problem.at(
                     root.position(),
                     "inventory-shape",
-                    "a file of variables is a mapping, but this is " + root.described(),
+                    "a file of variables is a mapping, but this is " + root.describe(),
                     "write name: value"));
         }
     }
 
-    private String shown(Path path) {
-        return shownFolder.resolve(folder.relativize(path)).toString();
+    private String displayPath(Path path) {
+        return displayDirectory.resolve(directory.relativize(path)).toString();
     }
 }

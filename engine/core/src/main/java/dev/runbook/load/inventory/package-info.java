@@ -1,7 +1,7 @@
 /**
- * Ansible's inventories: hosts, groups, variables and how each host is reached, and the patterns that select hosts.
+ * Reads Ansible inventories, including hosts, groups, variables, connection settings and host patterns.
  *
- * <p>May touch {@code model}, {@code yaml} and {@code load.source}; knows nothing of runbooks.
+ * <p>May depend on {@code model}, {@code yaml} and {@code load.source}. Does not depend on the runbook format.
  */
 @NullMarked
 package dev.runbook.load.inventory;

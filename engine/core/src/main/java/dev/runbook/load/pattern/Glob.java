@@ -2,7 +2,7 @@ package dev.runbook.load.pattern;
 
 import java.util.regex.Pattern;
 
-/** Globs over names, in which dot and slash are ordinary characters. */
+/** Converts glob patterns for names to regular expressions. Dots and slashes have no special meaning. */
 final class Glob {
     private Glob() {}
 

@@ -12,16 +12,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A host pattern in Ansible's syntax: {@code etcd:!broken}, {@code cp*,&etcd}, {@code ~cp[13]}, {@code etcd[0]}.
+ * A host pattern in Ansible's syntax, such as {@code etcd:!broken}, {@code cp*,&etcd}, {@code ~cp[13]} or
+ * {@code etcd[0]}.
  *
- * @param text as written
+ * @param text the pattern as written
  */
 public record HostPattern(String text, List<PatternTerm> terms) {
     /**
-     * Hosts that a pattern selects.
+     * The hosts that a pattern selects.
      *
-     * @param hosts in the order of the inventory
-     * @param problems errors for unknown names; a warning when the names are known but no host remains
+     * @param hosts the hosts in inventory order
+     * @param problems errors for unknown names, or a warning if all names are known but no host matches
      */
     public record Selection(List<Host> hosts, List<Problem> problems) {
         public Selection {
@@ -37,37 +38,40 @@ public record HostPattern(String text, List<PatternTerm> terms) {
         }
     }
 
-    /** Patterns differ in their text. The JVM would make a hash over all terms and their places, at each start, in 20 classes. */
+    /**
+     * Hashes only the text, which is enough to distinguish patterns. The generated method would hash all terms and
+     * positions, which loads 20 classes at every startup.
+     */
     @Override
     public int hashCode() {
         return text.hashCode();
     }
 
-    /** The pattern for every host. */
+    /** Returns the pattern that matches every host. */
     public static HostPattern all() {
         return new HostPattern(
                 "all",
                 List.of(new PatternTerm(
                         PatternTerm.Operator.ADD,
                         new PatternTerm.Matcher.Name("all"),
-                        new PatternTerm.Place(new Problem.Where.InCall()))));
+                        new PatternTerm.TermLocation(new Problem.Location.InCall()))));
     }
 
-    /** Position of its first term, if it was written in a file. */
+    /** Returns the position of the first term, if the pattern comes from a file. */
     public Optional<Position> position() {
-        return terms.getFirst().place().where() instanceof Problem.Where.InText(var position)
+        return terms.getFirst().location().where() instanceof Problem.Location.InText(var position)
                 ? Optional.of(position)
                 : Optional.empty();
     }
 
-    /** All terms of several patterns, as if they had been written as one. */
+    /** Combines the terms of several patterns into one pattern. */
     public static HostPattern anyOf(List<HostPattern> patterns) {
         return new HostPattern(
                 String.join(",", patterns.stream().map(HostPattern::text).toList()),
                 patterns.stream().flatMap(pattern -> pattern.terms().stream()).toList());
     }
 
-    /** Applies terms in Ansible's order: first additions, then intersections, then exclusions. */
+    /** Selects the matching hosts. As in Ansible, unions are applied first, then intersections, then exclusions. */
     public Selection select(Inventory inventory) {
         List<Problem> problems = new ArrayList<>();
         terms.forEach(term -> term.check(inventory).ifPresent(problems::add));
@@ -76,25 +80,25 @@ public record HostPattern(String text, List<PatternTerm> terms) {
         for (var term : terms) {
             if (term.operator() == PatternTerm.Operator.ADD) {
                 anyNamed = true;
-                named.addAll(term.hosts(inventory));
+                named.addAll(term.selectHosts(inventory));
             }
         }
-        Predicate<String> wanted = anyNamed ? named::contains : ignored -> true;
+        Predicate<String> filter = anyNamed ? named::contains : ignored -> true;
         for (var term : terms) {
-            var hosts = term.hosts(inventory);
-            wanted = switch (term.operator()) {
-                case ADD -> wanted;
-                case AND -> wanted.and(hosts::contains);
-                case NOT -> wanted.and(host -> !hosts.contains(host));
+            var hosts = term.selectHosts(inventory);
+            filter = switch (term.operator()) {
+                case ADD -> filter;
+                case AND -> filter.and(hosts::contains);
+                case NOT -> filter.and(host -> !hosts.contains(host));
             };
         }
-        var test = wanted;
+        var test = filter;
         var hosts = inventory.hosts().stream()
                 .filter(host -> test.test(host.name()))
                 .toList();
         if (hosts.isEmpty() && problems.isEmpty()) {
             problems.add(terms.getFirst()
-                    .place()
+                    .location()
                     .problem("no-hosts", "the pattern \"" + text + "\" matches no host", "")
                     .asWarning());
         }

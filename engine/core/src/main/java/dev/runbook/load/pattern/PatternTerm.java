@@ -12,38 +12,41 @@ import java.util.regex.Pattern;
 /**
  * One term of a host pattern.
  *
- * @param place its place, for messages
+ * @param location the source location, for messages
  */
-public record PatternTerm(Operator operator, Matcher matcher, Place place) {
-    /** How a term changes the selection of the terms before it. */
+public record PatternTerm(Operator operator, Matcher matcher, TermLocation location) {
+    /** Specifies how a term changes the selection of hosts. */
     public enum Operator {
         ADD,
         AND,
         NOT
     }
 
-    /** Names that a term matches. */
+    /** Determines which names a term matches. */
     public sealed interface Matcher {
-        /** A group or host with exactly this name. */
+        /** Matches the group or host with exactly this name. */
         record Name(String name) implements Matcher {}
 
-        /** A glob or a regular expression over the names of groups and hosts. */
-        record Like(Pattern pattern) implements Matcher {}
+        /** Matches group and host names against a glob or a regular expression. */
+        record Regex(Pattern pattern) implements Matcher {}
 
         /**
-         * Hosts at certain positions among those that another matcher selects, counted from 0.
+         * Selects hosts by zero-based index from the result of another matcher.
          *
-         * @param first negative to count from the end
-         * @param last inclusive; the same as {@code first} for a single position
+         * @param first the first index, which counts from the end if negative
+         * @param last the last index (inclusive), equal to {@code first} for a single index
          */
-        record Nth(Matcher of, int first, int last) implements Matcher {
-            /** A single position must exist; a range selects the existing ones, as in Ansible. */
-            boolean isOutside(int size) {
+        record Subscript(Matcher of, int first, int last) implements Matcher {
+            /**
+             * Returns whether a single index is out of bounds. As in Ansible, a range is never out of bounds and
+             * selects the hosts that exist.
+             */
+            boolean isOutOfBounds(int size) {
                 return first == last && (first < 0 ? -first > size : first >= size);
             }
 
             Set<String> of(List<String> hosts) {
-                if (isOutside(hosts.size())) {
+                if (isOutOfBounds(hosts.size())) {
                     return Set.of();
                 }
                 var from = first < 0 ? hosts.size() + first : Math.min(first, hosts.size());
@@ -53,26 +56,26 @@ public record PatternTerm(Operator operator, Matcher matcher, Place place) {
         }
     }
 
-    /** Where a pattern was written: in a file or on the command line. */
-    public record Place(Problem.Where where) {
-        /** A problem at this place. */
-        public Problem problem(String code, String summary, String next) {
-            return new Problem(Severity.ERROR, code, where, summary, next);
+    /** The location of a pattern, either in a file or on the command line. */
+    public record TermLocation(Problem.Location where) {
+        /** Creates an error at this location. */
+        public Problem problem(String code, String summary, String hint) {
+            return new Problem(Severity.ERROR, code, where, summary, hint);
         }
     }
 
-    Set<String> hosts(Inventory inventory) {
-        return hosts(matcher, inventory);
+    Set<String> selectHosts(Inventory inventory) {
+        return selectHosts(matcher, inventory);
     }
 
-    private static Set<String> hosts(Matcher matcher, Inventory inventory) {
-        if (matcher instanceof Matcher.Nth nth) {
-            return nth.of(List.copyOf(hosts(nth.of(), inventory)));
+    private static Set<String> selectHosts(Matcher matcher, Inventory inventory) {
+        if (matcher instanceof Matcher.Subscript nth) {
+            return nth.of(List.copyOf(selectHosts(nth.of(), inventory)));
         }
         Set<String> hosts = new LinkedHashSet<>();
         for (var group : inventory.groups().values()) {
             if (matches(matcher, group.name())) {
-                hosts.addAll(group.ordered());
+                hosts.addAll(group.subscriptOrder());
             }
         }
         for (var host : inventory.hosts()) {
@@ -83,7 +86,7 @@ public record PatternTerm(Operator operator, Matcher matcher, Place place) {
         return hosts;
     }
 
-    /** The problem of the term in an inventory, if any. */
+    /** Returns the problem with this term in the given inventory, if there is one. */
     Optional<Problem> check(Inventory inventory) {
         return check(matcher, inventory);
     }
@@ -93,18 +96,19 @@ public record PatternTerm(Operator operator, Matcher matcher, Place place) {
             case Matcher.Name(var name) ->
                 inventory.names().contains(name)
                         ? Optional.empty()
-                        : Optional.of(place.problem(
+                        : Optional.of(location.problem(
                                 "unknown-host",
                                 "no group or host is named \"" + name + "\"",
                                 GroupHint.of(name, inventory)));
-            case Matcher.Like like -> Optional.empty();
-            case Matcher.Nth nth -> {
-                var ofAll = hosts(nth.of(), inventory);
+            case Matcher.Regex like -> Optional.empty();
+            case Matcher.Subscript nth -> {
+                var candidates = selectHosts(nth.of(), inventory);
                 yield check(nth.of(), inventory)
-                        .or(() -> nth.isOutside(ofAll.size())
-                                ? Optional.of(place.problem(
+                        .or(() -> nth.isOutOfBounds(candidates.size())
+                                ? Optional.of(location.problem(
                                         "no-such-position",
-                                        "there is no position " + nth.first() + " among " + ofAll.size() + " hosts",
+                                        "there is no position " + nth.first() + " among " + candidates.size()
+                                                + " hosts",
                                         "the first is [0], the last [-1]"))
                                 : Optional.empty());
             }
@@ -113,9 +117,9 @@ public record PatternTerm(Operator operator, Matcher matcher, Place place) {
 
     private static boolean matches(Matcher matcher, String name) {
         return switch (matcher) {
-            case Matcher.Name(var wanted) -> wanted.equals(name);
-            case Matcher.Like(var pattern) -> pattern.matcher(name).matches();
-            case Matcher.Nth nth -> false;
+            case Matcher.Name(var expected) -> expected.equals(name);
+            case Matcher.Regex(var pattern) -> pattern.matcher(name).matches();
+            case Matcher.Subscript nth -> false;
         };
     }
 }

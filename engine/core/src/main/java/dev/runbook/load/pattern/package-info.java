@@ -1,7 +1,7 @@
 /**
- * Host patterns as Ansible reads them, and what an inventory has for them.
+ * Parses Ansible host patterns and selects the matching hosts from an inventory.
  *
- * <p>May touch {@code model}, {@code yaml} and {@code load.inventory}.
+ * <p>May depend on {@code model}, {@code yaml} and {@code load.inventory}.
  */
 @NullMarked
 package dev.runbook.load.pattern;

@@ -1,9 +1,12 @@
 package dev.runbook.load.source;
 
-/** Whether the call gives a sudo password, for hosts whose inventory gives none that can be read. */
+/**
+ * Indicates whether the command line provides a sudo password for hosts that have no readable password in the
+ * inventory.
+ */
 public enum SudoPassword {
     GIVEN,
     NOT_GIVEN,
-    /** Not known yet: it is for a later call to give. */
+    /** Not yet known, because a later command may provide the password. */
     LATER
 }

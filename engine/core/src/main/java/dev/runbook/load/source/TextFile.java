@@ -11,7 +11,7 @@ import java.nio.file.Path;
 
 /** A text file, or the reason why it cannot be read. */
 public sealed interface TextFile {
-    /** Size limit for any file; the YAML reader has a lower limit. */
+    /** The size limit for any file. The YAML parser has a lower limit. */
     long MAXIMUM_BYTES = 16L * 1024 * 1024;
 
     record Text(String name, String content) implements TextFile {}
@@ -21,7 +21,7 @@ public sealed interface TextFile {
     /**
      * Reads a file as UTF-8.
      *
-     * @param name as given on the command line, for messages
+     * @param name the path as provided on the command line, for messages
      */
     static TextFile read(Path path, String name) {
         try {
@@ -49,7 +49,7 @@ public sealed interface TextFile {
         }
     }
 
-    private static TextFile unreadable(String code, String summary, String next) {
-        return new Unreadable(Problem.ofCall(code, summary, next));
+    private static TextFile unreadable(String code, String summary, String hint) {
+        return new Unreadable(Problem.onCommandLine(code, summary, hint));
     }
 }

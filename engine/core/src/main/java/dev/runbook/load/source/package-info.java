@@ -1,7 +1,7 @@
 /**
- * Environment of an invocation, and the text of the files that it names.
+ * Provides the environment of a command and reads the text files that the command refers to.
  *
- * <p>May touch {@code model}, {@code step.RemoteFiles} and the file system, for reading.
+ * <p>May depend on {@code model} and {@code step.RemoteFiles}. Accesses the file system read-only.
  */
 @NullMarked
 package dev.runbook.load.source;

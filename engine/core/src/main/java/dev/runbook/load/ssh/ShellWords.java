@@ -3,7 +3,7 @@ package dev.runbook.load.ssh;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits a line into words like a shell, with quotes and backslashes. */
+/** Splits a command line into arguments as a shell would, handling quotes and backslashes. */
 public final class ShellWords {
     private ShellWords() {}
 

@@ -1,7 +1,7 @@
 package dev.runbook.load.ssh;
 
 import dev.runbook.load.ssh.SshArguments.Jump;
-import dev.runbook.load.ssh.SshArguments.Refused;
+import dev.runbook.load.ssh.SshArguments.RejectedArgument;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -11,16 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads the arguments of {@code ssh} as its own getopt does: flags may be joined, and a value may follow its letter. */
+/**
+ * Parses {@code ssh} arguments as getopt does. Flags may be combined, and a value may directly follow its option
+ * letter.
+ */
 final class SshArgumentReader {
-    /** The letters that take a value, of OpenSSH 9.9 (ssh.c). */
-    private static final String VALUED = "BbcDEeFIiJLlmOoPpQRSWw";
+    /** The options that take a value in OpenSSH 9.9 (ssh.c). */
+    private static final String OPTIONS_WITH_VALUE = "BbcDEeFIiJLlmOoPpQRSWw";
 
     private static final Pattern PORT = Pattern.compile("\\d{1,5}");
-    private static final Pattern THROUGH = Pattern.compile("-W\\s*\\[?%h]?:%p");
+    private static final Pattern STDIO_FORWARDING = Pattern.compile("-W\\s*\\[?%h]?:%p");
 
-    private static final String AS_JUMP = "write it as -J user@host:port, or as -o ProxyJump=user@host:port";
-    private static final String WITHOUT =
+    private static final String JUMP_SYNTAX_HINT = "write it as -J user@host:port, or as -o ProxyJump=user@host:port";
+    private static final String REMOVE_OPTION_HINT =
             "remove it if this machine reaches the host without it, or go through a jump host with -J user@host";
 
     private Optional<String> hostName = Optional.empty();
@@ -31,17 +34,17 @@ final class SshArgumentReader {
     private Optional<String> configuration = Optional.empty();
     private final List<String> identities = new ArrayList<>();
     private final List<String> ignored = new ArrayList<>();
-    private final List<Refused> refused = new ArrayList<>();
-    private final List<String> bare = new ArrayList<>();
+    private final List<RejectedArgument> rejected = new ArrayList<>();
+    private final List<String> positionalArguments = new ArrayList<>();
     private final Map<String, List<String>> settings = new LinkedHashMap<>();
 
-    private static final Map<Character, String> NAMES =
+    private static final Map<Character, String> CONFIG_NAMES_BY_OPTION =
             Map.of('p', "port", 'l', "user", 'i', "identityfile", 'J', "proxyjump");
 
     SshArguments read(List<String> words) {
-        take(words);
-        bare.forEach(word -> refused.add(
-                new Refused(word, "remove it: ssh would take it for the host; write the address as ansible_host")));
+        parseArguments(words);
+        positionalArguments.forEach(word -> rejected.add(new RejectedArgument(
+                word, "remove it: ssh would take it for the host; write the address as ansible_host")));
         return new SshArguments(
                 hostName,
                 port,
@@ -51,101 +54,102 @@ final class SshArgumentReader {
                 proxyCommand,
                 configuration,
                 ignored,
-                refused,
+                rejected,
                 words,
                 settings);
     }
 
-    private void take(List<String> all) {
+    private void parseArguments(List<String> all) {
         for (var words = all.iterator(); words.hasNext(); ) {
             var word = words.next();
             if (word.length() < 2 || word.charAt(0) != '-') {
-                bare.add(word);
+                positionalArguments.add(word);
             } else if (!word.equals("--")) {
-                letters(word, words);
+                parseFlags(word, words);
             }
         }
     }
 
-    private void letters(String word, Iterator<String> words) {
+    private void parseFlags(String word, Iterator<String> words) {
         for (var i = 1; i < word.length(); i++) {
             var letter = word.charAt(i);
-            if (VALUED.indexOf(letter) < 0) {
+            if (OPTIONS_WITH_VALUE.indexOf(letter) < 0) {
                 ignored.add("-" + letter);
                 continue;
             }
             var rest = word.substring(i + 1);
-            valued(letter, rest.isEmpty() && words.hasNext() ? words.next() : rest);
+            parseOptionWithValue(letter, rest.isEmpty() && words.hasNext() ? words.next() : rest);
             return;
         }
     }
 
-    private void valued(char letter, String value) {
-        var shown = "-" + letter + " " + value;
-        if (NAMES.containsKey(letter)) {
-            SshConfigFile.add(settings, NAMES.getOrDefault(letter, ""), value);
+    private void parseOptionWithValue(char letter, String value) {
+        var argument = "-" + letter + " " + value;
+        if (CONFIG_NAMES_BY_OPTION.containsKey(letter)) {
+            SshConfigFile.add(settings, CONFIG_NAMES_BY_OPTION.getOrDefault(letter, ""), value);
         }
         switch (letter) {
-            case 'p' -> port(value, shown);
+            case 'p' -> parsePort(value, argument);
             case 'l' -> user = user.or(() -> Optional.of(value));
-            case 'i' -> identity(value);
-            case 'J' -> jumps(value, shown);
-            case 'o' -> option(value);
+            case 'i' -> addIdentity(value);
+            case 'J' -> parseJumpHosts(value, argument);
+            case 'o' -> parseConfigOption(value);
             case 'F' -> configuration = Optional.of(value);
-            case 'b', 'B', 'W' -> refused.add(new Refused(shown, WITHOUT));
-            default -> ignored.add(shown);
+            case 'b', 'B', 'W' -> rejected.add(new RejectedArgument(argument, REMOVE_OPTION_HINT));
+            default -> ignored.add(argument);
         }
     }
 
-    private void option(String option) {
+    private void parseConfigOption(String option) {
         var parts = option.strip().split("\\s*[\\s=]\\s*", 2);
-        var value = unquoted(parts.length > 1 ? parts[1] : "");
-        var shown = "-o " + option;
+        var value = unquote(parts.length > 1 ? parts[1] : "");
+        var argument = "-o " + option;
         SshConfigFile.add(settings, parts[0].toLowerCase(Locale.ROOT), value);
         switch (parts[0].toLowerCase(Locale.ROOT)) {
-            case "port" -> port(value, shown);
+            case "port" -> parsePort(value, argument);
             case "user" -> user = user.or(() -> Optional.of(value));
-            case "identityfile" -> identity(value);
+            case "identityfile" -> addIdentity(value);
             case "hostname" -> hostName = hostName.or(() -> Optional.of(value));
-            case "proxyjump" -> jumps(value, shown);
-            case "proxycommand" -> proxyCommand(value);
+            case "proxyjump" -> parseJumpHosts(value, argument);
+            case "proxycommand" -> parseProxyCommand(value);
             case "userknownhostsfile", "globalknownhostsfile" -> {
-                // Without any known host every connection would be refused.
+                // Ignore an empty known hosts file, because it would cause every connection to be rejected.
                 if (value.equals("/dev/null") || value.equals("none")) {
-                    ignored.add(shown);
+                    ignored.add(argument);
                 }
             }
-            // These count when the connection is made.
+            // These options are applied later, when the connection is made.
             case "include", "hostkeyalias", "identitiesonly", "identityagent", "certificatefile" -> {}
-            case "bindaddress", "bindinterface" -> refused.add(new Refused(shown, WITHOUT));
+            case "bindaddress", "bindinterface" -> rejected.add(new RejectedArgument(argument, REMOVE_OPTION_HINT));
             case "canonicalizehostname" -> {
                 if (value.equalsIgnoreCase("no")) {
-                    ignored.add(shown);
+                    ignored.add(argument);
                 } else {
-                    refused.add(new Refused(shown, "write the complete name, or the address, as ansible_host"));
+                    rejected.add(
+                            new RejectedArgument(argument, "write the complete name, or the address, as ansible_host"));
                 }
             }
-            default -> ignored.add(shown);
+            default -> ignored.add(argument);
         }
     }
 
-    private static String unquoted(String value) {
+    private static String unquote(String value) {
         return value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")
                 ? value.substring(1, value.length() - 1)
                 : value;
     }
 
-    private void identity(String value) {
+    private void addIdentity(String value) {
         if (!value.equals("none") && !value.isEmpty()) {
             identities.add(value);
         }
     }
 
-    private void port(String value, String shown) {
+    private void parsePort(String value, String argument) {
         if (isPort(value)) {
             port = port.or(() -> Optional.of(Integer.parseInt(value)));
         } else {
-            refused.add(new Refused(shown, "a port is a number from 1 to 65535"));
+            rejected.add(new RejectedArgument(argument, "a port is a number from 1 to 65535"));
         }
     }
 
@@ -153,46 +157,50 @@ final class SshArgumentReader {
         return PORT.matcher(value).matches() && Integer.parseInt(value) >= 1 && Integer.parseInt(value) <= 65535;
     }
 
-    private void jumps(String list, String shown) {
+    private void parseJumpHosts(String list, String argument) {
         List<Jump> read = new ArrayList<>();
         for (var text : list.equals("none") ? List.<String>of() : List.of(list.split(",", -1))) {
             SshDestination.parse(text.strip())
                     .ifPresentOrElse(
                             found -> read.add(new Jump(found.user(), found.address(), found.port(), List.of())),
-                            () -> refused.add(new Refused(shown, AS_JUMP)));
+                            () -> rejected.add(new RejectedArgument(argument, JUMP_SYNTAX_HINT)));
         }
-        way(read, shown);
+        setJumpHostsIfAbsent(read, argument);
     }
 
-    private void way(List<Jump> found, String shown) {
+    private void setJumpHostsIfAbsent(List<Jump> found, String argument) {
         if (jumps.isEmpty() && proxyCommand.isEmpty()) {
             jumps = Optional.of(found);
         } else if (proxyCommand.isPresent() || !jumps.orElseThrow().equals(found)) {
-            ignored.add(shown + " (ssh takes the first)");
+            ignored.add(argument + " (ssh takes the first)");
         }
     }
 
-    /** The usual {@code ssh -W %h:%p user@bastion} is a jump host, for which no program is needed. */
-    private void proxyCommand(String command) {
-        var shown = "ProxyCommand " + command;
+    /**
+     * Parses a ProxyCommand. The common form {@code ssh -W %h:%p user@bastion} is treated as a jump host, so no
+     * external command is needed.
+     */
+    private void parseProxyCommand(String command) {
+        var argument = "ProxyCommand " + command;
         if (command.equals("none")) {
-            way(List.of(), shown);
+            setJumpHostsIfAbsent(List.of(), argument);
             return;
         }
-        var words = ShellWords.split(THROUGH.matcher(command).replaceFirst(""));
+        var words = ShellWords.split(STDIO_FORWARDING.matcher(command).replaceFirst(""));
         var inner = new SshArgumentReader();
         if (!words.isEmpty()) {
-            inner.take(words.subList(1, words.size()));
+            inner.parseArguments(words.subList(1, words.size()));
         }
-        var isJump = THROUGH.matcher(command).find()
+        var isJump = STDIO_FORWARDING.matcher(command).find()
                 && !words.isEmpty()
                 && (words.getFirst().equals("ssh") || words.getFirst().endsWith("/ssh"))
-                && inner.refused.isEmpty()
+                && inner.rejected.isEmpty()
                 && inner.proxyCommand.isEmpty()
                 && inner.configuration.isEmpty()
                 && inner.hostName.isEmpty()
-                && inner.bare.size() == 1;
-        var destination = isJump ? SshDestination.parse(inner.bare.getFirst()) : Optional.<SshDestination>empty();
+                && inner.positionalArguments.size() == 1;
+        var destination =
+                isJump ? SshDestination.parse(inner.positionalArguments.getFirst()) : Optional.<SshDestination>empty();
         if (destination.isEmpty()) {
             if (jumps.isEmpty() && proxyCommand.isEmpty()) {
                 proxyCommand = Optional.of(command);
@@ -206,6 +214,6 @@ final class SshArgumentReader {
                 destination.get().address(),
                 inner.port.or(destination.get()::port),
                 inner.identities));
-        way(found, shown);
+        setJumpHostsIfAbsent(found, argument);
     }
 }

@@ -6,18 +6,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What the arguments of the {@code ssh} program say of the machine, of the way to it and of the login. As in ssh the first
- * value of an option counts, except for identities, which are all tried.
+ * The destination, proxy and login settings in a list of {@code ssh} arguments. As in ssh, the first value of an option
+ * wins, except that all identities are tried.
  *
- * @param hostName replaces the address; {@code %h} in it stands for the address
- * @param identities private key files as written, {@code ~} and tokens included
- * @param jumps in the order of connection; empty when no argument says a word of them, a present empty list for none
- * @param proxyCommand a program whose streams are the connection, as written
- * @param configuration the file of {@code -F}
- * @param ignored arguments without effect, as written
- * @param refused arguments without which another machine could be reached, and which are not supported
- * @param words all of them
- * @param settings all that have a name in ssh's files of settings, by that name in lower case
+ * @param hostName the name that replaces the address, in which {@code %h} expands to the address
+ * @param identities the private key files, with {@code ~} and tokens unexpanded
+ * @param jumps the jump hosts in connection order. The optional is empty if no argument specifies them, and the list is
+ *     empty if they are explicitly disabled.
+ * @param proxyCommand the command whose standard streams carry the connection, as written
+ * @param configuration the file passed to {@code -F}
+ * @param ignored the arguments that have no effect, as written
+ * @param rejected the unsupported arguments that cannot be ignored without risking a connection to the wrong machine
+ * @param words all arguments
+ * @param settings the options that have an ssh_config name, keyed by that name in lowercase
  */
 public record SshArguments(
         Optional<String> hostName,
@@ -28,17 +29,17 @@ public record SshArguments(
         Optional<String> proxyCommand,
         Optional<String> configuration,
         List<String> ignored,
-        List<Refused> refused,
+        List<RejectedArgument> rejected,
         List<String> words,
         Map<String, List<String>> settings) {
-    private static final Set<String> ALSO =
+    private static final Set<String> OTHER_CONNECTION_SETTINGS =
             Set.of("hostkeyalias", "identitiesonly", "identityagent", "certificatefile");
 
     /**
      * A jump host.
      *
-     * @param port empty where ssh's own settings may name one
-     * @param identities private key files for it alone; often none
+     * @param port the port, or empty if ssh_config may provide it
+     * @param identities the private key files for this jump host only, often empty
      */
     public record Jump(Optional<String> user, String address, Optional<Integer> port, List<String> identities) {
         public Jump {
@@ -47,17 +48,17 @@ public record SshArguments(
     }
 
     /**
-     * An argument that cannot be passed over.
+     * An unsupported ssh argument that cannot be safely ignored.
      *
-     * @param next what to write instead
+     * @param hint a hint on what to write instead
      */
-    public record Refused(String argument, String next) {}
+    public record RejectedArgument(String argument, String hint) {}
 
     public SshArguments {
         identities = List.copyOf(identities);
         jumps = jumps.map(List::copyOf);
         ignored = List.copyOf(ignored);
-        refused = List.copyOf(refused);
+        rejected = List.copyOf(rejected);
         words = List.copyOf(words);
         settings = Map.copyOf(settings);
     }
@@ -74,8 +75,8 @@ public record SshArguments(
         return new SshArgumentReader().read(words);
     }
 
-    /** Whether it matters to which machine, by which way and as whom a connection is made. */
-    public boolean matter() {
+    /** Returns whether the arguments affect the destination, the proxy or the login of a connection. */
+    public boolean affectsConnection() {
         return hostName.isPresent()
                 || port.isPresent()
                 || user.isPresent()
@@ -83,7 +84,7 @@ public record SshArguments(
                 || jumps.isPresent()
                 || proxyCommand.isPresent()
                 || configuration.isPresent()
-                || ALSO.stream().anyMatch(settings::containsKey)
-                || !refused.isEmpty();
+                || OTHER_CONNECTION_SETTINGS.stream().anyMatch(settings::containsKey)
+                || !rejected.isEmpty();
     }
 }

@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A file of ssh's own settings, such as {@code ~/.ssh/config}, as far as it can be read without the program. Of the conditions
- * of {@code Match} only those on names can be judged here; all others count as not met.
+ * An OpenSSH configuration file such as {@code ~/.ssh/config}, parsed without running ssh. Only {@code Match}
+ * conditions on host names are evaluated. All other conditions are treated as false.
  */
 public final class SshConfigFile {
-    /** What chooses the machine, the way to it, or the login. */
-    public static final Set<String> OF_CONNECTIONS = Set.of(
+    /** The settings that affect the destination, the proxy or the login of a connection. */
+    public static final Set<String> CONNECTION_SETTINGS = Set.of(
             "hostname",
             "port",
             "user",
@@ -35,79 +35,82 @@ public final class SshConfigFile {
             "globalknownhostsfile",
             "canonicalizehostname");
 
-    private static final Path SYSTEM = Path.of("/etc/ssh");
+    private static final Path SYSTEM_DIRECTORY = Path.of("/etc/ssh");
 
-    private static final int DEEPEST = 16;
+    private static final int MAX_INCLUDE_DEPTH = 16;
 
-    /** Settings that add to one another; of all others the first counts. */
-    private static final Set<String> ADDED = Set.of("identityfile", "certificatefile");
+    /** The settings whose values accumulate. For all other settings, the first value wins. */
+    private static final Set<String> CUMULATIVE_SETTINGS = Set.of("identityfile", "certificatefile");
 
     /**
-     * The settings of a {@code Host} or a {@code Match}, in the order of the text.
+     * The settings of one {@code Host} or {@code Match} block, in file order.
      *
-     * @param conditions patterns, all of which must match: an included file counts where its line does
+     * @param conditions the pattern lists that must all match. An included file inherits the conditions of its Include
+     *     line.
      */
     private record Block(List<List<String>> conditions, Map<String, List<String>> settings) {}
 
     private final Path home;
-    private final Path folder;
+    private final Path includeDirectory;
     private final List<Block> blocks = new ArrayList<>();
-    private List<List<String>> around = List.of();
+    private List<List<String>> enclosingConditions = List.of();
 
-    private SshConfigFile(Path home, Path folder) {
+    private SshConfigFile(Path home, Path includeDirectory) {
         this.home = home;
-        this.folder = folder;
-        blocks.add(new Block(around, new LinkedHashMap<>()));
+        this.includeDirectory = includeDirectory;
+        blocks.add(new Block(enclosingConditions, new LinkedHashMap<>()));
     }
 
     /**
-     * As far as it can be read: a file that is missing says nothing.
+     * Reads a configuration file. A missing or unreadable file is treated as empty.
      *
-     * @param folder where relative names of included files count from
+     * @param includeDirectory the directory against which relative Include paths are resolved
      */
-    public static SshConfigFile read(Path file, Path home, Path folder) {
-        var config = new SshConfigFile(home, folder);
+    public static SshConfigFile read(Path file, Path home, Path includeDirectory) {
+        var config = new SshConfigFile(home, includeDirectory);
         config.read(file, 0);
         return config;
     }
 
     /**
-     * The files that ssh reads, in their order.
+     * Reads the configuration files that ssh would use, in order.
      *
-     * @param named the one that {@code -F} names, which replaces the user's and the system's
+     * @param explicitFile the file passed to {@code -F}, which replaces the user and system files
      */
-    public static Map<Path, SshConfigFile> used(Optional<Path> named, Path home) {
-        var own = home.resolve(".ssh");
+    public static Map<Path, SshConfigFile> readAll(Optional<Path> explicitFile, Path home) {
+        var userDirectory = home.resolve(".ssh");
         Map<Path, SshConfigFile> files = new LinkedHashMap<>();
-        if (named.isPresent()) {
-            files.put(named.get(), read(named.get(), home, own));
+        if (explicitFile.isPresent()) {
+            files.put(explicitFile.get(), read(explicitFile.get(), home, userDirectory));
         } else {
-            files.put(own.resolve("config"), read(own.resolve("config"), home, own));
-            files.put(SYSTEM.resolve("ssh_config"), read(SYSTEM.resolve("ssh_config"), home, SYSTEM));
+            files.put(userDirectory.resolve("config"), read(userDirectory.resolve("config"), home, userDirectory));
+            files.put(
+                    SYSTEM_DIRECTORY.resolve("ssh_config"),
+                    read(SYSTEM_DIRECTORY.resolve("ssh_config"), home, SYSTEM_DIRECTORY));
         }
         return files;
     }
 
-    /** Whether it has a {@code Host} of this name, or an address for it. */
-    public boolean names(String host) {
+    /** Returns whether the file has a {@code Host} entry with this exact name or sets a HostName for the host. */
+    public boolean definesHost(String host) {
         return blocks.stream()
                         .anyMatch(block -> block.conditions().stream().anyMatch(patterns -> patterns.contains(host)))
-                || about(host).containsKey("hostname");
+                || settingsFor(host).containsKey("hostname");
     }
 
-    /** Whether any of these is set, for whichever host. */
-    public boolean sets(Collection<String> names) {
+    /** Returns whether any of the given settings is set for any host. */
+    public boolean hasAnySetting(Collection<String> names) {
         return blocks.stream()
                 .anyMatch(block ->
                         names.stream().anyMatch(name -> block.settings().containsKey(name)));
     }
 
     /**
-     * What it says of a host, by the name of the setting in lower case.
+     * Returns the settings that apply to a host, keyed by lowercase name.
      *
-     * @param host as it is given to ssh
+     * @param host the host name as passed to ssh
      */
-    public Map<String, List<String>> about(String host) {
+    public Map<String, List<String>> settingsFor(String host) {
         Map<String, List<String>> found = new LinkedHashMap<>();
         blocks.stream()
                 .filter(block -> block.conditions().stream().allMatch(patterns -> SshPattern.matches(patterns, host)))
@@ -116,16 +119,16 @@ public final class SshConfigFile {
         return found;
     }
 
-    /** Adds a value as ssh does, which takes the first of most. */
+    /** Adds a value as ssh does. For most settings, only the first value is kept. */
     public static void add(Map<String, List<String>> settings, String name, String value) {
         var values = settings.computeIfAbsent(name, _ -> new ArrayList<>());
-        if (values.isEmpty() || ADDED.contains(name)) {
+        if (values.isEmpty() || CUMULATIVE_SETTINGS.contains(name)) {
             values.add(value);
         }
     }
 
     private void read(Path file, int depth) {
-        if (depth > DEEPEST || !Files.isRegularFile(file)) {
+        if (depth > MAX_INCLUDE_DEPTH || !Files.isRegularFile(file)) {
             return;
         }
         List<String> lines;
@@ -138,34 +141,34 @@ public final class SshConfigFile {
             var stripped = line.strip();
             if (!stripped.isEmpty() && !stripped.startsWith("#")) {
                 var parts = stripped.split("\\s*[\\s=]\\s*", 2);
-                setting(parts[0].toLowerCase(Locale.ROOT), parts.length > 1 ? parts[1] : "", depth);
+                parseSetting(parts[0].toLowerCase(Locale.ROOT), parts.length > 1 ? parts[1] : "", depth);
             }
         }
     }
 
-    private void setting(String key, String value, int depth) {
+    private void parseSetting(String key, String value, int depth) {
         switch (key) {
-            case "host" -> begin(ShellWords.split(value));
-            case "match" -> begin(matched(ShellWords.split(value)));
+            case "host" -> startBlock(ShellWords.split(value));
+            case "match" -> startBlock(parseMatchPatterns(ShellWords.split(value)));
             case "include" -> {
-                var before = around;
-                around = blocks.getLast().conditions();
+                var before = enclosingConditions;
+                enclosingConditions = blocks.getLast().conditions();
                 ShellWords.split(value).forEach(name -> include(name, depth));
-                // What follows the line belongs to the block around it again.
-                blocks.add(new Block(around, new LinkedHashMap<>()));
-                around = before;
+                // The lines after an Include belong to the enclosing block again.
+                blocks.add(new Block(enclosingConditions, new LinkedHashMap<>()));
+                enclosingConditions = before;
             }
             default -> add(blocks.getLast().settings(), key, value.replaceAll("^\"|\"$", ""));
         }
     }
 
-    private void begin(List<String> patterns) {
-        List<List<String>> conditions = new ArrayList<>(around);
+    private void startBlock(List<String> patterns) {
+        List<List<String>> conditions = new ArrayList<>(enclosingConditions);
         conditions.add(patterns);
         blocks.add(new Block(conditions, new LinkedHashMap<>()));
     }
 
-    private static List<String> matched(List<String> words) {
+    private static List<String> parseMatchPatterns(List<String> words) {
         if (words.size() == 1 && words.getFirst().equalsIgnoreCase("all")) {
             return List.of("*");
         }
@@ -175,10 +178,10 @@ public final class SshConfigFile {
     }
 
     private void include(String name, int depth) {
-        var base = name.startsWith("~/") ? home : name.startsWith("/") ? Path.of("/") : folder;
+        var base = name.startsWith("~/") ? home : name.startsWith("/") ? Path.of("/") : includeDirectory;
         var pattern = name.startsWith("~/") ? name.substring(2) : name;
         for (var file : PathGlob.expand(base.toString(), pattern, SshConfigFile::list)) {
-            blocks.add(new Block(around, new LinkedHashMap<>()));
+            blocks.add(new Block(enclosingConditions, new LinkedHashMap<>()));
             read(Path.of(file), depth + 1);
         }
     }

@@ -5,23 +5,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A machine as the {@code ssh} program takes it: {@code host}, {@code user@host}, {@code [::1]}, {@code ssh://user@host:22},
- * and for jump hosts {@code user@host:22}.
+ * An {@code ssh} destination, such as {@code host}, {@code user@host}, {@code [::1]}, {@code ssh://user@host:22} or,
+ * for jump hosts, {@code user@host:22}.
  *
- * @param user all before the last {@code @}, because a user's name may have one
+ * @param user the text before the last {@code @}, because a user name may itself contain that character
  */
 public record SshDestination(Optional<String> user, String address, Optional<Integer> port) {
     private static final Pattern URI = Pattern.compile("ssh://(?:(.+)@)?(\\[[^]]+]|[^:@\\[\\]]+)(?::(\\d{1,5}))?/?");
     private static final Pattern JUMP = Pattern.compile("(?:(.+)@)?(\\[[^]]+]|[^:@\\[\\]]+)(?::(\\d{1,5}))?/?");
-    /** The last argument of ssh: it has no port, so an address with colons needs no brackets. */
+    /** Matches the destination argument of ssh. It cannot include a port, so an IPv6 address needs no brackets. */
     private static final Pattern HOST = Pattern.compile("(?:(.+)@)?(\\[[^]]+]|[^@\\[\\]]+)()");
 
-    /** A jump host; empty when it is none. */
+    /** Parses a jump host. Returns empty if the text is invalid. */
     public static Optional<SshDestination> parse(String text) {
         return of(URI.matcher(text)).or(() -> of(JUMP.matcher(text)));
     }
 
-    /** The value of {@code ansible_host}, which Ansible hands to ssh as it is. */
+    /** Parses the value of {@code ansible_host}, which Ansible passes to ssh unchanged. */
     public static SshDestination ofHost(String text) {
         return of(URI.matcher(text))
                 .or(() -> of(HOST.matcher(text)))

@@ -4,17 +4,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Patterns of host names in OpenSSH's files: {@code *} and {@code ?}, and {@code !} before those that exclude. */
+/**
+ * Matches host names against OpenSSH patterns, which support the wildcards {@code *} and {@code ?} and negation with
+ * {@code !}.
+ */
 public final class SshPattern {
     private SshPattern() {}
 
-    /** Whether one of the patterns matches and none excludes. */
+    /** Returns whether the name matches at least one pattern and no negated pattern. */
     public static boolean matches(List<String> patterns, String name) {
-        return patterns.stream().noneMatch(pattern -> pattern.startsWith("!") && like(pattern.substring(1), name))
-                && patterns.stream().anyMatch(pattern -> like(pattern, name));
+        return patterns.stream()
+                        .noneMatch(pattern -> pattern.startsWith("!") && matchesGlob(pattern.substring(1), name))
+                && patterns.stream().anyMatch(pattern -> matchesGlob(pattern, name));
     }
 
-    private static boolean like(String pattern, String name) {
+    private static boolean matchesGlob(String pattern, String name) {
         var regex = new StringBuilder();
         for (var character : pattern.toLowerCase(Locale.ROOT).toCharArray()) {
             switch (character) {

@@ -1,7 +1,7 @@
 /**
- * The command line of the {@code ssh} program, as Ansible's variables have it: arguments, destinations and words.
+ * Parses {@code ssh} arguments and destinations as they appear in Ansible variables.
  *
- * <p>May touch the JDK alone.
+ * <p>May depend only on the JDK.
  */
 @NullMarked
 package dev.runbook.load.ssh;

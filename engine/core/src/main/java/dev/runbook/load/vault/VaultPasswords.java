@@ -5,24 +5,27 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The call's passwords for Ansible Vault. Asked when the first encrypted value is needed, and never before. */
+/**
+ * Supplies the Ansible Vault passwords for a command. The passwords are requested only when the first encrypted value
+ * is needed.
+ */
 @FunctionalInterface
 public interface VaultPasswords {
     VaultPasswords NONE = _ -> List.of();
 
-    /** A password that cannot be had; the message says why. */
-    final class Unavailable extends Exception {
+    /** Thrown when a vault password cannot be obtained. The message gives the reason. */
+    final class PasswordUnavailableException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        public Unavailable(String why) {
-            super(why);
+        public PasswordUnavailableException(String reason) {
+            super(reason);
         }
     }
 
     /**
-     * The passwords to try.
+     * Returns the passwords to try.
      *
-     * @param configured the file that ansible.cfg names, for a call that names none
+     * @param configured the password file from ansible.cfg, used if the command line specifies none
      */
-    List<Secret> find(Optional<Path> configured) throws Unavailable;
+    List<Secret> find(Optional<Path> configured) throws PasswordUnavailableException;
 }

@@ -16,23 +16,23 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * A text that {@code ansible-vault} has encrypted, in its formats 1.1 and 1.2: PBKDF2 over the password gives one key for AES-256 in
- * counter mode and one for the HMAC over what is encrypted.
+ * Decrypts text in the {@code ansible-vault} formats 1.1 and 1.2. PBKDF2 derives two keys from the password, one for
+ * AES-256 in counter mode and one for the HMAC of the ciphertext.
  */
 public final class VaultText {
     private static final String HEADER = "$ANSIBLE_VAULT;";
     private static final String CIPHER = "AES256";
     private static final int ROUNDS = 10_000;
-    private static final int KEY = 32;
-    private static final int COUNTER = 16;
+    private static final int KEY_BYTES = 32;
+    private static final int COUNTER_BYTES = 16;
 
     private VaultText() {}
 
-    public static boolean isOne(String text) {
+    public static boolean isEncrypted(String text) {
         return text.startsWith(HEADER);
     }
 
-    /** What the first fitting password decrypts; empty when none does. */
+    /** Decrypts the text with the first matching password. Returns empty if no password matches. */
     public static Optional<String> decrypt(String text, List<Secret> passwords) {
         var lines = text.strip().split("\\s+", -1);
         var header = lines[0].split(";", -1);
@@ -40,13 +40,14 @@ public final class VaultText {
             return Optional.empty();
         }
         try {
-            var parts = ascii(unhex(String.join("", Arrays.asList(lines).subList(1, lines.length))))
+            var parts = decodeAscii(
+                            decodeHex(String.join("", Arrays.asList(lines).subList(1, lines.length))))
                     .split("\n", -1);
             if (parts.length != 3) {
                 return Optional.empty();
             }
             for (var password : passwords) {
-                var plain = decrypt(password, unhex(parts[0]), unhex(parts[1]), unhex(parts[2]));
+                var plain = decrypt(password, decodeHex(parts[0]), decodeHex(parts[1]), decodeHex(parts[2]));
                 if (plain.isPresent()) {
                     return plain;
                 }
@@ -59,32 +60,33 @@ public final class VaultText {
         }
     }
 
-    private static byte[] unhex(String text) {
+    private static byte[] decodeHex(String text) {
         return HexFormat.of().parseHex(text);
     }
 
-    private static String ascii(byte[] bytes) {
+    private static String decodeAscii(byte[] bytes) {
         return new String(bytes, StandardCharsets.US_ASCII);
     }
 
     private static Optional<String> decrypt(Secret password, byte[] salt, byte[] expected, byte[] encrypted)
             throws GeneralSecurityException {
-        var words = new PBEKeySpec(password.reveal().toCharArray(), salt, ROUNDS, 8 * (2 * KEY + COUNTER));
+        var keySpec =
+                new PBEKeySpec(password.reveal().toCharArray(), salt, ROUNDS, 8 * (2 * KEY_BYTES + COUNTER_BYTES));
         var keys = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                .generateSecret(words)
+                .generateSecret(keySpec)
                 .getEncoded();
         var mac = Mac.getInstance("HmacSHA256");
-        mac.init(new SecretKeySpec(keys, KEY, KEY, "HmacSHA256"));
+        mac.init(new SecretKeySpec(keys, KEY_BYTES, KEY_BYTES, "HmacSHA256"));
         if (!MessageDigest.isEqual(mac.doFinal(encrypted), expected)) {
             return Optional.empty();
         }
         var cipher = Cipher.getInstance("AES/CTR/NoPadding");
         cipher.init(
                 Cipher.DECRYPT_MODE,
-                new SecretKeySpec(keys, 0, KEY, "AES"),
-                new IvParameterSpec(keys, 2 * KEY, COUNTER));
+                new SecretKeySpec(keys, 0, KEY_BYTES, "AES"),
+                new IvParameterSpec(keys, 2 * KEY_BYTES, COUNTER_BYTES));
         var padded = cipher.doFinal(encrypted);
-        // As PKCS #7 has it, the last byte says how many were added.
+        // Remove the PKCS #7 padding, whose length is stored in the last byte.
         return Optional.of(new String(padded, 0, padded.length - padded[padded.length - 1], StandardCharsets.UTF_8));
     }
 }

@@ -1,7 +1,7 @@
 /**
- * What Ansible Vault has encrypted, and the passwords for it.
+ * Decrypts Ansible Vault content and supplies the vault passwords.
  *
- * <p>May touch {@code model} and the JDK.
+ * <p>May depend on {@code model} and the JDK.
  */
 @NullMarked
 package dev.runbook.load.vault;

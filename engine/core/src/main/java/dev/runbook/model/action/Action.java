@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The only language spoken to a node. An action states what shall be, and a node makes it so: a state that is reached
- * already is a success, a state that is neither before nor after is a failure and changes nothing. Paths are absolute
+ * An idempotent operation on a node, and the only way to change a node. An action succeeds if the desired state already
+ * exists. It fails without changes if the node is in neither the initial nor the desired state. All paths are absolute
  * paths on the node.
  *
- * <p>A family states what its actions share. A new action is a record in its family, its rendering to sh, and its effect
- * on a simulated node.
+ * <p>Related actions share a sealed interface. To add an action, add a record to that interface, a shell
+ * implementation, and its effect on a simulated node.
  */
 public sealed interface Action
         permits FileAction,
@@ -28,63 +28,75 @@ public sealed interface Action
                 RunProgram,
                 ReplaceKubeadmConfig,
                 Await {
-    /** One line for plans, progress and messages. */
+    /** Returns a one-line description for plans, progress output and messages. */
     String describe();
 
-    /** How the action is undone, known before it is performed. */
+    /** Returns how the action is undone, which is known before the action is executed. */
     Compensation compensation();
 
-    /** Whether a full disk makes it fail. Neither renames nor deletes need space, and undoing consists of them. */
+    /**
+     * Returns whether the action fails on a full disk. Renames and deletions need no space, and compensations consist
+     * only of those.
+     */
     boolean needsSpace();
 
-    /** Whether its time passes outside of the engine: in another program, in the kubelet, in etcd, or on the wire. */
-    boolean worksOutside();
+    /**
+     * Returns whether the action spends its time outside the engine, such as in another process, the kubelet, etcd or
+     * the network.
+     */
+    boolean spendsTimeExternally();
 
-    /** The name of its kind in journals and JSON. */
+    /** Returns the type name that is used in journals and JSON. */
     default String kind() {
         return getClass().getSimpleName();
     }
 
-    /** How long it may take before it counts as failed. */
+    /** Returns how long the action may take before it is considered failed. */
     default Duration deadline() {
         return Duration.ofSeconds(30);
     }
 
-    /** Whether the node differs after it. */
+    /** Returns whether the action changes the node. */
     default boolean mutates() {
         return true;
     }
 
-    /** In which direction of a run it is performed: one with {@code BACKWARD} is skipped on the way forward. */
+    /**
+     * Returns the direction of a run in which the action is executed. A {@code BACKWARD} action runs only during a
+     * rollback.
+     */
     default Direction direction() {
         return Direction.FORWARD;
     }
 
-    /** Whether a rollback has to undo it, and not just to repeat what it waits for or reloads. */
+    /** Returns whether a rollback must undo the action, as opposed to merely repeating a wait or a reload. */
     default boolean hasEffectToUndo() {
-        return mutates() && direction().forward();
+        return mutates() && direction().includesForward();
     }
 
     /**
-     * What holds on a node where the action was never performed, or is undone already, although its compensation finds
-     * neither of the two states that it knows. Empty where the compensation itself finds out.
+     * Returns a probe that holds if the action was never executed or is already undone, for cases where the
+     * compensation recognizes neither of its two states. Returns empty if the compensation can tell by itself.
      */
-    default Optional<Probe> neverPerformed() {
+    default Optional<Probe> notExecutedProbe() {
         return Optional.empty();
     }
 
-    /** The external program with its arguments as a plan shows it; empty where none runs, or where it is not shown. */
+    /** Returns the external command line as displayed in a plan, or an empty list if there is none to display. */
     default List<String> command() {
         return List.of();
     }
 
-    /** The state of a host after the action succeeded on the way forward, as a plan predicts it. */
-    default NodeState after(NodeState before) {
-        return direction().forward() ? effectOn(before) : before;
+    /** Returns the predicted state of a host after the action has succeeded in the forward direction. */
+    default NodeState predictState(NodeState before) {
+        return direction().includesForward() ? applyEffect(before) : before;
     }
 
-    /** What the action itself changes; the same state where a plan need not know. */
-    default NodeState effectOn(NodeState before) {
+    /**
+     * Applies the action's own effect to a host state. Returns the state unchanged if the effect is irrelevant to
+     * planning.
+     */
+    default NodeState applyEffect(NodeState before) {
         return before;
     }
 }

@@ -4,9 +4,10 @@ import dev.runbook.model.EtcdAccess;
 import java.time.Duration;
 
 /**
- * Lists alarms through a member until its applied raft index has grown by a number of entries. etcd has no request that saves
- * a raft snapshot, but every member saves one after {@code --snapshot-count} entries. Listing alarms adds an entry to the raft
- * log and changes no key or revision (etcd: server/etcdserver/v3_server.go, {@code Alarm}), so no member has to restart.
+ * Sends alarm list requests to a member until its applied Raft index has grown by the given number of entries. The
+ * purpose is to trigger a Raft snapshot without a restart, since etcd has no API for that but saves one every
+ * {@code --snapshot-count} entries. Each request adds a Raft log entry and changes no key or revision (etcd:
+ * server/etcdserver/v3_server.go, {@code Alarm}).
  */
 public record AdvanceRaftLog(EtcdAccess access, long entries, Duration deadline) implements Action {
     @Override
@@ -30,7 +31,7 @@ public record AdvanceRaftLog(EtcdAccess access, long entries, Duration deadline)
     }
 
     @Override
-    public boolean worksOutside() {
+    public boolean spendsTimeExternally() {
         return true;
     }
 }

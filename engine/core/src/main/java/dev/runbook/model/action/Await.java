@@ -4,12 +4,15 @@ import dev.runbook.model.Probe;
 import java.time.Duration;
 
 /**
- * Waits until a probe holds. With {@link Direction#BACKWARD} it is skipped on the way forward and waited for in a
- * rollback: placed before an action, it is what must hold again once that action is undone.
+ * Waits until a probe holds. With {@link Direction#BACKWARD}, the wait happens only during a rollback. Placed before
+ * another action, such a wait states what must hold after that action is undone.
  */
 public record Await(Probe probe, Duration deadline, Direction direction) implements Action {
-    /** A step's {@code timeout} bounds the way forward. A rollback must succeed, so it has at least this long. */
-    private static final Duration LEAST_BACKWARD = Duration.ofMinutes(2);
+    /**
+     * The minimum deadline during a rollback. A step's {@code timeout} limits only the forward direction, because a
+     * rollback must succeed.
+     */
+    private static final Duration MIN_ROLLBACK_DEADLINE = Duration.ofMinutes(2);
 
     @Override
     public String describe() {
@@ -27,26 +30,29 @@ public record Await(Probe probe, Duration deadline, Direction direction) impleme
     }
 
     @Override
-    public boolean worksOutside() {
+    public boolean spendsTimeExternally() {
         return true;
     }
 
     @Override
     public Compensation compensation() {
-        return direction.backward()
-                ? Compensation.by(new Await(probe, backwardDeadline(), Direction.FORWARD))
+        return direction.includesBackward()
+                ? Compensation.ofActions(new Await(probe, rollbackDeadline(), Direction.FORWARD))
                 : new Compensation.Nothing("it only waits");
     }
 
-    /** What only a rollback waits for, with time for members to read their data on top of the least. Any other wait as it is. */
-    public Await allowingInRollback(Duration reading) {
-        var least = LEAST_BACKWARD.plus(reading);
-        return direction.forward() || backwardDeadline().compareTo(least) >= 0
+    /**
+     * Extends a rollback-only wait so that members have time to load their data in addition to the minimum deadline.
+     * Other waits are returned unchanged.
+     */
+    public Await withExtraRollbackTime(Duration loadTime) {
+        var minimum = MIN_ROLLBACK_DEADLINE.plus(loadTime);
+        return direction.includesForward() || rollbackDeadline().compareTo(minimum) >= 0
                 ? this
-                : new Await(probe, least, direction);
+                : new Await(probe, minimum, direction);
     }
 
-    private Duration backwardDeadline() {
-        return deadline.compareTo(LEAST_BACKWARD) < 0 ? LEAST_BACKWARD : deadline;
+    private Duration rollbackDeadline() {
+        return deadline.compareTo(MIN_ROLLBACK_DEADLINE) < 0 ? MIN_ROLLBACK_DEADLINE : deadline;
     }
 }

@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Parts of a backup, streamed through the controller into a store. They change nothing on the node. */
+/** Actions that stream a part of a backup through the controller into a store. They do not change the node. */
 public sealed interface BackupAction extends Action {
     BackupTarget target();
 
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
@@ -33,7 +33,7 @@ public sealed interface BackupAction extends Action {
     /**
      * Streams a snapshot of a member into a store.
      *
-     * @param database the member's file on the node, if it is known there
+     * @param database the path of the member's database file on the node, if known
      */
     record BackUpSnapshot(EtcdAccess access, Optional<String> database, BackupTarget target, Duration deadline)
             implements BackupAction {
@@ -44,11 +44,11 @@ public sealed interface BackupAction extends Action {
     }
 
     /**
-     * Streams files of the node, with their modes, owners and links, into a store as one archive.
+     * Streams files from the node into a store as one archive, preserving modes, owners and links.
      *
-     * @param profile what the host is, such as {@code kubeadm}
-     * @param paths files and folders, absolute; without one of them there is no backup
-     * @param optional more files and folders, which may be missing
+     * @param profile the host profile, such as {@code kubeadm}
+     * @param paths the absolute paths of the required files and directories. The backup fails if any is missing.
+     * @param optional additional files and directories that may be missing
      */
     record BackUpFiles(
             String profile, List<String> paths, List<String> optional, BackupTarget target, Duration deadline)
@@ -58,7 +58,7 @@ public sealed interface BackupAction extends Action {
             optional = List.copyOf(optional);
         }
 
-        /** Without files that may be missing. */
+        /** Creates a backup action without optional files. */
         public BackUpFiles(String profile, List<String> paths, BackupTarget target, Duration deadline) {
             this(profile, paths, List.of(), target, deadline);
         }

@@ -2,7 +2,7 @@ package dev.runbook.model.action;
 
 import java.util.List;
 
-/** The paths at which a file action edits, moves or makes something. */
+/** Lists the paths that a file action edits, moves or creates. */
 public final class ChangedPaths {
     private ChangedPaths() {}
 

@@ -2,29 +2,32 @@ package dev.runbook.model.action;
 
 import java.util.List;
 
-/** How an action is undone in a rollback; the compensating transaction of a saga. */
+/** Describes how an action is undone in a rollback, like a compensating transaction in a saga. */
 public sealed interface Compensation {
-    /** These actions, in this order. Each is done only where its effect is not there yet, so repeating is harmless. */
+    /** Undoes the action by executing the given actions in order. Each is idempotent, so repeating them is safe. */
     record By(List<Action> actions) implements Compensation {
         public By {
             actions = List.copyOf(actions);
         }
     }
 
-    /** Nothing has to be undone. */
+    /** Indicates that the action has no effect to undo. */
     record Nothing(String because) implements Compensation {}
 
     /**
-     * It is not undone, and the operator is told after the rollback.
+     * Indicates that the effect is not undone and is reported to the operator after the rollback.
      *
-     * @param difference from before the run, as a sentence without its full stop
+     * @param difference how the state differs from before the run, as a sentence without a final period
      */
     record Remains(String difference) implements Compensation {}
 
-    /** No program can undo it; before the commit this leaves the run stuck, and the operator is told so. */
+    /**
+     * Indicates that the action cannot be undone automatically. A rollback then leaves the run stuck and notifies the
+     * operator.
+     */
     record Impossible(String because) implements Compensation {}
 
-    static Compensation by(Action... actions) {
+    static Compensation ofActions(Action... actions) {
         return new By(List.of(actions));
     }
 }

@@ -5,18 +5,21 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/** Containers of the kubelet's runtime, addressed through its CRI. */
+/** Actions that manage the kubelet's containers through the CRI. */
 public sealed interface ContainerAction extends Action {
-    /** Beside what the containers take: the kubelet's own stop, 90 s at most by systemd's default, and its start. */
-    Duration KUBELET = Duration.ofMinutes(2);
+    /**
+     * The time allowed for stopping and starting the kubelet, in addition to the time for the containers. By systemd's
+     * default, a stop takes at most 90 s.
+     */
+    Duration KUBELET_RESTART_TIME = Duration.ofMinutes(2);
 
-    private static String named(List<String> containers) {
+    private static String describeContainers(List<String> containers) {
         var names = containers.stream().sorted().toList();
         return (names.size() == 1 ? "container " : "containers ") + String.join(", ", names);
     }
 
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
@@ -26,15 +29,16 @@ public sealed interface ContainerAction extends Action {
     }
 
     /**
-     * Stops containers of parked manifests through the runtime, all at the same moment: SIGTERM, then SIGKILL after the grace.
-     * The kubelet is stopped first where it runs, because one that has not yet seen that a manifest is gone brings its
-     * container back, and one that was started while no API server answered removes none.
+     * Stops the containers of static pods whose manifests were moved away. All containers receive SIGTERM at the same
+     * time, and SIGKILL after the grace period. The kubelet is stopped first, because it restarts a container until it
+     * notices the missing manifest, and because it removes no containers if it started while no API server was
+     * reachable.
      *
-     * <p>Afterwards the containers are gone and the kubelet is stopped, whatever was before: it can be repeated from any
-     * point. A kubelet that was stopped already, and no such container, are success.
+     * <p>The action is idempotent and always ends with the containers gone and the kubelet stopped. It also succeeds if
+     * the kubelet is already stopped or a container does not exist.
      *
-     * @param kubelet its unit
-     * @param grace from SIGTERM to SIGKILL
+     * @param kubelet the kubelet's systemd unit
+     * @param grace the time between SIGTERM and SIGKILL
      */
     record StopContainers(String kubelet, List<String> containers, Duration grace, Direction direction)
             implements ContainerAction {
@@ -44,70 +48,77 @@ public sealed interface ContainerAction extends Action {
 
         @Override
         public String describe() {
-            return "stop " + named(containers) + (containers.size() == 1 ? "" : " at the same moment")
+            return "stop " + describeContainers(containers) + (containers.size() == 1 ? "" : " at the same moment")
                     + ", and kill what still runs after " + grace.toSeconds() + " s";
         }
 
         @Override
         public Duration deadline() {
-            return KUBELET.plus(grace).plusSeconds(30);
+            return KUBELET_RESTART_TIME.plus(grace).plusSeconds(30);
         }
 
         @Override
         public Compensation compensation() {
-            return direction.forward()
+            return direction.includesForward()
                     ? new Compensation.Nothing("the kubelet starts them again once their manifests are back")
-                    : Compensation.by(new StopContainers(kubelet, containers, grace, Direction.FORWARD));
+                    : Compensation.ofActions(new StopContainers(kubelet, containers, grace, Direction.FORWARD));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
+        public NodeState applyEffect(NodeState before) {
             return before.withUnit(kubelet, false);
         }
     }
 
     /**
-     * Waits for the kubelet to end the containers of parked manifests, and does it itself where the kubelet does not: one that
-     * was started while no API server answered removes no pod, for ever (seen on kubelet 1.36; source: kubelet's deletePod,
-     * "skipping delete because sources aren't ready yet"). As soon as one container has outlived its patience, the kubelet
-     * is stopped, so that it brings nothing back meanwhile; all that still run are stopped through the runtime, at the same
-     * moment, and the kubelet starts again. It finds their manifests parked, so it leaves them alone.
+     * Waits for the kubelet to terminate the containers of static pods whose manifests were moved away, and stops them
+     * directly if it does not. A kubelet that started while no API server was reachable never removes pods (observed
+     * with kubelet 1.36, see "skipping delete because sources aren't ready yet" in the kubelet's deletePod).
      *
-     * <p>Afterwards the containers are gone and the kubelet runs, whatever was before: it can be repeated from any point.
+     * <p>As soon as one container exceeds its timeout, the kubelet is stopped so that it cannot restart anything. All
+     * remaining containers are then stopped at the same time through the runtime, and the kubelet is started again. It
+     * does not recreate them, because their manifests are gone.
      *
-     * @param kubelet its unit, which runs before and after
-     * @param grace from SIGTERM to SIGKILL, where the engine stops them
+     * <p>The action is idempotent and always ends with the containers gone and the kubelet running.
+     *
+     * @param kubelet the kubelet's systemd unit, which is running before and after the action
+     * @param grace the time between SIGTERM and SIGKILL if the engine stops the containers
      */
-    record EndContainers(String kubelet, List<Patience> containers, Duration grace, Direction direction)
+    record EndContainers(String kubelet, List<TerminationTimeout> containers, Duration grace, Direction direction)
             implements ContainerAction {
         public EndContainers {
             containers = List.copyOf(containers);
         }
 
-        /** How long the kubelet may take to end a container, its pod's grace period included. */
-        public record Patience(String container, Duration patience) {}
+        /** The time that the kubelet may take to terminate a container, including the pod's grace period. */
+        public record TerminationTimeout(String container, Duration patience) {}
 
         @Override
         public String describe() {
-            return "end " + named(containers.stream().map(Patience::container).toList())
-                    + ", through the runtime where the kubelet does not";
+            return "end "
+                    + describeContainers(containers.stream()
+                            .map(TerminationTimeout::container)
+                            .toList()) + ", through the runtime where the kubelet does not";
         }
 
         @Override
         public Duration deadline() {
             return containers.stream()
-                    .map(Patience::patience)
+                    .map(TerminationTimeout::patience)
                     .max(Comparator.naturalOrder())
                     .orElse(Duration.ZERO)
                     .plus(grace.multipliedBy(containers.size()))
-                    .plus(KUBELET);
+                    .plus(KUBELET_RESTART_TIME);
         }
 
-        /** One that was cut short may have left the kubelet stopped. */
+        /**
+         * Returns a compensation that leaves the kubelet running, because an interrupted action may have left it
+         * stopped.
+         */
         @Override
         public Compensation compensation() {
-            return Compensation.by(
-                    direction.forward()
+            return Compensation.ofActions(
+                    direction.includesForward()
                             ? new ServiceAction.StartUnit(kubelet)
                             : new EndContainers(kubelet, containers, grace, Direction.FORWARD));
         }

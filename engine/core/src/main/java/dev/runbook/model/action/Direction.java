@@ -1,16 +1,16 @@
 package dev.runbook.model.action;
 
-/** The direction of a run in which an action is performed: forward to the goal, backward in a rollback, or both. */
+/** Specifies when an action is executed: while the run moves forward, during a rollback, or in both cases. */
 public enum Direction {
     FORWARD,
     BACKWARD,
     BOTH;
 
-    public boolean forward() {
+    public boolean includesForward() {
         return this != BACKWARD;
     }
 
-    public boolean backward() {
+    public boolean includesBackward() {
         return this != FORWARD;
     }
 }

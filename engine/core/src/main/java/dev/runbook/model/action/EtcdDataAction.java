@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What etcd's own program does on the node: it makes data folders and snapshots. */
+/** An action that runs etcdctl or etcdutl on the node to create or change data directories and snapshots. */
 public sealed interface EtcdDataAction extends Action {
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
@@ -26,7 +26,9 @@ public sealed interface EtcdDataAction extends Action {
         return true;
     }
 
-    /** Makes a new member's data folder from a snapshot. The folder must not be there, its parent must. */
+    /**
+     * Creates the data directory of a new member from a snapshot. The directory must not exist, but its parent must.
+     */
     record RestoreData(
             EtcdTool tool,
             String snapshot,
@@ -44,15 +46,15 @@ public sealed interface EtcdDataAction extends Action {
 
         @Override
         public List<String> command() {
-            var command = new ArrayList<>(tool.shown());
+            var command = new ArrayList<>(tool.displayCommand());
             command.addAll(arguments(dataDir));
             return List.copyOf(command);
         }
 
         /**
-         * What follows the program's name, flags after the subcommand as etcdctl and etcdutl want them.
+         * Returns the command-line arguments. Flags follow the subcommand, as etcdctl and etcdutl require.
          *
-         * @param target folder to restore into: {@code dataDir}, or a temporary name beside it
+         * @param target the directory to restore into, which is {@code dataDir} or a temporary directory next to it
          */
         public List<String> arguments(String target) {
             var arguments = new ArrayList<>(List.of(
@@ -74,18 +76,22 @@ public sealed interface EtcdDataAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new RemoveRestored(dataDir, walDir));
+            return Compensation.ofActions(new RemoveRestored(dataDir, walDir));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            // Both, because a data folder that is a mount point keeps its place and only member/ moves.
-            var folder = new PathState.Folder(attributes, Optional.of(member));
-            return before.with(dataDir, folder).with(dataDir + "/member", folder);
+        public NodeState applyEffect(NodeState before) {
+            // Record both paths, because if the data directory is a mount point, only its member/ subdirectory is
+            // moved.
+            var folder = new PathState.Directory(attributes, Optional.of(member));
+            return before.withPath(dataDir, folder).withPath(dataDir + "/member", folder);
         }
     }
 
-    /** Undoes {@link RestoreData}, a part of it too. What else has its name by now stays, and that is success. */
+    /**
+     * Undoes a complete or partial {@link RestoreData}. If the path now holds other data, the action leaves that data
+     * in place and succeeds.
+     */
     record RemoveRestored(String dataDir, Optional<String> walDir) implements EtcdDataAction {
         @Override
         public String describe() {
@@ -93,7 +99,7 @@ public sealed interface EtcdDataAction extends Action {
         }
 
         @Override
-        public boolean worksOutside() {
+        public boolean spendsTimeExternally() {
             return false;
         }
 
@@ -102,7 +108,7 @@ public sealed interface EtcdDataAction extends Action {
             return false;
         }
 
-        /** Some disks take long for a large file. */
+        /** Returns a long timeout, because deleting a large file is slow on some disks. */
         @Override
         public Duration deadline() {
             return Duration.ofMinutes(5);
@@ -114,8 +120,9 @@ public sealed interface EtcdDataAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(dataDir, new PathState.Absent()).with(dataDir + "/member", new PathState.Absent());
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(dataDir, new PathState.Absent())
+                    .withPath(dataDir + "/member", new PathState.Absent());
         }
     }
 
@@ -132,15 +139,15 @@ public sealed interface EtcdDataAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(path, new PathState.OtherFile(Attributes.PRIVATE_FILE));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(path, new PathState.OtherFile(Attributes.PRIVATE_FILE));
         }
     }
 
     /**
-     * Writes and removes keys of data that this run restored, in one transaction of etcdctl's, which can be repeated.
+     * Writes and deletes keys in the data that this run restored. Uses a single idempotent etcdctl transaction.
      *
-     * @param written values by their keys
+     * @param written the new values by key
      */
     record ChangeKeys(EtcdTool.Plain etcdctl, EtcdAccess access, Map<String, String> written, List<String> removed)
             implements EtcdDataAction {

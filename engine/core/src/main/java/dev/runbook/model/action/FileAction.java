@@ -8,20 +8,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Files and folders of the node: made, moved, written, replaced. The node does these alone and within milliseconds. */
+/**
+ * An action that creates, moves, writes or replaces files and directories on a node. These actions are local to the
+ * node and normally finish within milliseconds.
+ */
 public sealed interface FileAction extends Action {
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return false;
     }
 
-    /** A rename needs no space on the disk. */
+    /** Returns false, because a rename needs no disk space. */
     @Override
     default boolean needsSpace() {
         return false;
     }
 
-    /** Makes one folder; its parent must be there. */
+    /** Creates a single directory. The parent directory must exist. */
     record MakeFolder(String path, Attributes attributes) implements FileAction {
         @Override
         public String describe() {
@@ -35,16 +38,16 @@ public sealed interface FileAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new RemoveEmptyFolder(path));
+            return Compensation.ofActions(new RemoveEmptyFolder(path));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(path, new PathState.Folder(attributes, Optional.empty()));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(path, new PathState.Directory(attributes, Optional.empty()));
         }
     }
 
-    /** Undoes {@link MakeFolder}: a folder that holds files stays, and that is success. */
+    /** Undoes {@link MakeFolder}. If the directory is not empty, the action leaves it in place and succeeds. */
     record RemoveEmptyFolder(String path) implements FileAction {
         @Override
         public String describe() {
@@ -57,19 +60,22 @@ public sealed interface FileAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(path, new PathState.Absent());
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(path, new PathState.Absent());
         }
     }
 
-    /** Undoes {@link TransferAction.SendFile}, a part of it too: only in a folder of the run. */
+    /**
+     * Undoes a complete or partial {@link TransferAction.SendFile}. Deletes files only inside the run's own
+     * directories.
+     */
     record RemoveSent(String path) implements FileAction {
         @Override
         public String describe() {
             return "delete what was sent to " + path;
         }
 
-        /** Some disks take long for a large file. */
+        /** Returns a long timeout, because deleting a large file is slow on some disks. */
         @Override
         public Duration deadline() {
             return Duration.ofMinutes(5);
@@ -81,12 +87,12 @@ public sealed interface FileAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(path, new PathState.Absent());
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(path, new PathState.Absent());
         }
     }
 
-    /** Renames within one file system; the target must not be there. */
+    /** Renames a file or directory within one file system. The target must not exist. */
     record MovePath(String from, String to) implements FileAction {
         @Override
         public String describe() {
@@ -95,21 +101,21 @@ public sealed interface FileAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new MovePath(to, from));
+            return Compensation.ofActions(new MovePath(to, from));
         }
 
         @Override
-        public Optional<Probe> neverPerformed() {
+        public Optional<Probe> notExecutedProbe() {
             return Optional.of(new Probe.PathPresent(from));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.moved(from, to);
+        public NodeState applyEffect(NodeState before) {
+            return before.withPathMoved(from, to);
         }
     }
 
-    /** Writes a file that was not there; undone by moving it to {@code aside}. */
+    /** Creates a new file. A rollback moves the file to {@code aside}. */
     record CreateFile(String path, String content, Attributes attributes, String aside) implements FileAction {
         @Override
         public String describe() {
@@ -123,25 +129,26 @@ public sealed interface FileAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new MovePath(path, aside));
+            return Compensation.ofActions(new MovePath(path, aside));
         }
 
         @Override
-        public Optional<Probe> neverPerformed() {
+        public Optional<Probe> notExecutedProbe() {
             return Optional.of(new Probe.PathAbsent(path));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(path, new PathState.TextFile(content, attributes));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(path, new PathState.TextFile(content, attributes));
         }
     }
 
     /**
-     * Replaces a file in one rename, after retaining the old one, the very inode, as {@code kept}: a path on the same
-     * file system whose folder is there.
+     * Replaces a file with an atomic rename. The original inode is first retained at {@code kept}, which must be in an
+     * existing directory on the same file system.
      *
-     * @param expectedSha256 of the file as planned against; another content is a failure
+     * @param expectedSha256 the SHA-256 of the file when the plan was built. The action fails if the content has
+     *     changed.
      */
     record ReplaceFile(String path, String content, Attributes attributes, String expectedSha256, String kept)
             implements FileAction {
@@ -157,17 +164,20 @@ public sealed interface FileAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new UndoReplaceFile(kept, path));
+            return Compensation.ofActions(new UndoReplaceFile(kept, path));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(kept, before.at(path).orElse(new PathState.OtherFile(attributes)))
-                    .with(path, new PathState.TextFile(content, attributes));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(kept, before.stateOf(path).orElse(new PathState.OtherFile(attributes)))
+                    .withPath(path, new PathState.TextFile(content, attributes));
         }
     }
 
-    /** Undoes {@link ReplaceFile}: the retained file gets its name back, whatever is there now. */
+    /**
+     * Undoes {@link ReplaceFile} by moving the retained file back to its original path, overwriting any file at that
+     * path.
+     */
     record UndoReplaceFile(String kept, String path) implements FileAction {
         @Override
         public String describe() {
@@ -180,14 +190,14 @@ public sealed interface FileAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.moved(kept, path);
+        public NodeState applyEffect(NodeState before) {
+            return before.withPathMoved(kept, path);
         }
     }
 
     /**
-     * Moves a staged file or symbolic link to its place, in one rename; what was there, the very inode, is retained. All
-     * three lie on one file system.
+     * Moves a staged file or symbolic link to its destination with an atomic rename, and retains the inode that it
+     * replaces. All three paths must be on the same file system.
      */
     record PlaceFile(String staged, String path, String kept) implements FileAction {
         @Override
@@ -197,21 +207,24 @@ public sealed interface FileAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new UndoPlaceFile(path, kept, staged));
+            return Compensation.ofActions(new UndoPlaceFile(path, kept, staged));
         }
 
         @Override
-        public Optional<Probe> neverPerformed() {
+        public Optional<Probe> notExecutedProbe() {
             return Optional.of(new Probe.PathAbsent(path));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return (before.present(path) ? before.moved(path, kept) : before).moved(staged, path);
+        public NodeState applyEffect(NodeState before) {
+            return (before.exists(path) ? before.withPathMoved(path, kept) : before).withPathMoved(staged, path);
         }
     }
 
-    /** Places a file like {@link PlaceFile}, but a rollback keeps it, because the replaced file holds an expired certificate. */
+    /**
+     * Installs a file like {@link PlaceFile}, but a rollback keeps the new file, because the replaced file holds an
+     * expired certificate.
+     */
     record ReplaceExpiredCertificate(PlaceFile place) implements FileAction {
         @Override
         public String describe() {
@@ -225,12 +238,15 @@ public sealed interface FileAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return place.effectOn(before);
+        public NodeState applyEffect(NodeState before) {
+            return place.applyEffect(before);
         }
     }
 
-    /** Undoes {@link PlaceFile}: the file moves back to where it was staged, and the retained one to its place. */
+    /**
+     * Undoes {@link PlaceFile} by moving the new file back to its staging path and the retained file back to its
+     * original path.
+     */
     record UndoPlaceFile(String path, String kept, String staged) implements FileAction {
         @Override
         public String describe() {
@@ -243,13 +259,16 @@ public sealed interface FileAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            var undone = before.moved(path, staged);
-            return undone.present(kept) ? undone.moved(kept, path) : undone;
+        public NodeState applyEffect(NodeState before) {
+            var undone = before.withPathMoved(path, staged);
+            return undone.exists(kept) ? undone.withPathMoved(kept, path) : undone;
         }
     }
 
-    /** Copies a file that may hold secrets into a folder of the run, with its owner and mode, and with one part that is public replaced. */
+    /**
+     * Copies a file that may contain secrets into a directory of the run, and replaces one non-secret substring in the
+     * copy. Preserves the owner and mode.
+     */
     record CopyReplacing(String path, String copy, String part, String replacement) implements FileAction {
         @Override
         public String describe() {
@@ -263,11 +282,14 @@ public sealed interface FileAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new RemoveSent(copy));
+            return Compensation.ofActions(new RemoveSent(copy));
         }
     }
 
-    /** Gives a tree the owner, mode (of its top) and SELinux label of another path. */
+    /**
+     * Applies the owner, mode and SELinux label of another path to a directory tree. The mode is applied only to the
+     * top-level directory.
+     */
     record MatchAttributes(String path, Attributes attributes, Optional<String> labelOf) implements FileAction {
         @Override
         public String describe() {
@@ -281,10 +303,10 @@ public sealed interface FileAction extends Action {
     }
 
     /**
-     * Makes a folder with the mode and owner that it has in an archive; the owner by name where the host knows the name. Its
-     * parent must be there.
+     * Creates a directory with the mode and owner recorded in an archive. The owner is resolved by name if the host
+     * knows the name. The parent directory must exist.
      *
-     * @param archive of this node, with paths relative to its root
+     * @param archive an archive of this node's files, with paths relative to the root directory
      */
     record UnpackFolder(String archive, String path) implements FileAction {
         @Override
@@ -299,40 +321,44 @@ public sealed interface FileAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new RemoveEmptyFolder(path));
+            return Compensation.ofActions(new RemoveEmptyFolder(path));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.present(path)
+        public NodeState applyEffect(NodeState before) {
+            return before.exists(path)
                     ? before
-                    : before.with(path, new PathState.Folder(Attributes.PRIVATE_FOLDER, Optional.empty()));
+                    : before.withPath(path, new PathState.Directory(Attributes.PRIVATE_DIRECTORY, Optional.empty()));
         }
     }
 
     /**
-     * Unpacks files and links of one folder into a new folder of the run, with their modes and owners as for {@link
-     * UnpackFolder}.
+     * Extracts the files and links of one archived directory into a new directory of the run. Modes and owners are
+     * restored as for {@link UnpackFolder}.
      *
-     * @param paths where they were, all in the same folder
-     * @param into where each lands by its name
+     * @param paths the original paths, which must all be in the same directory
+     * @param into the destination directory, in which each file keeps its name
      */
     record UnpackFiles(String archive, List<String> paths, String into) implements FileAction {
         public UnpackFiles {
             paths = List.copyOf(paths);
             if (paths.isEmpty()
-                    || paths.stream().map(UnpackFiles::folder).distinct().count() != 1) {
+                    || paths.stream()
+                                    .map(UnpackFiles::parentDirectory)
+                                    .distinct()
+                                    .count()
+                            != 1) {
                 throw new IllegalArgumentException("files of one folder are unpacked together, not " + paths);
             }
         }
 
-        private static String folder(String path) {
+        private static String parentDirectory(String path) {
             return path.substring(0, path.lastIndexOf('/'));
         }
 
         @Override
         public String describe() {
-            return "unpack the files of " + folder(paths.getFirst()) + " (" + paths.size() + ") into " + into;
+            return "unpack the files of " + parentDirectory(paths.getFirst()) + " (" + paths.size() + ") into " + into;
         }
 
         @Override
@@ -346,8 +372,8 @@ public sealed interface FileAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(into, new PathState.Folder(Attributes.PRIVATE_FOLDER, Optional.empty()));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(into, new PathState.Directory(Attributes.PRIVATE_DIRECTORY, Optional.empty()));
         }
     }
 }

@@ -4,12 +4,15 @@ import dev.runbook.model.action.MembershipAction.Through;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Care of a cluster that serves, by etcdctl on the node: so the node's lock fences it, and its journal has it. */
+/**
+ * A maintenance operation on a running cluster. The operation runs etcdctl on a node, so it is fenced by the node's
+ * lock and recorded in the node's journal.
+ */
 public sealed interface MaintenanceAction extends Action {
     Through through();
 
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
@@ -24,10 +27,10 @@ public sealed interface MaintenanceAction extends Action {
     }
 
     /**
-     * Lowers the cluster's version, and waits until every member has its data in that form. etcd ends the downgrade itself once all
-     * members run that version.
+     * Lowers the cluster version and waits until every member has migrated its storage to that version. etcd completes
+     * the downgrade automatically once all members run that version.
      *
-     * @param version MAJOR.MINOR
+     * @param version the target version as MAJOR.MINOR
      */
     record EnableDowngrade(Through through, String version) implements MaintenanceAction {
         @Override
@@ -37,11 +40,11 @@ public sealed interface MaintenanceAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new CancelDowngrade(through));
+            return Compensation.ofActions(new CancelDowngrade(through));
         }
     }
 
-    /** Lets the cluster's version follow its members again. */
+    /** Cancels a downgrade, so that the cluster version is again determined by the member versions. */
     record CancelDowngrade(Through through) implements MaintenanceAction {
         @Override
         public String describe() {
@@ -54,7 +57,7 @@ public sealed interface MaintenanceAction extends Action {
         }
     }
 
-    /** Drops the versions of keys that were replaced up to a revision, and waits until the member has freed their pages. */
+    /** Compacts the key history up to a revision and waits until the member has freed the database pages. */
     record Compact(Through through, long revision, Duration deadline) implements MaintenanceAction {
         @Override
         public String describe() {
@@ -69,13 +72,17 @@ public sealed interface MaintenanceAction extends Action {
     }
 
     /**
-     * Rewrites a member's database without its free pages. The member answers no request meanwhile.
+     * Rewrites a member's database without its free pages. The member serves no requests during defragmentation.
      *
-     * @param longestPause if the completed defragmentation took longer, the action fails, so that no further member pauses
+     * @param longestPause the longest acceptable duration. If defragmentation took longer, the action fails so that no
+     *     further member is paused.
      */
     record Defragment(Through through, Duration deadline, Optional<Duration> longestPause)
             implements MaintenanceAction {
-        /** After this time, etcd fails a waiting write: 5 s and two election timeouts (etcd: ServerConfig.ReqTimeout). */
+        /**
+         * The time after which etcd fails a pending write: 5 s plus two election timeouts (etcd:
+         * ServerConfig.ReqTimeout).
+         */
         public static final Duration LONG_PAUSE = Duration.ofSeconds(7);
 
         @Override
@@ -97,7 +104,10 @@ public sealed interface MaintenanceAction extends Action {
         }
     }
 
-    /** Refused while another alarm is raised, because etcdctl disarms all at once. */
+    /**
+     * Disarms the NOSPACE alarm. The action is rejected while any other alarm is active, because etcdctl disarms all
+     * alarms at once.
+     */
     record DisarmNoSpace(Through through) implements MaintenanceAction {
         @Override
         public String describe() {
@@ -111,7 +121,10 @@ public sealed interface MaintenanceAction extends Action {
         }
     }
 
-    /** Asks for a lease of 5 s: it takes the way of every write, through quota and quorum, and leaves no key and no revision. */
+    /**
+     * Tests writes by requesting a 5 s lease. Like any write, the request is subject to the quota and needs quorum, but
+     * it creates no key and no revision.
+     */
     record TryWrite(Through through, Duration within) implements MaintenanceAction {
         @Override
         public String describe() {

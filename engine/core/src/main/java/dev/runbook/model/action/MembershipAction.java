@@ -6,17 +6,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Changes of a cluster's member list, by etcdctl on the node: so the node's lock fences them, and its journal has them. etcd gives
- * a member its ID when it is added, so that one is named by its peer URLs.
+ * A change to a cluster's member list. The change runs etcdctl on a node, so it is fenced by the node's lock and
+ * recorded in the node's journal. A new member is identified by its peer URLs, because etcd assigns the ID only when
+ * the member is added.
  */
 public sealed interface MembershipAction extends Action {
     Through through();
 
     /**
-     * How the cluster is reached.
+     * The client and endpoints that a node uses to reach the cluster.
      *
-     * @param etcdctl on the host or in its etcd image
-     * @param members that serve, as the node sees them; the same certificates are for all
+     * @param etcdctl the etcdctl binary on the host or in the host's etcd image
+     * @param members the endpoints of healthy members as seen from the node, all of which use the same certificates
      */
     record Through(EtcdTool.Plain etcdctl, List<EtcdAccess> members) {
         public Through {
@@ -28,7 +29,7 @@ public sealed interface MembershipAction extends Action {
     }
 
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
@@ -37,13 +38,18 @@ public sealed interface MembershipAction extends Action {
         return false;
     }
 
-    /** etcd refuses a change until all voters have been connected for 5 s, and the leader may just have changed. */
+    /**
+     * Returns a timeout that allows for retries. etcd rejects a membership change until all voting members have been
+     * connected for 5 s, and the leader may have just changed.
+     */
     @Override
     default Duration deadline() {
         return Duration.ofMinutes(1);
     }
 
-    /** Adds a member that has no vote yet, so that the quorum does not depend on it while it copies the data. */
+    /**
+     * Adds a non-voting member (a learner), so that quorum does not depend on the new member while it copies the data.
+     */
     record AddLearner(Through through, String name, List<String> peerUrls) implements MembershipAction {
         public AddLearner {
             peerUrls = List.copyOf(peerUrls);
@@ -56,11 +62,11 @@ public sealed interface MembershipAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new RemoveAdded(through, name, peerUrls));
+            return Compensation.ofActions(new RemoveAdded(through, name, peerUrls));
         }
     }
 
-    /** Gives a learner its vote, as soon as it has caught up with the leader. */
+    /** Promotes a learner to a voting member as soon as the learner has caught up with the leader. */
     record PromoteLearner(Through through, String name, List<String> peerUrls, Duration deadline)
             implements MembershipAction {
         public PromoteLearner {
@@ -72,10 +78,13 @@ public sealed interface MembershipAction extends Action {
             return "promote " + name + " from learner to voter, once it has caught up";
         }
 
-        /** Removed while it runs, because a cluster of two could not do it without this one's vote. */
+        /**
+         * Returns a compensation that removes the member while it is still running, because a two-member cluster needs
+         * this member's vote for the removal.
+         */
         @Override
         public Compensation compensation() {
-            return Compensation.by(new RemoveAdded(through, name, peerUrls));
+            return Compensation.ofActions(new RemoveAdded(through, name, peerUrls));
         }
     }
 
@@ -97,9 +106,9 @@ public sealed interface MembershipAction extends Action {
     }
 
     /**
-     * Removes a member that has stopped for good.
+     * Removes a member that has stopped permanently.
      *
-     * @param id hex as etcd prints it
+     * @param id the member ID in hexadecimal, as etcd prints it
      */
     record RemoveMember(Through through, String id, String name) implements MembershipAction {
         @Override
@@ -109,7 +118,7 @@ public sealed interface MembershipAction extends Action {
 
         @Override
         public Compensation compensation() {
-            // Added again it would have another ID, so that its old data could not return either.
+            // A re-added member would get a new ID, so it could not reuse its old data.
             return new Compensation.Remains(
                     "member " + id + " (" + name + "), which was down, is no longer in the member list: the cluster"
                             + " tolerates as many failures as before, and `runbook apply rejoin`"
@@ -118,10 +127,10 @@ public sealed interface MembershipAction extends Action {
     }
 
     /**
-     * Hands the leadership over, if a member has it.
+     * Transfers leadership away from a member if that member is the leader.
      *
-     * @param from hex ID of the member that shall not lead
-     * @param to hex ID of the next leader
+     * @param from the hexadecimal ID of the member that must not be the leader
+     * @param to the hexadecimal ID of the new leader
      */
     record MoveLeader(Through through, String from, String to) implements MembershipAction {
         @Override

@@ -3,10 +3,11 @@ package dev.runbook.model.action;
 import java.time.Duration;
 
 /**
- * Replaces the ClusterConfiguration in the ConfigMap {@code kube-system/kubeadm-config}, with the node's kubectl and
- * {@code admin.conf}. The write is a compare-and-swap: it is refused if the ConfigMap holds neither text.
+ * Replaces the ClusterConfiguration in the ConfigMap {@code kube-system/kubeadm-config}, using the node's kubectl and
+ * {@code admin.conf}. The write is a compare-and-swap, which fails if the ConfigMap contains neither the old nor the
+ * new configuration.
  *
- * @param server URL of the node's own API server
+ * @param server the URL of the node's own API server
  */
 public record ReplaceKubeadmConfig(String server, String before, String after) implements Action {
     @Override
@@ -16,7 +17,7 @@ public record ReplaceKubeadmConfig(String server, String before, String after) i
 
     @Override
     public Compensation compensation() {
-        return Compensation.by(new ReplaceKubeadmConfig(server, /* before= */ after, /* after= */ before));
+        return Compensation.ofActions(new ReplaceKubeadmConfig(server, /* before= */ after, /* after= */ before));
     }
 
     @Override
@@ -25,11 +26,14 @@ public record ReplaceKubeadmConfig(String server, String before, String after) i
     }
 
     @Override
-    public boolean worksOutside() {
+    public boolean spendsTimeExternally() {
         return true;
     }
 
-    /** The node retries for 60 s, because the API server may have just restarted. Each of the last two requests may take 20 s. */
+    /**
+     * Returns a timeout that covers 60 s of retries, because the API server may have just restarted, plus up to 20 s
+     * for each of the last two requests.
+     */
     @Override
     public Duration deadline() {
         return Duration.ofMinutes(2);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Any program. Its author declares how it is undone. */
+/** Runs an arbitrary command. The runbook author declares how to undo the command. */
 public record RunProgram(List<String> argv, Optional<String> workingFolder, Duration deadline, ProgramEffect effect)
         implements Action {
     public RunProgram {
@@ -14,7 +14,7 @@ public record RunProgram(List<String> argv, Optional<String> workingFolder, Dura
         }
     }
 
-    /** What a program does to a node, as its author declares it. */
+    /** The effect of a command on a node, as declared by the runbook author. */
     public sealed interface ProgramEffect {
         record ReadOnly() implements ProgramEffect {}
 
@@ -43,7 +43,7 @@ public record RunProgram(List<String> argv, Optional<String> workingFolder, Dura
     }
 
     @Override
-    public boolean worksOutside() {
+    public boolean spendsTimeExternally() {
         return true;
     }
 
@@ -57,8 +57,8 @@ public record RunProgram(List<String> argv, Optional<String> workingFolder, Dura
         return switch (effect) {
             case ProgramEffect.ReadOnly() -> new Compensation.Nothing("it only reads");
             case ProgramEffect.Undone(var by) ->
-                // It changes the node, so it needs the lock as any mutating action does.
-                Compensation.by(new RunProgram(by, workingFolder, deadline, new ProgramEffect.Irreversible()));
+                // The undo command changes the node, so it needs the lock like any other mutating action.
+                Compensation.ofActions(new RunProgram(by, workingFolder, deadline, new ProgramEffect.Irreversible()));
             case ProgramEffect.Irreversible() -> new Compensation.Impossible("its author declared it irreversible");
         };
     }

@@ -6,7 +6,7 @@ import dev.runbook.model.EtcdTool;
 import dev.runbook.model.MemberFiles;
 import dev.runbook.model.NodeState;
 import dev.runbook.model.PathState;
-import dev.runbook.model.ScratchFolder;
+import dev.runbook.model.ScratchDirectory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,21 +14,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A throw-away cluster on one host, in which a restore is rehearsed. All of it lies in one folder that has the run's id in its
- * name, listens on loopback alone, and ends with that folder: the only thing that a run ever deletes.
+ * An action on a temporary single-host cluster for a restore drill. The cluster listens only on the loopback interface
+ * and keeps all its files in a scratch directory whose name contains the run ID. Removing the directory also stops the
+ * cluster. The scratch directory is the only data that a run deletes.
  */
 public sealed interface ScratchAction extends Action {
-    /** Where the members of a throw-away cluster listen. */
+    /** The address on which the members of a temporary cluster listen. */
     String LOOPBACK = "127.0.0.1";
 
-    ScratchFolder scratch();
+    ScratchDirectory scratch();
 
-    default String folder() {
+    default String directory() {
         return scratch().path();
     }
 
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
@@ -38,13 +39,14 @@ public sealed interface ScratchAction extends Action {
     }
 
     /**
-     * Makes the scratch folder, where disk and memory suffice and the ports are free.
+     * Creates the scratch directory if the host has enough disk space and memory and the ports are free.
      *
-     * @param disk bytes that all that follows needs
-     * @param memory bytes that all members need
-     * @param youngest creation time of the youngest object of what is rehearsed, for the report
+     * @param disk the disk space that all subsequent actions need, in bytes
+     * @param memory the memory that all members need together, in bytes
+     * @param youngest the creation time of the newest object in the snapshot, for the report
      */
-    record MakeScratch(ScratchFolder scratch, long disk, long memory, List<Integer> ports, Optional<Instant> youngest)
+    record MakeScratch(
+            ScratchDirectory scratch, long disk, long memory, List<Integer> ports, Optional<Instant> youngest)
             implements ScratchAction {
         private static final long MEBIBYTE = 1 << 20;
 
@@ -54,32 +56,33 @@ public sealed interface ScratchAction extends Action {
 
         @Override
         public String describe() {
-            return "make scratch folder " + folder() + ", if " + disk / MEBIBYTE + " MiB of disk and "
+            return "make scratch folder " + directory() + ", if " + disk / MEBIBYTE + " MiB of disk and "
                     + memory / MEBIBYTE + " MiB of memory are free";
         }
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new RemoveScratch(scratch));
+            return Compensation.ofActions(new RemoveScratch(scratch));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(folder(), new PathState.Folder(Attributes.PRIVATE_FOLDER, Optional.empty()));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(
+                    directory(), new PathState.Directory(Attributes.PRIVATE_DIRECTORY, Optional.empty()));
         }
     }
 
     /**
-     * Copies the data of a member that is down or has no quorum, so that a member that starts on the copy applies every entry of
-     * its log. Refused when the data is not that of the plan any more.
+     * Copies the data of a member that is down or has lost quorum, so that a member started on the copy applies every
+     * WAL entry. Fails if the data has changed since the plan was built.
      *
-     * @param name of the copy, in the scratch folder
+     * @param name the name of the copy in the scratch directory
      */
-    record CopyMember(ScratchFolder scratch, String name, MemberFiles files, Duration deadline)
+    record CopyMember(ScratchDirectory scratch, String name, MemberFiles files, Duration deadline)
             implements ScratchAction {
         @Override
         public String describe() {
-            return "copy the member's data in " + files.folder() + " to " + folder() + "/" + name;
+            return "copy the member's data in " + files.folder() + " to " + directory() + "/" + name;
         }
 
         @Override
@@ -89,11 +92,12 @@ public sealed interface ScratchAction extends Action {
     }
 
     /**
-     * Copies the database of such a member alone, as a snapshot file: with its SHA-256 behind it.
+     * Copies only the database of a member that is down or has lost quorum, and appends its SHA-256 to produce a
+     * snapshot file.
      *
-     * @param path of the copy, in the scratch folder
+     * @param path the path of the copy in the scratch directory
      */
-    record CopyDatabase(ScratchFolder scratch, String path, MemberFiles files, Duration deadline)
+    record CopyDatabase(ScratchDirectory scratch, String path, MemberFiles files, Duration deadline)
             implements ScratchAction {
         @Override
         public String describe() {
@@ -106,24 +110,25 @@ public sealed interface ScratchAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(path, new PathState.OtherFile(Attributes.PRIVATE_FILE));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(path, new PathState.OtherFile(Attributes.PRIVATE_FILE));
         }
     }
 
     /**
-     * Starts a member on restored data in the scratch folder, with the lowest weight for processor and disk. It ends with its
-     * folder, and by itself when its life is over, in case that no controller returns.
+     * Starts a member on restored data in the scratch directory, with the lowest CPU and I/O weight. The member stops
+     * when the directory is removed. It also stops when its lifetime expires, in case no controller cleans up.
      *
-     * @param name also of its data folder
-     * @param tls its own certificate, and the authority of those that clients must have; empty for plain http
-     * @param synced whether it syncs what it writes, which nothing needs and a disk that is shared with live members feels;
-     *     before etcd 3.4.10 there is no choice
-     * @param memory bytes that it may use at most
-     * @param alone whether it takes all other members out of its cluster, because it starts on a copy of a member's data
+     * @param name the name of the member and of its data directory
+     * @param tls the member's certificate and the CA for client certificates, or empty for plain HTTP
+     * @param synced whether the member calls fsync, which is unnecessary here and slows down live members on the same
+     *     disk. Before etcd 3.4.10, fsync cannot be disabled.
+     * @param memory the memory limit in bytes
+     * @param alone whether to remove all other members from the cluster, which is required when starting on a copy of a
+     *     member's data
      */
     record StartScratchMember(
-            ScratchFolder scratch,
+            ScratchDirectory scratch,
             EtcdTool etcd,
             String name,
             int clientPort,
@@ -147,17 +152,20 @@ public sealed interface ScratchAction extends Action {
             return "start " + name + " at " + clientUrl() + " for " + life.toMinutes() + " min at most";
         }
 
-        /** What follows the program's name. Its peers and its token stand in the restored data. */
+        /**
+         * Returns the command-line arguments for etcd. The peers and the cluster token are stored in the restored data.
+         */
         public List<String> arguments() {
             var arguments = new ArrayList<>(List.of(
                     "--name=" + name,
-                    "--data-dir=" + folder() + "/" + name,
+                    "--data-dir=" + directory() + "/" + name,
                     "--listen-peer-urls=" + peerUrl(),
                     "--initial-advertise-peer-urls=" + peerUrl(),
                     "--initial-cluster=" + name + "=" + peerUrl(),
                     "--listen-client-urls=" + clientUrl(),
                     "--advertise-client-urls=" + clientUrl(),
-                    // Below systemd etcd 3.4 writes to the journal else, and nothing tells when it serves.
+                    // Without these flags, etcd 3.4 logs to journald under systemd, and we cannot detect when it is
+                    // ready.
                     "--logger=zap",
                     "--log-outputs=stderr"));
             if (alone) {
@@ -183,8 +191,12 @@ public sealed interface ScratchAction extends Action {
         }
     }
 
-    /** Waits until members serve their clients; one that ends instead is a failure at once, in its own last words. */
-    record AwaitScratchMembers(ScratchFolder scratch, List<String> names, Duration deadline) implements ScratchAction {
+    /**
+     * Waits until the members serve client requests. If a member exits, the action fails immediately and reports the
+     * member's last log output.
+     */
+    record AwaitScratchMembers(ScratchDirectory scratch, List<String> names, Duration deadline)
+            implements ScratchAction {
         public AwaitScratchMembers {
             names = List.copyOf(names);
         }
@@ -211,13 +223,13 @@ public sealed interface ScratchAction extends Action {
     }
 
     /**
-     * Ends everything that runs in the scratch folder and deletes it. The node refuses any other folder than one that the same
-     * run made for scratch.
+     * Stops all processes in the scratch directory and deletes the directory. The node rejects any path other than a
+     * scratch directory created by the same run.
      */
-    record RemoveScratch(ScratchFolder scratch) implements ScratchAction {
+    record RemoveScratch(ScratchDirectory scratch) implements ScratchAction {
         @Override
         public String describe() {
-            return "end what runs in " + folder() + ", and delete it";
+            return "end what runs in " + directory() + ", and delete it";
         }
 
         @Override
@@ -236,8 +248,8 @@ public sealed interface ScratchAction extends Action {
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.without(folder());
+        public NodeState applyEffect(NodeState before) {
+            return before.withoutDirectory(directory());
         }
     }
 }

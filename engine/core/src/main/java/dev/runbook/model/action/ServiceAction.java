@@ -3,10 +3,10 @@ package dev.runbook.model.action;
 import dev.runbook.model.NodeState;
 import java.time.Duration;
 
-/** systemd units. Their time passes in systemd and in what it starts. */
+/** An action on a systemd unit. The duration depends on systemd and on the service that it starts. */
 public sealed interface ServiceAction extends Action {
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
@@ -15,7 +15,7 @@ public sealed interface ServiceAction extends Action {
         return false;
     }
 
-    /** Starts a unit without waiting for it to be up: members wait for one another. */
+    /** Starts a unit without waiting for it to become ready, because etcd members wait for each other at startup. */
     record StartUnit(String unit) implements ServiceAction {
         @Override
         public String describe() {
@@ -24,16 +24,19 @@ public sealed interface ServiceAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new StopUnit(unit));
+            return Compensation.ofActions(new StopUnit(unit));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
+        public NodeState applyEffect(NodeState before) {
             return before.withUnit(unit, true);
         }
     }
 
-    /** With {@link Direction#BACKWARD} a rollback makes sure of what this run may never have begun. */
+    /**
+     * Stops a unit. With {@link Direction#BACKWARD}, a rollback ensures that the unit is stopped even if this run never
+     * started it.
+     */
     record StopUnit(String unit, Direction direction) implements ServiceAction {
         public StopUnit(String unit) {
             this(unit, Direction.FORWARD);
@@ -51,11 +54,11 @@ public sealed interface ServiceAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(direction.forward() ? new StartUnit(unit) : new StopUnit(unit));
+            return Compensation.ofActions(direction.includesForward() ? new StartUnit(unit) : new StopUnit(unit));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
+        public NodeState applyEffect(NodeState before) {
             return before.withUnit(unit, false);
         }
     }
@@ -77,18 +80,21 @@ public sealed interface ServiceAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return direction.backward()
-                    ? Compensation.by(new RestartUnit(unit, Direction.FORWARD))
+            return direction.includesBackward()
+                    ? Compensation.ofActions(new RestartUnit(unit, Direction.FORWARD))
                     : new Compensation.Nothing("the unit runs as before");
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
+        public NodeState applyEffect(NodeState before) {
             return before.withUnit(unit, true);
         }
     }
 
-    /** systemctl daemon-reload; its own compensation, because unit files are undone before it runs again. */
+    /**
+     * Runs {@code systemctl daemon-reload}. The compensation is another reload, which runs after the unit files have
+     * been restored.
+     */
     record ReloadUnits(Direction direction) implements ServiceAction {
         @Override
         public String describe() {
@@ -102,8 +108,8 @@ public sealed interface ServiceAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return direction.backward()
-                    ? Compensation.by(new ReloadUnits(Direction.FORWARD))
+            return direction.includesBackward()
+                    ? Compensation.ofActions(new ReloadUnits(Direction.FORWARD))
                     : new Compensation.Nothing("unit files did not change");
         }
     }

@@ -11,35 +11,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Bytes between this machine and a node or a member on it: the controller has a part in each. */
+/** A data transfer between the controller and a node, or between the controller and a member on a node. */
 public sealed interface TransferAction extends Action {
     @Override
-    default boolean worksOutside() {
+    default boolean spendsTimeExternally() {
         return true;
     }
 
-    /** Slower than any link over which a restore is worth trying. */
+    /** The transfer rate assumed for timeouts. It is slower than any link over which a restore is practical. */
     int SLOWEST_BYTES_PER_SECOND = 1_000_000;
 
-    /** How long a snapshot of a database may be under way. */
-    static Duration timeFor(long databaseBytes) {
+    /** Returns the timeout for transferring a snapshot of a database of the given size. */
+    static Duration snapshotTimeout(long databaseBytes) {
         return Duration.ofSeconds(600 + databaseBytes / SLOWEST_BYTES_PER_SECOND);
     }
 
     /**
-     * The same transfer for a controller on another machine.
+     * Returns the equivalent transfer for a controller on another machine.
      *
-     * @param paths where a file of the first machine lies on this one
-     * @param files on this machine, by SHA-256: they replace files to be sent that have the same
+     * @param paths maps a path on the original controller to a path on the new controller
+     * @param files local files by SHA-256, each of which replaces a source file with the same checksum
      */
-    TransferAction relocated(UnaryOperator<Path> paths, Map<String, Path> files);
+    TransferAction relocate(UnaryOperator<Path> paths, Map<String, Path> files);
 
     /**
-     * Sends a file from this machine; complete only when the node computes an equal SHA-256.
+     * Uploads a file from the controller. The upload is complete only when the node computes the same SHA-256.
      *
-     * @param stored where the host may fetch the same bytes itself, if it reaches that store
-     * @param sharedAt where other hosts that are sent the same file reach this one: then one of them is sent it, and the others
-     *     fetch it there
+     * @param stored the location from which the host can download the file directly, if the host can reach the store
+     * @param sharedAt the address at which other recipients of the file can reach this host. If present, the file is
+     *     uploaded to one host, and the other hosts download it from there.
      */
     record SendFile(
             Path source,
@@ -50,14 +50,14 @@ public sealed interface TransferAction extends Action {
             Optional<StoredFile> stored,
             Optional<String> sharedAt)
             implements TransferAction {
-        /** From here, to this host alone, whoever else is sent it. */
+        /** Creates a direct upload from the controller to one host, independent of any other recipients. */
         public SendFile(Path source, String path, long size, String sha256, Attributes attributes) {
             this(source, path, size, sha256, attributes, Optional.empty(), Optional.empty());
         }
 
-        /** Whether this machine must have the file. */
+        /** Returns whether the source file must exist on the controller. */
         public boolean needsSource() {
-            return stored.filter(StoredFile::staysThere).isEmpty();
+            return stored.filter(StoredFile::requiresDirectDownload).isEmpty();
         }
 
         @Override
@@ -80,22 +80,22 @@ public sealed interface TransferAction extends Action {
 
         @Override
         public Compensation compensation() {
-            return Compensation.by(new FileAction.RemoveSent(path));
+            return Compensation.ofActions(new FileAction.RemoveSent(path));
         }
 
         @Override
-        public NodeState effectOn(NodeState before) {
-            return before.with(path, new PathState.OtherFile(attributes));
+        public NodeState applyEffect(NodeState before) {
+            return before.withPath(path, new PathState.OtherFile(attributes));
         }
 
         @Override
-        public SendFile relocated(UnaryOperator<Path> paths, Map<String, Path> files) {
+        public SendFile relocate(UnaryOperator<Path> paths, Map<String, Path> files) {
             return new SendFile(
                     files.getOrDefault(sha256, paths.apply(source)), path, size, sha256, attributes, stored, sharedAt);
         }
     }
 
-    /** Brings a file from the node to this machine, SHA-256 compared. */
+    /** Downloads a file from the node to the controller and verifies its SHA-256. */
     record FetchFile(String path, Path target, Duration deadline) implements TransferAction {
         @Override
         public String describe() {
@@ -118,19 +118,19 @@ public sealed interface TransferAction extends Action {
         }
 
         @Override
-        public FetchFile relocated(UnaryOperator<Path> paths, Map<String, Path> files) {
+        public FetchFile relocate(UnaryOperator<Path> paths, Map<String, Path> files) {
             return new FetchFile(path, paths.apply(target), deadline);
         }
     }
 
     /**
-     * Streams a snapshot from a member to this machine through the node, and checks its trailing SHA-256.
+     * Streams a snapshot from a member to the controller through the node, and verifies the trailing SHA-256.
      *
-     * @param database the member's file on the node, if it is known there
+     * @param database the path of the member's database file on the node, if known
      */
     record StreamSnapshot(EtcdAccess access, Optional<String> database, Path target, Duration deadline)
             implements TransferAction {
-        /** From a member whose file is not known. */
+        /** Creates the action for a member whose database path is unknown. */
         public StreamSnapshot(EtcdAccess access, Path target, Duration deadline) {
             this(access, Optional.empty(), target, deadline);
         }
@@ -156,7 +156,7 @@ public sealed interface TransferAction extends Action {
         }
 
         @Override
-        public StreamSnapshot relocated(UnaryOperator<Path> paths, Map<String, Path> files) {
+        public StreamSnapshot relocate(UnaryOperator<Path> paths, Map<String, Path> files) {
             return new StreamSnapshot(access, database, paths.apply(target), deadline);
         }
     }

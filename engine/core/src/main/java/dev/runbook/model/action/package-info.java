@@ -1,7 +1,8 @@
 /**
- * Actions, the only language spoken to a node, by family; each with its compensation and the state it leads to.
+ * Defines the actions that a node can execute, grouped by category. Each action specifies its compensation and the
+ * resulting node state.
  *
- * <p>May touch {@code model} and the JDK.
+ * <p>May depend on {@code model} and the JDK.
  */
 @NullMarked
 package dev.runbook.model.action;

@@ -1,21 +1,21 @@
 package dev.runbook.node.etcd;
 
 import com.google.protobuf.ByteString;
-import dev.runbook.etcd.client.EtcdFailure;
+import dev.runbook.etcd.client.EtcdClientException;
 import dev.runbook.etcd.client.EtcdReader;
 import dev.runbook.etcd.client.EtcdReader.Consistency;
 import dev.runbook.etcd.client.KeyEntry;
 import dev.runbook.etcd.client.MetricsClient;
 import dev.runbook.etcd.objects.ObjectKey;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** One member, read through the etcd client. */
+/** Reads from one member through the etcd client. */
 final class JetcdReader implements MemberReader {
     private final EtcdReader reader;
     private final MetricsClient metrics;
@@ -26,21 +26,21 @@ final class JetcdReader implements MemberReader {
     }
 
     @FunctionalInterface
-    private interface Question<T> {
-        T ask() throws EtcdFailure;
+    private interface EtcdRequest<T> {
+        T ask() throws EtcdClientException;
     }
 
-    private static <T> T answer(Question<T> question) throws MemberUnreachable {
+    private static <T> T execute(EtcdRequest<T> request) throws MemberUnreachableException {
         try {
-            return question.ask();
-        } catch (EtcdFailure e) {
-            throw Silences.of(e);
+            return request.ask();
+        } catch (EtcdClientException e) {
+            throw EtcdFailureTranslator.translate(e);
         }
     }
 
     @Override
-    public Status status() throws MemberUnreachable {
-        var status = answer(reader::status);
+    public Status status() throws MemberUnreachableException {
+        var status = execute(reader::status);
         return new Status(
                 status.member().toString(),
                 status.cluster().toString(),
@@ -55,8 +55,8 @@ final class JetcdReader implements MemberReader {
     }
 
     @Override
-    public List<Member> members() throws MemberUnreachable {
-        return answer(reader::memberList).stream()
+    public List<Member> members() throws MemberUnreachableException {
+        return execute(reader::memberList).stream()
                 .map(member -> new Member(
                         member.id().toString(),
                         member.name(),
@@ -67,56 +67,56 @@ final class JetcdReader implements MemberReader {
     }
 
     @Override
-    public Hash hashAt(long revision) throws MemberUnreachable {
-        var answer = answer(() -> reader.hashKv(revision));
-        return new Hash(answer.hash(), answer.compactRevision(), answer.hashRevision());
+    public Hash hashAt(long revision) throws MemberUnreachableException {
+        var response = execute(() -> reader.hashKv(revision));
+        return new Hash(response.hash(), response.compactRevision(), response.hashRevision());
     }
 
     @Override
-    public List<String> alarms() throws MemberUnreachable {
-        return answer(reader::alarms).stream()
+    public List<String> alarms() throws MemberUnreachableException {
+        return execute(reader::alarms).stream()
                 .map(alarm -> alarm.type() + " " + alarm.member())
                 .toList();
     }
 
     @Override
-    public void probeWrite() throws MemberUnreachable {
+    public void probeWrite() throws MemberUnreachableException {
         try {
             reader.probeWrite();
-        } catch (EtcdFailure e) {
-            throw Silences.of(e);
+        } catch (EtcdClientException e) {
+            throw EtcdFailureTranslator.translate(e);
         }
     }
 
     @Override
-    public List<String> keys(String prefix, int limit) throws MemberUnreachable {
-        return answer(() -> reader.listKeys(ByteString.copyFromUtf8(prefix), Consistency.LOCAL)).stream()
+    public List<String> keys(String prefix, int limit) throws MemberUnreachableException {
+        return execute(() -> reader.listKeys(ByteString.copyFromUtf8(prefix), Consistency.LOCAL)).stream()
                 .limit(limit)
                 .map(entry -> entry.key().toStringUtf8())
                 .toList();
     }
 
     @Override
-    public List<String> apiServers() throws MemberUnreachable {
-        return answer(reader::apiServers);
+    public List<String> apiServers() throws MemberUnreachableException {
+        return execute(reader::apiServers);
     }
 
     @Override
-    public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachable {
-        return answer(() -> reader.visitKeys(revision, ByteString.copyFromUtf8(prefix), Consistency.LOCAL, visitor));
+    public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException {
+        return execute(() -> reader.visitKeys(revision, ByteString.copyFromUtf8(prefix), Consistency.LOCAL, visitor));
     }
 
     @Override
-    public long countKeys(long revision) throws MemberUnreachable {
-        return answer(() -> reader.countKeys(revision, Consistency.LOCAL));
+    public long countKeys(long revision) throws MemberUnreachableException {
+        return execute(() -> reader.countKeys(revision, Consistency.LOCAL));
     }
 
     @Override
-    public SortedMap<String, Long> countObjects(long revision) throws MemberUnreachable {
-        var families = answer(() -> reader.countFamilies(
+    public SortedMap<String, Long> countObjects(long revision) throws MemberUnreachableException {
+        var families = execute(() -> reader.countKeysByGroup(
                 revision,
                 ByteString.copyFromUtf8("/registry/"),
-                key -> ByteString.copyFromUtf8(ObjectKey.family(key.toStringUtf8()))));
+                key -> ByteString.copyFromUtf8(ObjectKey.resourcePrefix(key.toStringUtf8()))));
         var counts = new TreeMap<String, Long>();
         families.forEach((family, count) ->
                 counts.merge(ObjectKey.of(family.toStringUtf8()).resource(), count, Long::sum));
@@ -124,14 +124,14 @@ final class JetcdReader implements MemberReader {
     }
 
     @Override
-    public Optional<byte[]> value(String key) throws MemberUnreachable {
-        return answer(() -> reader.get(ByteString.copyFromUtf8(key), Consistency.LOCAL))
+    public Optional<byte[]> value(String key) throws MemberUnreachableException {
+        return execute(() -> reader.get(ByteString.copyFromUtf8(key), Consistency.LOCAL))
                 .map(entry -> entry.value().toByteArray());
     }
 
     @Override
-    public String metrics() throws MemberUnreachable {
-        return answer(metrics::page);
+    public String metrics() throws MemberUnreachableException {
+        return execute(metrics::fetchPage);
     }
 
     @Override

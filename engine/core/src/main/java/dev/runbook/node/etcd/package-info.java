@@ -1,7 +1,7 @@
 /**
- * Members as nodes read them, through the etcd client; and members that need no node to be reached.
+ * Reads from etcd members with the etcd client, either through a node or over a direct connection.
  *
- * <p>Knows {@code node.shell}'s seam and {@code etcd.client}.
+ * <p>May depend on the dialer interface of {@code node.shell} and on {@code etcd.client}.
  */
 @NullMarked
 package dev.runbook.node.etcd;

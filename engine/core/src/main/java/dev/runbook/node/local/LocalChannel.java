@@ -1,7 +1,7 @@
 package dev.runbook.node.local;
 
 import dev.runbook.node.shell.wire.Channel;
-import dev.runbook.node.shell.wire.ProgramEnd;
+import dev.runbook.node.shell.wire.ProcessTermination;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,12 +20,12 @@ import org.apache.commons.exec.ExecuteStreamHandler;
 import org.apache.commons.exec.ExecuteWatchdog;
 import org.jspecify.annotations.Nullable;
 
-/** A program of this machine. Its streams are handed out as they are, where commons-exec would pump them. */
+/** A channel to a local process. Exposes the process streams directly instead of letting commons-exec pump them. */
 final class LocalChannel implements Channel {
-    private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private final CompletableFuture<Streams> streams = new CompletableFuture<>();
-    private final CompletableFuture<ProgramEnd> ending = new CompletableFuture<>();
+    private final CompletableFuture<ProcessTermination> termination = new CompletableFuture<>();
     private final ExecuteWatchdog watchdog = ExecuteWatchdog.builder()
             .setTimeout(ExecuteWatchdog.INFINITE_TIMEOUT_DURATION)
             .get();
@@ -43,11 +43,11 @@ final class LocalChannel implements Channel {
         var channel = new LocalChannel();
         var line = new CommandLine("sh").addArgument("-c", false).addArgument(command, false);
         var executor = DaemonExecutor.builder().get();
-        // Whatever it ends with is told, not thrown.
+        // Report every exit status as a result instead of throwing an exception.
         executor.setExitValues(null);
         executor.setWatchdog(channel.watchdog);
-        executor.setStreamHandler(channel.new Handover());
-        executor.execute(line, channel.new End());
+        executor.setStreamHandler(channel.new StreamCapture());
+        executor.execute(line, channel.new ExitHandler());
         channel.open = channel.awaitStreams();
         return channel;
     }
@@ -79,14 +79,14 @@ final class LocalChannel implements Channel {
     }
 
     @Override
-    public ProgramEnd ending(Duration patience) {
+    public ProcessTermination awaitTermination(Duration timeout) {
         try {
-            return ending.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return termination.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new ProgramEnd.ConnectionLost();
+            return new ProcessTermination.ConnectionLost();
         } catch (ExecutionException | TimeoutException e) {
-            return new ProgramEnd.ConnectionLost();
+            return new ProcessTermination.ConnectionLost();
         }
     }
 
@@ -95,40 +95,42 @@ final class LocalChannel implements Channel {
         watchdog.destroyProcess();
     }
 
-    /** Java tells 128 + the signal's number for a program that a signal ended. */
-    private static ProgramEnd ended(int status) {
-        return status > 128 ? new ProgramEnd.Signalled(Integer.toString(status - 128)) : new ProgramEnd.Exited(status);
+    /** Converts an exit status. Java reports 128 plus the signal number for a process that was killed by a signal. */
+    private static ProcessTermination toTermination(int status) {
+        return status > 128
+                ? new ProcessTermination.Signalled(Integer.toString(status - 128))
+                : new ProcessTermination.Exited(status);
     }
 
-    private final class End implements ExecuteResultHandler {
+    private final class ExitHandler implements ExecuteResultHandler {
         @Override
         public void onProcessComplete(int status) {
-            ending.complete(ended(status));
+            termination.complete(toTermination(status));
         }
 
         @Override
         public void onProcessFailed(ExecuteException e) {
             streams.completeExceptionally(e);
-            ending.complete(ended(e.getExitValue()));
+            termination.complete(toTermination(e.getExitValue()));
         }
     }
 
-    /** Counts itself off when it has been read to its end. */
-    private InputStream drained(InputStream stream) {
+    /** Wraps a stream so that it counts down the latch when it reaches end of file. */
+    private InputStream trackEndOfStream(InputStream stream) {
         return new FilterInputStream(stream) {
             private boolean ended;
 
             @Override
             public int read() throws IOException {
-                return noted(super.read());
+                return checkEndOfStream(super.read());
             }
 
             @Override
             public int read(byte[] buffer, int offset, int length) throws IOException {
-                return noted(super.read(buffer, offset, length));
+                return checkEndOfStream(super.read(buffer, offset, length));
             }
 
-            private int noted(int result) {
+            private int checkEndOfStream(int result) {
                 if (result < 0 && !ended) {
                     ended = true;
                     unread.countDown();
@@ -138,7 +140,7 @@ final class LocalChannel implements Channel {
         };
     }
 
-    private final class Handover implements ExecuteStreamHandler {
+    private final class StreamCapture implements ExecuteStreamHandler {
         private @Nullable OutputStream input;
         private @Nullable InputStream output;
         private @Nullable InputStream errors;
@@ -163,14 +165,17 @@ final class LocalChannel implements Channel {
             if (input == null || output == null || errors == null) {
                 throw new IllegalStateException("commons-exec hands over every stream before it starts");
             }
-            streams.complete(new Streams(input, drained(output), drained(errors)));
+            streams.complete(new Streams(input, trackEndOfStream(output), trackEndOfStream(errors)));
         }
 
-        /** commons-exec closes the streams next, and what a program said last would be lost with them. */
+        /**
+         * Waits for the output to be read, because commons-exec closes the streams next and the final output would be
+         * lost.
+         */
         @Override
         public void stop() {
             try {
-                boolean read = unread.await(LAST_WORDS.toMillis(), TimeUnit.MILLISECONDS);
+                boolean read = unread.await(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 if (!read) {
                     watchdog.destroyProcess();
                 }

@@ -1,33 +1,33 @@
 package dev.runbook.node.local;
 
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.shell.wire.Channel;
 import dev.runbook.node.shell.wire.Transport;
-import dev.runbook.node.shell.wire.Trouble;
 import dev.runbook.node.shell.wire.Tunnel;
+import dev.runbook.node.shell.wire.TunnelFailure;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Programs and addresses of this machine, without any link in between. */
+/** A transport that runs commands and opens connections directly on the controller. */
 public final class LocalTransport implements Transport {
     private final Set<LocalChannel> channels = ConcurrentHashMap.newKeySet();
 
     @Override
-    public Channel start(String command, boolean bulk) throws NodeUnreachable {
+    public Channel start(String command, boolean bulk) throws NodeUnreachableException {
         try {
             var channel = LocalChannel.start(command);
             channels.add(channel);
             return channel;
         } catch (IOException e) {
-            throw new NodeUnreachable("cannot start sh: " + e.getMessage(), "this machine needs a POSIX sh");
+            throw new NodeUnreachableException("cannot start sh: " + e.getMessage(), "this machine needs a POSIX sh");
         }
     }
 
     @Override
     public Tunnel tunnel(String host, int port) {
-        return new Direct(host, port);
+        return new DirectTunnel(host, port);
     }
 
     @Override
@@ -35,15 +35,15 @@ public final class LocalTransport implements Transport {
         channels.forEach(LocalChannel::close);
     }
 
-    private record Direct(String host, int port) implements Tunnel {
+    private record DirectTunnel(String host, int port) implements Tunnel {
         @Override
-        public Optional<Trouble> trouble() {
+        public Optional<TunnelFailure> lastFailure() {
             return Optional.empty();
         }
 
         @Override
-        public void forgetTrouble() {
-            // Whoever dials sees it at first hand.
+        public void clearFailure() {
+            // There is no error to clear, because the caller sees connection errors directly.
         }
 
         @Override

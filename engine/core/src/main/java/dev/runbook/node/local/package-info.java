@@ -1,4 +1,4 @@
-/** This machine as a node. */
+/** Provides a transport that uses the controller itself as a node. */
 @NullMarked
 package dev.runbook.node.local;
 

@@ -5,25 +5,29 @@ import dev.runbook.node.BackupWriter;
 import dev.runbook.node.Node;
 import dev.runbook.node.local.LocalTransport;
 import dev.runbook.node.shell.MemberDialer;
-import dev.runbook.node.shell.SharedFiles;
+import dev.runbook.node.shell.SharedFileRegistry;
 import dev.runbook.node.shell.ShellNode;
 import dev.runbook.node.shell.script.ShellSettings;
 import dev.runbook.node.ssh.SshConnector;
 import dev.runbook.node.ssh.SshSettings;
 
-/** Makes real nodes. Nothing is dialled before a node's first call. */
+/** Creates real nodes. A node does not connect until it is first used. */
 public final class NodeFactory {
     private final SshConnector ssh;
     private final ShellSettings shell;
     private final MemberDialer members;
     private final BackupWriter backups;
-    private final SharedFiles shared = new SharedFiles();
+    private final SharedFileRegistry shared = new SharedFileRegistry();
 
     public NodeFactory(SshSettings ssh, ShellSettings shell, MemberDialer members) {
         this(ssh, shell, members, BackupWriter.NONE);
     }
 
-    /** @param backups writes what nodes back up into stores */
+    /**
+     * Creates a factory whose nodes can write backups.
+     *
+     * @param backups writes the nodes' backups to stores
+     */
     public NodeFactory(SshSettings ssh, ShellSettings shell, MemberDialer members, BackupWriter backups) {
         this.backups = backups;
         this.ssh = new SshConnector(ssh);
@@ -32,18 +36,18 @@ public final class NodeFactory {
     }
 
     /**
-     * A node that is dialled at its first call.
+     * Creates a node that connects on first use.
      *
-     * @param name the inventory's
+     * @param name the node's name in the inventory
      */
-    public Node node(String name, Connection connection) {
+    public Node createNode(String name, Connection connection) {
         return switch (connection) {
-            case Connection.Ssh over ->
+            case Connection.Ssh sshConnection ->
                 new ShellNode(
                         name,
-                        over.user(),
-                        over.become(),
-                        () -> ssh.connect(name, over),
+                        sshConnection.user(),
+                        sshConnection.become(),
+                        () -> ssh.connect(name, sshConnection),
                         shell,
                         members,
                         backups,

@@ -1,4 +1,4 @@
-/** From a host's connection, as its inventory has it, to a node. */
+/** Creates nodes from the connection settings in the inventory. */
 @NullMarked
 package dev.runbook.node.open;
 

@@ -12,14 +12,14 @@ import dev.runbook.node.Batch;
 import dev.runbook.node.BatchResult;
 import dev.runbook.node.shell.result.ActionResults;
 import dev.runbook.node.shell.result.FileMeasurement;
+import dev.runbook.node.shell.script.ActionExecutionMode;
 import dev.runbook.node.shell.script.ActionScript;
-import dev.runbook.node.shell.script.ActionWorker;
 import dev.runbook.node.shell.script.BatchScript;
 import dev.runbook.node.shell.wire.Deadline;
 import dev.runbook.node.shell.wire.FrameMark;
 import dev.runbook.node.shell.wire.FramedShell;
 import dev.runbook.node.shell.wire.ScriptResult;
-import dev.runbook.node.shell.wire.ShellLost;
+import dev.runbook.node.shell.wire.ShellLostException;
 import dev.runbook.node.shell.wire.Stopwatch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,172 +30,184 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 
 /**
- * One batch on its way. Actions in a row that the node does alone go there as one script; those in which this machine
- * has a part stand between such scripts.
+ * Executes one batch. Consecutive actions that run entirely on the node are sent as a single script. Actions that
+ * involve the controller run between those scripts.
  */
 final class BatchExecution {
     private final Batch batch;
     private final List<String> calls;
     private final FramedShell shell;
-    private final ControllerActions own;
-    private final BackupStreams backups;
+    private final ControllerActions controllerActions;
+    private final BackupActionExecutor backups;
     private final Duration grace;
     private final ActionListener listener;
     private final StringBuilder script = new StringBuilder();
     private final List<ActionResult> results = new ArrayList<>();
     private boolean opened;
     private boolean closing;
-    private Stopwatch watch = Stopwatch.started();
+    private Stopwatch watch = Stopwatch.createStarted();
 
-    /** @throws IllegalArgumentException for an action that cannot be said in sh; nothing is sent then */
+    /**
+     * Prepares the batch without sending anything.
+     *
+     * @throws IllegalArgumentException if an action cannot be expressed as a shell script
+     */
     BatchExecution(
             Batch batch,
             FramedShell shell,
-            ControllerActions own,
-            BackupStreams backups,
+            ControllerActions controllerActions,
+            BackupActionExecutor backups,
             Duration grace,
             ActionListener listener) {
         this.batch = batch;
-        this.calls = BatchScript.acts(batch);
+        this.calls = BatchScript.renderActions(batch);
         this.shell = shell;
-        this.own = own;
+        this.controllerActions = controllerActions;
         this.backups = backups;
         this.grace = grace;
         this.listener = listener;
     }
 
-    /** Ends early, with an action in doubt, when the shell is lost. */
-    void run(String session, String token) throws ShellLost {
-        script.append(BatchScript.open(batch, session, token));
-        shell.watch(seen -> listener.waits(results.size(), seen));
+    /** Executes the batch. If the shell is lost, execution stops and the current action is recorded as in doubt. */
+    void run(String session, String token) throws ShellLostException {
+        script.append(BatchScript.renderOpen(batch, session, token));
+        shell.setProgressListener(seen -> listener.onWaiting(results.size(), seen));
         try {
-            for (var index = 0; index < calls.size() && stillGoing(); index = results.size()) {
-                switch (ActionWorker.of(batch.actions().get(index))) {
-                    case ActionWorker.OnNode() -> performThere(index);
-                    case ActionWorker.Send(var send) -> {
+            for (var index = 0; index < calls.size() && canContinue(); index = results.size()) {
+                switch (ActionExecutionMode.of(batch.actions().get(index))) {
+                    case ActionExecutionMode.OnNode() -> executeOnNode(index);
+                    case ActionExecutionMode.Send(var send) -> {
                         var sent = send(index, send);
-                        own.sent(send, sent.succeeded());
-                        end(sent);
+                        controllerActions.recordUploadResult(send, sent.succeeded());
+                        recordResult(sent);
                     }
-                    case ActionWorker.Fetch(var fetch) -> end(fetch(index, fetch));
-                    case ActionWorker.Stream(var stream) -> end(own.stream(stream, watch, received()));
-                    case ActionWorker.Backup(var backup) -> end(backUp(backup));
-                    case ActionWorker.Advance(var advance) -> end(advance(index, advance));
-                    case ActionWorker.Wait(var await, var probe) -> end(await(await, probe));
+                    case ActionExecutionMode.Fetch(var fetch) -> recordResult(fetch(index, fetch));
+                    case ActionExecutionMode.Stream(var stream) ->
+                        recordResult(controllerActions.stream(stream, watch, snapshotProgress()));
+                    case ActionExecutionMode.Backup(var backup) -> recordResult(backUp(backup));
+                    case ActionExecutionMode.Advance(var advance) -> recordResult(advanceRaftLog(index, advance));
+                    case ActionExecutionMode.Wait(var await, var probe) -> recordResult(await(await, probe));
                 }
             }
-        } catch (NotBegun e) {
-            end(ActionResults.refused(e.getMessage(), watch));
-        } catch (ShellLost e) {
-            var asked = batch.actions().get(results.size()).describe();
-            end(ActionResults.inDoubt(
-                    "sent `" + asked + "`, and lost the connection before its result: " + e.getMessage(), watch));
+        } catch (BatchBlockedException e) {
+            recordResult(ActionResults.refused(e.getMessage(), watch));
+        } catch (ShellLostException e) {
+            var description = batch.actions().get(results.size()).describe();
+            recordResult(ActionResults.inDoubt(
+                    "sent `" + description + "`, and lost the connection before its result: " + e.getMessage(), watch));
             throw e;
         }
         close();
-        shell.watch(_ -> {});
+        shell.setProgressListener(_ -> {});
     }
 
     BatchResult result() {
         return new BatchResult(results);
     }
 
-    private boolean stillGoing() {
+    private boolean canContinue() {
         return results.isEmpty() || results.getLast().succeeded();
     }
 
-    private void performThere(int from) throws ShellLost, NotBegun {
+    private void executeOnNode(int from) throws ShellLostException, BatchBlockedException {
         var to = from;
-        while (to < calls.size() && ActionWorker.of(batch.actions().get(to)) instanceof ActionWorker.OnNode) {
+        while (to < calls.size()
+                && ActionExecutionMode.of(batch.actions().get(to)) instanceof ActionExecutionMode.OnNode) {
             script.append(calls.get(to++));
         }
         if (to == calls.size()) {
             closing = true;
-            script.append(BatchScript.close());
+            script.append(BatchScript.renderClose());
         }
         flush();
-        for (var index = from; index < to && stillGoing(); index++) {
-            end(ActionResults.of(batch.actions().get(index), outcome(index), watch));
+        for (var index = from; index < to && canContinue(); index++) {
+            recordResult(ActionResults.of(batch.actions().get(index), awaitScriptResult(index), watch));
         }
     }
 
-    private ActionResult send(int index, TransferAction.SendFile send) throws ShellLost, NotBegun {
+    private ActionResult send(int index, TransferAction.SendFile send)
+            throws ShellLostException, BatchBlockedException {
         script.append(calls.get(index));
         flush();
-        var begun = outcome(index);
-        if (begun.status() != 0 || begun.mark("already").isPresent()) {
+        var begun = awaitScriptResult(index);
+        if (begun.status() != 0 || begun.findMark("already").isPresent()) {
             return ActionResults.of(send, begun, watch);
         }
-        var failure = own.send(send, moved(OptionalLong.of(send.size())), seen -> listener.waits(index, seen));
+        var failure = controllerActions.send(
+                send, transferProgress(OptionalLong.of(send.size())), seen -> listener.onWaiting(index, seen));
         if (failure.isPresent()) {
             return ActionResults.failed(failure.get(), watch);
         }
-        script.append(BatchScript.act(batch, index, ActionScript.arrived(send), true));
+        script.append(BatchScript.renderAction(batch, index, ActionScript.renderFinishUpload(send), true));
         flush();
-        return ActionResults.of(send, outcome(index), watch);
+        return ActionResults.of(send, awaitScriptResult(index), watch);
     }
 
-    private ActionResult fetch(int index, TransferAction.FetchFile fetch) throws ShellLost, NotBegun {
+    private ActionResult fetch(int index, TransferAction.FetchFile fetch)
+            throws ShellLostException, BatchBlockedException {
         script.append(calls.get(index));
         flush();
-        var measured = outcome(index);
+        var measured = awaitScriptResult(index);
         return measured.status() == 0
                 ? fetch(fetch, FileMeasurement.of(measured))
                 : ActionResults.of(fetch, measured, watch);
     }
 
     private ActionResult fetch(TransferAction.FetchFile fetch, FileMeasurement measured) {
-        return own.fetch(fetch, measured, watch, moved(OptionalLong.of(measured.size())));
+        return controllerActions.fetch(fetch, measured, watch, transferProgress(OptionalLong.of(measured.size())));
     }
 
-    /** What was written is told as it comes, since no later step refers to it. */
+    /** Executes a backup. The backup summary is reported in the result, because no later step refers to it. */
     private ActionResult backUp(BackupAction backup) {
-        return backups.perform(backup, watch, received());
+        return backups.execute(backup, watch, snapshotProgress());
     }
 
-    private SnapshotProgress received() {
+    private SnapshotProgress snapshotProgress() {
         var index = results.size();
-        return (bytes, total) -> listener.transferred(index, bytes, OptionalLong.of(total));
+        return (bytes, total) -> listener.onTransferProgress(index, bytes, OptionalLong.of(total));
     }
 
-    private LongConsumer moved(OptionalLong total) {
+    private LongConsumer transferProgress(OptionalLong total) {
         var index = results.size();
-        return bytes -> listener.transferred(index, bytes, total);
+        return bytes -> listener.onTransferProgress(index, bytes, total);
     }
 
-    /** The node has no part in this wait, so it is asked beside it whether its lock is still this controller's. */
-    private ActionResult advance(int index, AdvanceRaftLog advance) throws ShellLost, NotBegun {
+    /** Advances the Raft log from the controller and reports the progress to the listener. */
+    private ActionResult advanceRaftLog(int index, AdvanceRaftLog advance)
+            throws ShellLostException, BatchBlockedException {
         flush();
-        return own.advanceRaftLog(advance, watch, seen -> listener.waits(index, seen));
+        return controllerActions.advanceRaftLog(advance, watch, seen -> listener.onWaiting(index, seen));
     }
 
-    private ActionResult await(Await await, Probe.Tunnelled probe) throws ShellLost, NotBegun {
+    private ActionResult await(Await await, Probe.Tunnelled probe) throws ShellLostException, BatchBlockedException {
         flush();
         var connected = new AtomicBoolean(true);
         var index = results.size();
-        return own.await(await, probe, watch, seen -> listener.waits(index, seen), () -> {
+        return controllerActions.await(await, probe, watch, seen -> listener.onWaiting(index, seen), () -> {
             if (!connected.get()) {
                 return Optional.empty();
             }
             try {
-                shell.send(BatchScript.ask(0, List.of("rb_require_lock")));
-                return shell.outcome(0, Deadline.in(grace)).mark("fenced").map(FrameMark::text);
-            } catch (ShellLost e) {
-                // The wait needs no shell; what comes after it makes a new connection.
+                shell.send(BatchScript.renderQuery(0, List.of("rb_require_lock")));
+                return shell.awaitResult(0, Deadline.after(grace))
+                        .findMark("fenced")
+                        .map(FrameMark::text);
+            } catch (ShellLostException e) {
+                // The wait does not need the shell, and the next action will reconnect.
                 connected.set(false);
                 return Optional.empty();
             }
         });
     }
 
-    private ScriptResult outcome(int index) throws ShellLost {
-        return shell.outcome(
-                index, Deadline.in(batch.actions().get(index).deadline().plus(grace)));
+    private ScriptResult awaitScriptResult(int index) throws ShellLostException {
+        return shell.awaitResult(
+                index, Deadline.after(batch.actions().get(index).deadline().plus(grace)));
     }
 
-    /** Sends what has gathered; the first time, waits until the node lets this batch begin. */
-    private void flush() throws ShellLost, NotBegun {
-        // After a wait of this machine's there may be nothing to send.
+    /** Sends the buffered script. The first call also waits until the node allows this batch to start. */
+    private void flush() throws ShellLostException, BatchBlockedException {
+        // The buffer may be empty after a wait that ran on the controller.
         if (!script.isEmpty()) {
             shell.send(script.toString());
             script.setLength(0);
@@ -204,31 +216,31 @@ final class BatchExecution {
             return;
         }
         opened = true;
-        var deadline = Deadline.in(BatchScript.openPatience(batch).plus(grace));
-        for (var mark = shell.next(deadline); !mark.is("opened"); mark = shell.next(deadline)) {
-            if (mark.is("blocked")) {
-                throw new NotBegun(mark.text());
+        var deadline = Deadline.after(BatchScript.openTimeout(batch).plus(grace));
+        for (var mark = shell.next(deadline); !mark.hasType("opened"); mark = shell.next(deadline)) {
+            if (mark.hasType("blocked")) {
+                throw new BatchBlockedException(mark.text());
             }
         }
     }
 
-    /** An older batch has not ended there. */
-    private static final class NotBegun extends Exception {
-        NotBegun(String why) {
-            super(why);
+    /** Thrown when the batch cannot start because an earlier batch is still running on the node. */
+    private static final class BatchBlockedException extends Exception {
+        BatchBlockedException(String reason) {
+            super(reason);
         }
     }
 
-    private void close() throws ShellLost {
+    private void close() throws ShellLostException {
         if (!closing) {
-            shell.send(script + BatchScript.close());
+            shell.send(script + BatchScript.renderClose());
         }
-        shell.await("closed", Deadline.in(grace));
+        shell.await("closed", Deadline.after(grace));
     }
 
-    private void end(ActionResult result) {
+    private void recordResult(ActionResult result) {
         results.add(result);
-        listener.ended(results.size() - 1, result);
-        watch = Stopwatch.started();
+        listener.onFinished(results.size() - 1, result);
+        watch = Stopwatch.createStarted();
     }
 }

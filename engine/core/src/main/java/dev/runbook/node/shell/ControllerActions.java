@@ -9,9 +9,9 @@ import dev.runbook.model.action.Await;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.BackupWriter;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.ProbeResult;
 import dev.runbook.node.shell.result.ActionResults;
 import dev.runbook.node.shell.result.FileMeasurement;
@@ -19,7 +19,7 @@ import dev.runbook.node.shell.script.ScriptArguments;
 import dev.runbook.node.shell.wire.CountingStream;
 import dev.runbook.node.shell.wire.Deadline;
 import dev.runbook.node.shell.wire.FramedShell;
-import dev.runbook.node.shell.wire.ShellLost;
+import dev.runbook.node.shell.wire.ShellLostException;
 import dev.runbook.node.shell.wire.Stopwatch;
 import dev.runbook.seal.LimitedInput;
 import java.io.IOException;
@@ -37,30 +37,32 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** The part of this machine in actions that the node cannot do alone: transfers, and probes through a tunnel. */
+/** Executes the controller's part of actions that a node cannot perform alone: file transfers and tunneled probes. */
 final class ControllerActions {
-    /** How often a probe through a tunnel is asked. */
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    /** The polling interval for tunneled probes. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    /** How often the node is asked meanwhile whether its lock is still this controller's. */
-    private static final Duration LOCK_LOOKS = Duration.ofSeconds(2);
+    /** The interval between checks that this controller still holds the node's lock during a wait. */
+    private static final Duration LOCK_CHECK_INTERVAL = Duration.ofSeconds(2);
 
-    private static final Duration ONE_PROBE = Duration.ofSeconds(10);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Concurrent requests that advance a raft log. etcd writes them to disk together. */
+    /**
+     * The number of concurrent clients that advance a Raft log. etcd batches their requests into shared disk writes.
+     */
     private static final int RAFT_CLIENTS = 32;
 
-    /** Requests of each client between two checks of the raft index. */
+    /** The number of requests that each client sends between checks of the Raft index. */
     private static final int RAFT_REQUESTS = 10;
 
     private final ShellNode node;
-    private final SharedFiles shared;
+    private final SharedFileRegistry shared;
     private final BackupWriter stores;
     private final Duration grace;
     private final BooleanSupplier cancelled;
 
     ControllerActions(
-            ShellNode node, SharedFiles shared, BackupWriter stores, Duration grace, BooleanSupplier cancelled) {
+            ShellNode node, SharedFileRegistry shared, BackupWriter stores, Duration grace, BooleanSupplier cancelled) {
         this.node = node;
         this.shared = shared;
         this.stores = stores;
@@ -69,126 +71,134 @@ final class ControllerActions {
     }
 
     /**
-     * Sends the bytes to the {@code .part} file. What is wrong, if anything.
+     * Uploads a file to its {@code .part} file on the node. Returns an error message, or empty on success.
      *
-     * @param moved is told how many bytes are on their way
-     * @param waits is told what the host waits for meanwhile
-     * @throws ShellLost when the connection was lost on the way: the next attempt sends the rest
+     * @param onProgress receives the number of bytes transferred so far
+     * @param onStatus receives status messages about what the host is waiting for
+     * @throws ShellLostException if the connection is lost during the upload. The next attempt sends only the
+     *     remainder.
      */
-    Optional<String> send(TransferAction.SendFile send, LongConsumer moved, Consumer<String> waits) throws ShellLost {
+    Optional<String> send(TransferAction.SendFile send, LongConsumer onProgress, Consumer<String> onStatus)
+            throws ShellLostException {
         try {
             if (send.needsSource() && Files.size(send.source()) != send.size()) {
                 return Optional.of(send.source() + " has changed: it had " + send.size() + " bytes");
             }
             try (var shell = node.openBulkShell()) {
-                var notLoaded = load(send, shell, moved, waits);
+                var notLoaded = downloadFromStore(send, shell, onProgress, onStatus);
                 if (notLoaded.isPresent() && !send.needsSource()) {
                     return notLoaded.map(
-                            why -> why + "; and this machine has no copy to send: apply without --no-download");
+                            reason -> reason + "; and this machine has no copy to send: apply without --no-download");
                 }
-                if (notLoaded.isEmpty() || (send.sharedAt().isPresent() && fetched(send, shell, moved, waits))) {
-                    moved.accept(send.size());
+                if (notLoaded.isEmpty()
+                        || (send.sharedAt().isPresent() && tryCopyFromPeer(send, shell, onProgress, onStatus))) {
+                    onProgress.accept(send.size());
                     return Optional.empty();
                 }
-                return new FileSending(send, shell, grace).perform(moved);
+                return new FileUpload(send, shell, grace).execute(onProgress);
             }
         } catch (IOException e) {
             return Optional.of("cannot read " + send.source() + ": " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Optional.of("interrupted");
-        } catch (NodeUnreachable | ShellLost e) {
+        } catch (NodeUnreachableException | ShellLostException e) {
             var lost = send.path() + " was not sent whole: " + e.getMessage();
             if (cancelled.getAsBoolean()) {
                 return Optional.of(lost);
             }
-            throw new ShellLost(lost);
+            throw new ShellLostException(lost);
         }
     }
 
-    /** Lets the host fetch it from a store itself. Why it did not, if so. */
-    private Optional<String> load(
-            TransferAction.SendFile send, FramedShell shell, LongConsumer moved, Consumer<String> waits)
-            throws ShellLost {
-        var address = send.stored().flatMap(stores::addressOf);
+    /** Makes the host download the file directly from a store. Returns the reason for failure, or empty on success. */
+    private Optional<String> downloadFromStore(
+            TransferAction.SendFile send, FramedShell shell, LongConsumer onProgress, Consumer<String> onStatus)
+            throws ShellLostException {
+        var address = send.stored().flatMap(stores::createDownloadUrl);
         if (address.isEmpty()) {
             return Optional.of("no address in a store can be signed for the host");
         }
         var store = send.stored().orElseThrow();
-        waits.accept("it comes from " + store);
-        var failure = FileFetching.load(send, address.get(), shell, grace, moved)
-                .map(why -> "it does not come from " + store + ": " + why);
-        failure.ifPresent(waits);
+        onStatus.accept("it comes from " + store);
+        var failure = HostFileDownload.downloadFromStore(send, address.get(), shell, grace, onProgress)
+                .map(reason -> "it does not come from " + store + ": " + reason);
+        failure.ifPresent(onStatus);
         return failure;
     }
 
-    /** Whether it came from another host. Where one could be reached and the file broke off, that host is waited for until it has all. */
-    private boolean fetched(TransferAction.SendFile send, FramedShell shell, LongConsumer moved, Consumer<String> waits)
-            throws ShellLost, InterruptedException {
+    /**
+     * Tries to copy the file from another host and returns whether the copy succeeded. If a reachable source host had
+     * only part of the file, waits until that host has the complete file and retries.
+     */
+    private boolean tryCopyFromPeer(
+            TransferAction.SendFile send, FramedShell shell, LongConsumer onProgress, Consumer<String> onStatus)
+            throws ShellLostException, InterruptedException {
         for (var copy = shared.find(node, send); copy.isPresent(); copy = shared.await(node, send, cancelled)) {
             var other = copy.get().holder().name();
-            waits.accept("it comes from " + other);
-            var fetching = new FileFetching(copy.get(), send, grace);
-            var failure = fetching.perform(shell, moved);
+            onStatus.accept("it comes from " + other);
+            var fetching = new HostFileDownload(copy.get(), send, grace);
+            var failure = fetching.execute(shell, onProgress);
             if (failure.isEmpty()) {
                 return true;
             }
-            if (copy.get().whole() || !fetching.reached()) {
-                waits.accept("it does not come from " + other + " (" + failure.get() + "), so it is sent from here");
+            if (copy.get().complete() || !fetching.isSourceReachable()) {
+                onStatus.accept("it does not come from " + other + " (" + failure.get() + "), so it is sent from here");
                 return false;
             }
         }
         return false;
     }
 
-    /** What has become of a file that was sent here, or was here already. */
-    void sent(TransferAction.SendFile send, boolean arrived) {
+    /** Records whether a shared file is now present on this host, so that other hosts can download it. */
+    void recordUploadResult(TransferAction.SendFile send, boolean arrived) {
         if (send.sharedAt().isPresent()) {
-            shared.ended(node, send, arrived);
+            shared.recordTransferResult(node, send, arrived);
         }
     }
 
-    ActionResult fetch(TransferAction.FetchFile fetch, FileMeasurement measure, Stopwatch watch, LongConsumer moved) {
+    ActionResult fetch(
+            TransferAction.FetchFile fetch, FileMeasurement measure, Stopwatch watch, LongConsumer onProgress) {
         var target = fetch.target();
         var part = target.resolveSibling(target.getFileName() + ".part");
         try {
             if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
                 return Files.isRegularFile(target)
                                 && FetchedFiles.sha256(target).equals(measure.sha256())
-                        ? new ActionResult.AlreadyDone(watch.read())
-                        : inTheWay(target, watch);
+                        ? new ActionResult.AlreadyDone(watch.elapsed())
+                        : rejectExistingTarget(target, watch);
             }
-            FetchedFiles.makeFolderOf(target);
-            var failure = receive(fetch, measure, part, moved);
+            FetchedFiles.createParentDirectories(target);
+            var failure = receive(fetch, measure, part, onProgress);
             if (failure.isPresent()) {
                 return ActionResults.failed(failure.get(), watch);
             }
             FetchedFiles.publish(part, target);
-            return new ActionResult.Done(watch.read());
+            return new ActionResult.Done(watch.elapsed());
         } catch (FileAlreadyExistsException e) {
-            return inTheWay(target, watch);
+            return rejectExistingTarget(target, watch);
         } catch (IOException e) {
             return ActionResults.failed(fetch.path() + " was not fetched to " + target + ": " + e, watch);
-        } catch (NodeUnreachable | ShellLost e) {
+        } catch (NodeUnreachableException | ShellLostException e) {
             return ActionResults.failed(fetch.path() + " was not fetched whole: " + e.getMessage(), watch);
         }
     }
 
-    private static ActionResult inTheWay(Path target, Stopwatch watch) {
+    private static ActionResult rejectExistingTarget(Path target, Stopwatch watch) {
         return new ActionResult.Refused(
                 Failure.of(target + " is there on this machine with another content, and is left as it is"),
-                watch.read());
+                watch.elapsed());
     }
 
     private Optional<String> receive(
-            TransferAction.FetchFile fetch, FileMeasurement measure, Path part, LongConsumer moved)
-            throws IOException, NodeUnreachable, ShellLost {
-        var digest = ScriptArguments.digest();
+            TransferAction.FetchFile fetch, FileMeasurement measure, Path part, LongConsumer onProgress)
+            throws IOException, NodeUnreachableException, ShellLostException {
+        var digest = ScriptArguments.newSha256Digest();
         try (var bytes = new LimitedInput(
-                        NodeFile.open(node, fetch.path()),
+                        NodeFileReader.open(node, fetch.path()),
                         measure.size(),
                         () -> new IOException(fetch.path() + " changed while it was fetched"));
-                var out = new CountingStream(new DigestOutputStream(FetchedFiles.create(part), digest), moved)) {
+                var out = new CountingStream(new DigestOutputStream(FetchedFiles.create(part), digest), onProgress)) {
             bytes.transferTo(out);
         }
         return HexFormat.of().formatHex(digest.digest()).equals(measure.sha256())
@@ -202,36 +212,40 @@ final class ControllerActions {
                     stream.target(),
                     file -> node.members()
                             .streamSnapshot(stream.access(), stream.database(), file, stream.deadline(), progress));
-            return new ActionResult.Done(watch.read());
-        } catch (IOException | NodeUnreachable | MemberUnreachable e) {
+            return new ActionResult.Done(watch.elapsed());
+        } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
             return ActionResults.failed("no snapshot of " + stream.access().url() + ": " + e.getMessage(), watch);
         }
     }
 
-    /** @param progress is told how many entries remain */
+    /**
+     * Sends requests until the Raft log has grown by the requested number of entries.
+     *
+     * @param progress receives the number of remaining entries
+     */
     ActionResult advanceRaftLog(AdvanceRaftLog action, Stopwatch watch, Consumer<String> progress) {
-        var deadline = Deadline.in(action.deadline());
+        var deadline = Deadline.after(action.deadline());
         try (var member = node.openMember(action.access())) {
             long target = member.status().raftAppliedIndex() + action.entries();
             for (long left = action.entries();
                     left > 0;
                     left = target - member.status().raftAppliedIndex()) {
                 var remaining = left + " of " + action.entries() + " raft entries remain";
-                if (cancelled.getAsBoolean() || deadline.left().isZero()) {
+                if (cancelled.getAsBoolean() || deadline.remaining().isZero()) {
                     return ActionResults.failed(
                             (cancelled.getAsBoolean() ? "cancelled; " : "timed out; ") + remaining, watch);
                 }
                 progress.accept(remaining);
-                var failures =
-                        NodeSet.onEach(IntStream.range(0, RAFT_CLIENTS).boxed().toList(), _ -> listAlarms(member));
-                // Single requests fail during an election.
+                var failures = NodeSet.runInParallel(
+                        IntStream.range(0, RAFT_CLIENTS).boxed().toList(), _ -> listAlarms(member));
+                // Individual requests may fail during a leader election.
                 if (failures.values().stream().allMatch(Optional::isPresent)) {
                     progress.accept(failures.firstEntry().getValue().orElseThrow());
-                    Thread.sleep(PAUSE);
+                    Thread.sleep(POLL_INTERVAL);
                 }
             }
-            return new ActionResult.Done(watch.read());
-        } catch (MemberUnreachable | NodeUnreachable e) {
+            return new ActionResult.Done(watch.elapsed());
+        } catch (MemberUnreachableException | NodeUnreachableException e) {
             return ActionResults.failed(String.valueOf(e.getMessage()), watch);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -246,53 +260,54 @@ final class ControllerActions {
                 member.alarms();
             }
             return Optional.empty();
-        } catch (MemberUnreachable e) {
+        } catch (MemberUnreachableException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
     /**
-     * Asks the probe until it holds or the deadline passes.
+     * Polls the probe until it succeeds or the timeout expires.
      *
-     * @param waits is told what was found instead, each time
-     * @param fencedBy asked now and then: who has the node's lock in place of this controller
+     * @param onStatus receives the observed state after each unsuccessful attempt
+     * @param fencedBy called periodically, and returns a description of the new lock holder if this controller has been
+     *     fenced
      */
     ActionResult await(
             Await await,
             Probe.Tunnelled probe,
             Stopwatch watch,
-            Consumer<String> waits,
+            Consumer<String> onStatus,
             Supplier<Optional<String>> fencedBy) {
-        var deadline = Deadline.in(await.deadline());
-        var nextLook = Deadline.in(LOCK_LOOKS);
+        var deadline = Deadline.after(await.deadline());
+        var nextLockCheck = Deadline.after(LOCK_CHECK_INTERVAL);
         while (true) {
-            var looked = checkOnce(probe, deadline);
-            if (looked instanceof ProbeResult.Holds(var reservation)) {
-                return new ActionResult.Done(watch.read(), reservation);
+            var result = checkOnce(probe, deadline);
+            if (result instanceof ProbeResult.Satisfied(var reservation)) {
+                return new ActionResult.Done(watch.elapsed(), reservation);
             }
-            var found = looked instanceof ProbeResult.DoesNotHold(var instead, var _) ? instead : "";
-            if (looked instanceof ProbeResult.DoesNotHold(var _, var forGood) && forGood) {
+            var found = result instanceof ProbeResult.NotSatisfied(var observation, var _) ? observation : "";
+            if (result instanceof ProbeResult.NotSatisfied(var _, var permanent) && permanent) {
                 return ActionResults.failed(found, watch);
             }
-            waits.accept(found);
+            onStatus.accept(found);
             if (cancelled.getAsBoolean()) {
                 return ActionResults.failed("cancelled; so far: " + found, watch);
             }
-            if (nextLook.left().isZero()) {
+            if (nextLockCheck.remaining().isZero()) {
                 var other = fencedBy.get();
                 if (other.isPresent()) {
-                    return new ActionResult.Fenced(Failure.of(other.get()), watch.read());
+                    return new ActionResult.Fenced(Failure.of(other.get()), watch.elapsed());
                 }
-                nextLook = Deadline.in(LOCK_LOOKS);
+                nextLockCheck = Deadline.after(LOCK_CHECK_INTERVAL);
             }
-            if (deadline.left().compareTo(PAUSE) < 0) {
+            if (deadline.remaining().compareTo(POLL_INTERVAL) < 0) {
                 if (probe.isAdvisory()) {
-                    return new ActionResult.Done(watch.read(), Optional.of(found));
+                    return new ActionResult.Done(watch.elapsed(), Optional.of(found));
                 }
-                return ActionResults.failed(ActionResults.waited(watch.read(), found), watch);
+                return ActionResults.failed(ActionResults.formatWaitFailure(watch.elapsed(), found), watch);
             }
             try {
-                Thread.sleep(PAUSE);
+                Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return ActionResults.failed("interrupted; so far: " + found, watch);
@@ -301,11 +316,11 @@ final class ControllerActions {
     }
 
     private ProbeResult checkOnce(Probe.Tunnelled probe, Deadline deadline) {
-        var patience = deadline.left().compareTo(ONE_PROBE) < 0 ? deadline.left() : ONE_PROBE;
+        var timeout = deadline.remaining().compareTo(PROBE_TIMEOUT) < 0 ? deadline.remaining() : PROBE_TIMEOUT;
         try {
-            return node.tunnelled().check(probe, patience);
-        } catch (NodeUnreachable e) {
-            return new ProbeResult.DoesNotHold(String.valueOf(e.getMessage()));
+            return node.probes().check(probe, timeout);
+        } catch (NodeUnreachableException e) {
+            return new ProbeResult.NotSatisfied(String.valueOf(e.getMessage()));
         }
     }
 }

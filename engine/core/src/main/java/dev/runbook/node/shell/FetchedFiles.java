@@ -1,8 +1,8 @@
 package dev.runbook.node.shell;
 
 import dev.runbook.node.LargeFile;
-import dev.runbook.node.MemberUnreachable;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.MemberUnreachableException;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.shell.script.ScriptArguments;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,32 +19,35 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 
-/** Files of this machine that came from a node. They may hold secrets: their owner alone reads them. */
+/**
+ * Writes files downloaded from a node to the controller. The files may contain secrets, so only their owner can read
+ * them.
+ */
 final class FetchedFiles {
     private FetchedFiles() {}
 
     static OutputStream create(Path path) throws IOException {
         var options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
-        var mine = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        return Channels.newOutputStream(FileChannel.open(path, options, mine));
+        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        return Channels.newOutputStream(FileChannel.open(path, options, ownerOnly));
     }
 
-    /** Makes what is missing of the folders above a file; the new ones are ours alone. */
-    static void makeFolderOf(Path file) throws IOException {
+    /** Creates the missing parent directories of a file, accessible only to the owner. */
+    static void createParentDirectories(Path file) throws IOException {
         Files.createDirectories(
                 Optional.ofNullable(file.toAbsolutePath().getParent()).orElseThrow(),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     /**
-     * Gives a complete file its name, after its bytes are on the disk.
+     * Syncs a complete file to disk and gives it its final name.
      *
-     * @throws FileAlreadyExistsException when the file exists by now
+     * @throws FileAlreadyExistsException if the target has been created in the meantime
      */
     static void publish(Path part, Path target) throws IOException {
         sync(part, StandardOpenOption.WRITE);
         try {
-            // Unlike a rename, a link replaces nothing.
+            // Unlike a rename, creating a link never overwrites an existing file.
             Files.createLink(target, part);
         } catch (UnsupportedOperationException e) {
             Files.move(part, target);
@@ -53,14 +56,18 @@ final class FetchedFiles {
         Files.delete(part);
     }
 
-    /** What a file shall contain. */
+    /** Writes the content of a file. */
     @FunctionalInterface
     interface Content {
-        void writeTo(OutputStream file) throws IOException, NodeUnreachable, MemberUnreachable;
+        void writeTo(OutputStream file) throws IOException, NodeUnreachableException, MemberUnreachableException;
     }
 
-    /** Writes a file that has its name only when it is whole and on the disk, in place of an earlier one; else nothing is left. */
-    static void replace(Path target, Content content) throws IOException, NodeUnreachable, MemberUnreachable {
+    /**
+     * Atomically replaces the target once the new content is complete and synced to disk. Leaves no partial file on
+     * failure.
+     */
+    static void replace(Path target, Content content)
+            throws IOException, NodeUnreachableException, MemberUnreachableException {
         var part = target.resolveSibling(target.getFileName() + ".part");
         Files.deleteIfExists(part);
         try {
@@ -85,9 +92,9 @@ final class FetchedFiles {
         return sha256(path, Long.MAX_VALUE);
     }
 
-    /** Of so many bytes from its start. */
+    /** Returns the SHA-256 of the first {@code bytes} bytes of a file. */
     static String sha256(Path path, long bytes) throws IOException {
-        var digest = ScriptArguments.digest();
+        var digest = ScriptArguments.newSha256Digest();
         LargeFile.copy(path, 0, bytes, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         return HexFormat.of().formatHex(digest.digest());
     }

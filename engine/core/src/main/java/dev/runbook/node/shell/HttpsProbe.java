@@ -1,15 +1,15 @@
 package dev.runbook.node.shell;
 
-import dev.runbook.etcd.client.EtcdFailure;
+import dev.runbook.etcd.client.EtcdClientException;
 import dev.runbook.etcd.client.TlsMaterial;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.KubeadmFiles;
 import dev.runbook.model.Probe;
 import dev.runbook.model.UrlHost;
-import dev.runbook.node.MemberUnreachable;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.MemberUnreachableException;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.ProbeResult;
-import dev.runbook.node.shell.wire.Trouble;
+import dev.runbook.node.shell.wire.TunnelFailure;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -29,7 +29,10 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** GET over TLS through a tunnel. The certificate must be of the address that the node dials, not of the tunnel's. */
+/**
+ * Sends HTTPS GET requests through a tunnel. The certificate is verified against the address that the node connects to,
+ * not the tunnel's local address.
+ */
 final class HttpsProbe {
     private static final String NOT_READY = "it answers HTTP/1\\.[01] 500( .*)?";
     private static final String FORBIDDEN = "it answers HTTP/1\\.[01] 403( .*)?";
@@ -40,8 +43,8 @@ final class HttpsProbe {
                     + KubeadmFiles.KUBELET_CLIENT_BINDING
                     + " --clusterrole=system:kubelet-api-admin --user=kube-apiserver-kubelet-client`";
 
-    private static final Duration REQUEST = Duration.ofSeconds(2);
-    private static final Duration READINESS = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration READINESS_TIMEOUT = Duration.ofSeconds(5);
 
     private final ShellNode node;
 
@@ -50,61 +53,65 @@ final class HttpsProbe {
     }
 
     /**
-     * Whether it serves requests with rights. While it refuses /readyz as forbidden its rules are not loaded: a certificate of
-     * system:masters needs none, and would not show that.
+     * Checks that the API server accepts authenticated requests. A 403 response from /readyz means that the RBAC rules
+     * are not loaded yet. A system:masters certificate bypasses those rules and would not reveal this state.
      */
-    ProbeResult serves(Probe.ApiServes probe, Duration deadline) throws NodeUnreachable {
+    ProbeResult checkServing(Probe.ApiServes probe, Duration deadline) throws NodeUnreachableException {
         var ready = check(probe.ready(), Optional.empty(), deadline);
         if (ready.isPresent() && !ready.get().matches(NOT_READY)) {
-            return new ProbeResult.DoesNotHold(ready.get());
+            return new ProbeResult.NotSatisfied(ready.get());
         }
-        var request = check(probe.request(), Optional.of(probe.identity()), REQUEST);
+        var request = check(probe.request(), Optional.of(probe.identity()), REQUEST_TIMEOUT);
         if (request.isPresent() && ready.isPresent()) {
-            return new ProbeResult.DoesNotHold(request.get());
+            return new ProbeResult.NotSatisfied(request.get());
         }
-        return new ProbeResult.Holds(request.map(found -> "only /readyz tells, as with its own certificate " + found
+        return new ProbeResult.Satisfied(request.map(found -> "only /readyz tells, as with its own certificate " + found
                 + (found.matches(FORBIDDEN) ? BINDING_HINT : "")));
     }
 
     /** Checks that the API stays available if the node's API server stops now. */
-    ProbeResult canStop(Probe.ApiServerCanStop probe) throws NodeUnreachable {
-        var faults = new ArrayList<String>();
+    ProbeResult checkCanStop(Probe.ApiServerCanStop probe) throws NodeUnreachableException {
+        var failures = new ArrayList<String>();
         for (var other : probe.others()) {
-            var fault = check(other, Optional.empty(), READINESS);
-            if (fault.isEmpty()) {
-                return new ProbeResult.Holds();
+            var failure = check(other, Optional.empty(), READINESS_TIMEOUT);
+            if (failure.isEmpty()) {
+                return new ProbeResult.Satisfied();
             }
-            faults.add(UrlHost.of(other.host()) + ":" + other.port() + ": " + fault.get());
+            failures.add(UrlHost.of(other.host()) + ":" + other.port() + ": " + failure.get());
         }
-        return faults.isEmpty()
-                        || check(probe.server(), Optional.empty(), READINESS).isPresent()
-                ? new ProbeResult.Holds()
-                : new ProbeResult.DoesNotHold("no other API server is ready: " + String.join("; ", faults));
+        return failures.isEmpty()
+                        || check(probe.server(), Optional.empty(), READINESS_TIMEOUT)
+                                .isPresent()
+                ? new ProbeResult.Satisfied()
+                : new ProbeResult.NotSatisfied("no other API server is ready: " + String.join("; ", failures));
     }
 
     /**
-     * What was found in place of a 200; empty when it was one.
+     * Sends the request. Returns empty for status 200, and otherwise a description of the response or error.
      *
-     * @param identity on the node; empty to ask as anybody
+     * @param identity the client certificate files on the node, or empty for an anonymous request
      */
     Optional<String> check(Probe.HttpsOk probe, Optional<EtcdAccess.Identity> identity, Duration deadline)
-            throws NodeUnreachable {
+            throws NodeUnreachableException {
         var tunnel = node.tunnel(probe.host(), probe.port());
-        var patience = (int) Math.max(1, Math.min(deadline.toMillis(), 60_000));
+        var timeoutMillis = (int) Math.max(1, Math.min(deadline.toMillis(), 60_000));
         try (var plain = new Socket()) {
-            var context = context(node.members().read(new EtcdAccess.TlsFiles(probe.authorityFile(), identity)));
-            plain.connect(new InetSocketAddress(tunnel.host(), tunnel.port()), patience);
-            plain.setSoTimeout(patience);
-            return ask(probe, context, plain);
+            var context = createSslContext(
+                    node.members().readTlsFiles(new EtcdAccess.TlsFiles(probe.authorityFile(), identity)));
+            plain.connect(new InetSocketAddress(tunnel.host(), tunnel.port()), timeoutMillis);
+            plain.setSoTimeout(timeoutMillis);
+            return sendRequest(probe, context, plain);
         } catch (IOException | GeneralSecurityException e) {
-            return Optional.of(
-                    tunnel.trouble().map(Trouble::text).orElse(e.getClass().getSimpleName() + ": " + e.getMessage()));
-        } catch (MemberUnreachable unreadable) {
+            return Optional.of(tunnel.lastFailure()
+                    .map(TunnelFailure::message)
+                    .orElse(e.getClass().getSimpleName() + ": " + e.getMessage()));
+        } catch (MemberUnreachableException unreadable) {
             return Optional.of(String.valueOf(unreadable.getMessage()));
         }
     }
 
-    private static Optional<String> ask(Probe.HttpsOk probe, SSLContext context, Socket plain) throws IOException {
+    private static Optional<String> sendRequest(Probe.HttpsOk probe, SSLContext context, Socket plain)
+            throws IOException {
         try (var socket =
                 (SSLSocket) context.getSocketFactory().createSocket(plain, probe.host(), probe.port(), true)) {
             var parameters = socket.getSSLParameters();
@@ -123,20 +130,25 @@ final class HttpsProbe {
         }
     }
 
-    /** Trusts that authority alone; without one, whom this machine's Java trusts. */
-    private static SSLContext context(MemberDialer.Tls tls) throws IOException, GeneralSecurityException {
+    /** Creates a TLS context that trusts only the given CA, or the JVM's default trust store if no CA is given. */
+    private static SSLContext createSslContext(MemberDialer.Tls tls) throws IOException, GeneralSecurityException {
         var context = SSLContext.getInstance("TLS");
         var own = tls.identity().isPresent()
-                ? new KeyManager[] {keyManager(tls.identity().get())}
+                ? new KeyManager[] {createKeyManager(tls.identity().get())}
                 : null;
-        context.init(own, tls.authority().isPresent() ? trust(tls.authority().get()) : null, null);
+        context.init(
+                own,
+                tls.caCertificate().isPresent()
+                        ? createTrustManagers(tls.caCertificate().get())
+                        : null,
+                null);
         return context;
     }
 
-    static TrustManager[] trust(String authority) throws IOException, GeneralSecurityException {
+    static TrustManager[] createTrustManagers(String caCertificates) throws IOException, GeneralSecurityException {
         var store = KeyStore.getInstance(KeyStore.getDefaultType());
         store.load(null, null);
-        var bytes = new ByteArrayInputStream(authority.getBytes(StandardCharsets.US_ASCII));
+        var bytes = new ByteArrayInputStream(caCertificates.getBytes(StandardCharsets.US_ASCII));
         var count = 0;
         for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(bytes)) {
             store.setCertificateEntry("authority-" + count++, certificate);
@@ -146,12 +158,12 @@ final class HttpsProbe {
         return trust.getTrustManagers();
     }
 
-    private static KeyManager keyManager(MemberDialer.Identity identity) throws GeneralSecurityException {
+    private static KeyManager createKeyManager(MemberDialer.Identity identity) throws GeneralSecurityException {
         try {
             return TlsMaterial.keyManager(
                     identity.certificate().getBytes(StandardCharsets.US_ASCII),
                     identity.key().reveal().getBytes(StandardCharsets.US_ASCII));
-        } catch (EtcdFailure unusable) {
+        } catch (EtcdClientException unusable) {
             throw new GeneralSecurityException(unusable.getMessage(), unusable);
         }
     }

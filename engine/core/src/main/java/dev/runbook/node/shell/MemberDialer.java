@@ -6,40 +6,40 @@ import dev.runbook.etcd.client.StreamedSnapshot;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Secret;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Talks to one etcd member through a port of this machine that leads there. */
+/** Connects to an etcd member through an address that is reachable from the controller. */
 public interface MemberDialer {
-    MemberReader dial(Route route) throws MemberUnreachable;
+    MemberReader dial(Route route) throws MemberUnreachableException;
 
     /**
-     * Streams a snapshot to a target, as fast as that takes it, and checks the SHA-256 at its end.
+     * Streams a snapshot to the target at the rate that the target accepts, and verifies the trailing SHA-256.
      *
-     * @param file of the member, if there is a way to it beside the member
+     * @param file the member's database file, if the file can be read directly
      */
     StreamedSnapshot streamSnapshot(
             Route route, DatabaseFile file, OutputStream target, Duration deadline, SnapshotProgress progress)
-            throws MemberUnreachable, IOException;
+            throws MemberUnreachableException, IOException;
 
     /**
-     * The way to a member.
+     * The connection details for a member.
      *
-     * @param host to connect to, most often loopback
-     * @param port to connect to
-     * @param access as the node sees it; its host is what the certificate is checked for
+     * @param host the host to connect to, usually the loopback address
+     * @param port the port to connect to
+     * @param access the endpoint as seen from the node, whose host name is used to verify the certificate
      */
     record Route(String host, int port, EtcdAccess access, Optional<Tls> tls) {}
 
     /**
-     * What is needed to trust and to be trusted, in PEM, as it was read from the node.
+     * The PEM-encoded TLS material that was read from the node.
      *
-     * @param authority empty where nothing vouches for the member's certificate
+     * @param caCertificate the CA certificate, or empty if no CA is configured for the member's certificate
      */
-    record Tls(Optional<String> authority, Optional<Identity> identity) {}
+    record Tls(Optional<String> caCertificate, Optional<Identity> identity) {}
 
     /** A client's certificate with its private key. */
     record Identity(String certificate, Secret key) {}

@@ -1,9 +1,9 @@
 package dev.runbook.node.shell;
 
 import dev.runbook.model.Probe;
-import dev.runbook.node.NodeUnreachable;
-import dev.runbook.node.shell.wire.Trouble;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.shell.wire.Tunnel;
+import dev.runbook.node.shell.wire.TunnelFailure;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,16 +23,23 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Whether a member serves its peers. etcd opens its peer port early, and the first byte comes from it once the server behind
- * the port runs, after the initial corruption check (etcd: server/embed/etcd.go, {@code StartEtcd} and {@code servePeers}).
- * So any byte counts, a TLS alert because of the missing client certificate too; nothing is sent that needs trust.
+ * Checks whether a member serves its peer port. etcd opens the port early, but responds only once the server is
+ * running, after the initial corruption check (etcd: server/embed/etcd.go, {@code StartEtcd} and {@code servePeers}).
+ * Any response therefore counts as success, including a TLS alert about the missing client certificate. The probe sends
+ * no sensitive data.
  */
 final class PeerProbe {
-    /** A member that serves answers a handshake in milliseconds, one that does not serve never. */
-    private static final int LONGEST_ANSWER = 1_500;
+    /**
+     * The response timeout in milliseconds. A running member answers a handshake within milliseconds, and a member that
+     * is not ready never answers.
+     */
+    private static final int RESPONSE_TIMEOUT_MILLIS = 1_500;
 
-    /** How long a look at an open port lasts: it ends as soon as the member does, which closes the connection. */
-    private static final int ONE_LOOK = 3_000;
+    /**
+     * How long one check watches an open port, in milliseconds. The check returns earlier if the member exits, because
+     * that closes the connection.
+     */
+    private static final int CLOSE_TIMEOUT_MILLIS = 3_000;
 
     private static final String OPEN = "its peer port is open";
 
@@ -42,70 +49,74 @@ final class PeerProbe {
         this.node = node;
     }
 
-    /** What was found instead; empty when the member serves. */
-    Optional<String> check(Probe.PeerServes probe, Duration deadline) throws NodeUnreachable {
+    /** Returns empty if the member serves its peer port, and otherwise a description of the observed state. */
+    Optional<String> check(Probe.PeerServes probe, Duration deadline) throws NodeUnreachableException {
         var tunnel = node.tunnel(probe.host(), probe.port());
-        var limit = (int) Math.max(1, Math.min(deadline.toMillis(), LONGEST_ANSWER));
+        var limit = (int) Math.max(1, Math.min(deadline.toMillis(), RESPONSE_TIMEOUT_MILLIS));
         try (var plain = new Socket()) {
             plain.connect(new InetSocketAddress(tunnel.host(), tunnel.port()), limit);
             plain.setSoTimeout(limit);
             if (probe.tls()) {
                 handshake(probe, plain);
             } else {
-                request(probe, plain);
+                sendRequest(probe, plain);
             }
             return Optional.empty();
         } catch (SocketTimeoutException e) {
             return Optional.of("its peer port is open and does not answer yet");
         } catch (SSLException e) {
-            return answered(e)
+            return hasResponded(e)
                     ? Optional.empty()
-                    : Optional.of(tunnel.trouble().map(Trouble::text).orElse("its peer port closes the connection"));
+                    : Optional.of(tunnel.lastFailure()
+                            .map(TunnelFailure::message)
+                            .orElse("its peer port closes the connection"));
         } catch (IOException e) {
-            return Optional.of(
-                    tunnel.trouble().map(Trouble::text).orElse(e.getClass().getSimpleName() + ": " + e.getMessage()));
+            return Optional.of(tunnel.lastFailure()
+                    .map(TunnelFailure::message)
+                    .orElse(e.getClass().getSimpleName() + ": " + e.getMessage()));
         }
     }
 
     /**
-     * What was found instead; empty when nothing listens there. A way to the port that is refused tells nothing, and is not
-     * waited for: the probe orders what is stopped anyway.
+     * Returns empty if nothing listens on the peer port, and otherwise a description of the observed state. Also
+     * returns empty if port forwarding is refused, because this probe only sequences members that will be stopped in
+     * any case.
      */
-    Optional<String> check(Probe.PeerStopped probe, Duration deadline) throws NodeUnreachable {
+    Optional<String> check(Probe.PeerStopped probe, Duration deadline) throws NodeUnreachableException {
         var tunnel = node.tunnel(probe.host(), probe.port());
-        tunnel.forgetTrouble();
-        var limit = (int) Math.max(1, Math.min(deadline.toMillis(), ONE_LOOK));
+        tunnel.clearFailure();
+        var limit = (int) Math.max(1, Math.min(deadline.toMillis(), CLOSE_TIMEOUT_MILLIS));
         try (var plain = new Socket()) {
             plain.connect(new InetSocketAddress(tunnel.host(), tunnel.port()), limit);
             plain.setSoTimeout(limit);
-            // A member says nothing before it is asked.
-            return plain.getInputStream().read() < 0 ? closed(tunnel) : Optional.of(OPEN);
+            // A member sends no data until it receives a request.
+            return plain.getInputStream().read() < 0 ? explainClosedConnection(tunnel) : Optional.of(OPEN);
         } catch (ConnectException e) {
             return Optional.empty();
         } catch (SocketTimeoutException e) {
             return Optional.of(OPEN);
         } catch (IOException e) {
-            return closed(tunnel);
+            return explainClosedConnection(tunnel);
         }
     }
 
-    private static Optional<String> closed(Tunnel tunnel) {
-        return tunnel.trouble()
+    private static Optional<String> explainClosedConnection(Tunnel tunnel) {
+        return tunnel.lastFailure()
                 .map(trouble -> switch (trouble.kind()) {
                     case NOTHING_LISTENS, FORWARDING_REFUSED -> Optional.<String>empty();
-                    case TLS, DENIED, TIMED_OUT, OTHER -> Optional.of(trouble.text());
+                    case TLS, DENIED, TIMED_OUT, OTHER -> Optional.of(trouble.message());
                 })
                 .orElse(Optional.of(OPEN));
     }
 
     private static void handshake(Probe.PeerServes probe, Socket plain) throws IOException {
-        try (var socket =
-                (SSLSocket) anyone().getSocketFactory().createSocket(plain, probe.host(), probe.port(), true)) {
+        try (var socket = (SSLSocket)
+                createTrustAllContext().getSocketFactory().createSocket(plain, probe.host(), probe.port(), true)) {
             socket.startHandshake();
         }
     }
 
-    private static void request(Probe.PeerServes probe, Socket plain) throws IOException {
+    private static void sendRequest(Probe.PeerServes probe, Socket plain) throws IOException {
         plain.getOutputStream()
                 .write(("GET /version HTTP/1.0\r\nHost: " + probe.host() + "\r\n\r\n")
                         .getBytes(StandardCharsets.US_ASCII));
@@ -114,8 +125,11 @@ final class PeerProbe {
         }
     }
 
-    /** An alert is an answer; an end of the stream, or a silence, is none. */
-    private static boolean answered(SSLException failure) {
+    /**
+     * Returns whether the failed handshake received a response. A TLS alert is a response, but end of stream and a
+     * timeout are not.
+     */
+    private static boolean hasResponded(SSLException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof EOFException
                     || cause instanceof SocketException
@@ -126,18 +140,20 @@ final class PeerProbe {
         return true;
     }
 
-    private static SSLContext anyone() throws IOException {
+    private static SSLContext createTrustAllContext() throws IOException {
         try {
             var context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new Trusting()}, null);
+            context.init(null, new TrustManager[] {new TrustAllManager()}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new IOException("this Java has no TLS", e);
         }
     }
 
-    /** Accepts every certificate, because the question is whether the port answers, and no data follows. */
-    private static final class Trusting implements X509TrustManager {
+    /**
+     * Accepts every certificate, because the probe only checks whether the port responds and sends no data afterwards.
+     */
+    private static final class TrustAllManager implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}
 

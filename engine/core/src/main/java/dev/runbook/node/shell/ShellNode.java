@@ -1,11 +1,11 @@
 package dev.runbook.node.shell;
 
 import dev.runbook.model.ActionResult;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Connection.Become;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import dev.runbook.node.ActionListener;
 import dev.runbook.node.BackupWriter;
 import dev.runbook.node.Batch;
@@ -13,12 +13,12 @@ import dev.runbook.node.BatchResult;
 import dev.runbook.node.Claim;
 import dev.runbook.node.ClaimResult;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeJournal;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.ProbeResult;
-import dev.runbook.node.RetainedFolder;
+import dev.runbook.node.RetainedDirectory;
 import dev.runbook.node.shell.result.ActionResults;
 import dev.runbook.node.shell.script.BatchScript;
 import dev.runbook.node.shell.script.ProbeScript;
@@ -27,8 +27,8 @@ import dev.runbook.node.shell.wire.Deadline;
 import dev.runbook.node.shell.wire.FramedShell;
 import dev.runbook.node.shell.wire.NodeConnection;
 import dev.runbook.node.shell.wire.Nonces;
-import dev.runbook.node.shell.wire.ShellLost;
-import dev.runbook.node.shell.wire.ShellStart;
+import dev.runbook.node.shell.wire.ShellLauncher;
+import dev.runbook.node.shell.wire.ShellLostException;
 import dev.runbook.node.shell.wire.Stopwatch;
 import dev.runbook.node.shell.wire.Transport;
 import dev.runbook.node.shell.wire.Tunnel;
@@ -39,28 +39,31 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine that a shell is spoken to on. The connection is made at the first call; after it was lost, at the next one.
+ * A node that is controlled through a shell. Connects on first use, and reconnects on the next call after the
+ * connection is lost.
  */
 public final class ShellNode implements Node {
     private final String name;
-    private final Dialling dialling;
-    private final ShellStart start;
+    private final RetryingConnector connector;
+    private final ShellLauncher start;
     private final ShellSettings settings;
-    private final TunnelledMembers members;
-    private final TunnelledProbes tunnelled;
+    private final TunnelledMemberConnector members;
+    private final TunnelledProbes probes;
     private final BackupWriter backups;
-    private final SharedFiles shared;
+    private final SharedFileRegistry shared;
 
     private volatile @Nullable NodeConnection link;
-    private volatile @Nullable Running running;
+    private volatile @Nullable RunningBatch running;
     private volatile @Nullable FramedShell bulk;
 
-    /** A batch that is on its way, for the one who cancels it. */
-    private record Running(String run, String token, NodeConnection link, AtomicBoolean cancelled) {}
+    /** The state needed to cancel a running batch. */
+    private record RunningBatch(String run, String token, NodeConnection link, AtomicBoolean cancelled) {}
 
     /**
-     * @param name the inventory's
-     * @param login the user that logs in, for messages
+     * Creates a standalone node that cannot write backups.
+     *
+     * @param name the node's name in the inventory
+     * @param login the login user, for use in messages
      */
     public ShellNode(
             String name,
@@ -69,14 +72,14 @@ public final class ShellNode implements Node {
             Transport.Opener opener,
             ShellSettings settings,
             MemberDialer dialer) {
-        this(name, login, become, opener, settings, dialer, BackupWriter.NONE, new SharedFiles());
+        this(name, login, become, opener, settings, dialer, BackupWriter.NONE, new SharedFileRegistry());
     }
 
     /**
-     * As the other constructor, for runs of several hosts.
+     * Creates a node for a run with several hosts.
      *
-     * @param backups writes what is backed up into stores
-     * @param shared the same for all hosts of a run
+     * @param backups writes backups to stores
+     * @param shared the registry of shared files, which must be the same for all hosts in a run
      */
     public ShellNode(
             String name,
@@ -86,15 +89,15 @@ public final class ShellNode implements Node {
             ShellSettings settings,
             MemberDialer dialer,
             BackupWriter backups,
-            SharedFiles shared) {
+            SharedFileRegistry shared) {
         this.name = name;
         this.backups = backups;
         this.shared = shared;
-        this.dialling = new Dialling(name, opener, settings.absence());
+        this.connector = new RetryingConnector(name, opener, settings.reconnectTimeout());
         this.settings = settings;
-        this.start = new ShellStart(name, login, become, settings);
-        this.members = new TunnelledMembers(this, dialer);
-        this.tunnelled = new TunnelledProbes(members, new HttpsProbe(this), new PeerProbe(this));
+        this.start = new ShellLauncher(name, login, become, settings);
+        this.members = new TunnelledMemberConnector(this, dialer);
+        this.probes = new TunnelledProbes(members, new HttpsProbe(this), new PeerProbe(this));
     }
 
     @Override
@@ -102,140 +105,141 @@ public final class ShellNode implements Node {
         return name;
     }
 
-    /** One thread at a time: the second waits until the first has its answers. */
+    /** Executes the queries. Calls are serialized, so a second thread waits until the first has its results. */
     @Override
-    public synchronized List<Answer> ask(List<Query> queries, Duration deadline) throws NodeUnreachable {
-        return withShell(shell -> Questions.ask(shell, queries, deadline));
+    public synchronized List<QueryResult> ask(List<Query> queries, Duration deadline) throws NodeUnreachableException {
+        return withShell(shell -> ShellQueryExecutor.execute(shell, queries, deadline));
     }
 
     @Override
-    public BatchResult perform(Batch batch, ActionListener listener) {
+    public BatchResult execute(Batch batch, ActionListener listener) {
         if (batch.actions().isEmpty()) {
             return new BatchResult(List.of());
         }
         var cancelled = new AtomicBoolean();
-        var own = new ControllerActions(this, shared, backups, settings.grace(), cancelled::get);
-        var watch = Stopwatch.started();
-        BatchExecution performance;
+        var controllerActions = new ControllerActions(this, shared, backups, settings.grace(), cancelled::get);
+        var watch = Stopwatch.createStarted();
+        BatchExecution execution;
         NodeConnection current;
         try {
-            current = connected();
-            performance = new BatchExecution(
+            current = ensureConnected();
+            execution = new BatchExecution(
                     batch,
                     current.shell(),
-                    own,
-                    new BackupStreams(this, backups, batch.run()),
+                    controllerActions,
+                    new BackupActionExecutor(this, backups, batch.run()),
                     settings.grace(),
                     listener);
-        } catch (NodeUnreachable e) {
-            return only(ActionResults.barred(e.getMessage(), watch), listener);
+        } catch (NodeUnreachableException e) {
+            return reportUnsentBatch(ActionResults.barred(e.getMessage(), watch), listener);
         } catch (IllegalArgumentException e) {
-            return only(ActionResults.refused(e.getMessage(), watch), listener);
+            return reportUnsentBatch(ActionResults.refused(e.getMessage(), watch), listener);
         }
         var token = Nonces.next();
-        running = new Running(batch.run(), token, current, cancelled);
+        running = new RunningBatch(batch.run(), token, current, cancelled);
         try {
-            performance.run(current.session(), token);
-        } catch (ShellLost e) {
-            // What that means for the batch is in its results; the next call makes a new connection.
-            lose();
+            execution.run(current.session(), token);
+        } catch (ShellLostException e) {
+            // The batch results already reflect the lost connection. The next call reconnects.
+            dropConnection();
         } finally {
             running = null;
         }
-        return performance.result();
+        return execution.result();
     }
 
-    /** Nothing was sent, so it is certain that nothing was done. */
-    private static BatchResult only(ActionResult result, ActionListener listener) {
-        listener.ended(0, result);
+    /** Reports a single result for a batch that was never sent, and therefore certainly had no effect. */
+    private static BatchResult reportUnsentBatch(ActionResult result, ActionListener listener) {
+        listener.onFinished(0, result);
         return new BatchResult(List.of(result));
     }
 
     @Override
-    public ClaimResult claim(Claim claim, int records, Optional<Claim.Kept> text) throws NodeUnreachable {
-        members.keepNone();
+    public ClaimResult claim(Claim claim, int records, Optional<Claim.RunFile> text) throws NodeUnreachableException {
+        members.disableConnectionCache();
         return withShell(shell -> new NodeLock(name, shell).claim(claim, records, text));
     }
 
     @Override
-    public void record(Claim claim, String line) throws NodeUnreachable {
-        var session = connected().session();
-        withShell(shell -> new NodeLock(name, shell).record(claim, line, session));
+    public void appendJournalNote(Claim claim, String line) throws NodeUnreachableException {
+        var session = ensureConnected().session();
+        withShell(shell -> new NodeLock(name, shell).appendJournalNote(claim, line, session));
     }
 
     @Override
-    public void keep(Claim claim, String keptName, String text) throws NodeUnreachable {
-        withShell(shell -> new NodeLock(name, shell).keep(claim, keptName, text));
+    public void writeRunFile(Claim claim, String fileName, String text) throws NodeUnreachableException {
+        withShell(shell -> new NodeLock(name, shell).writeRunFile(claim, fileName, text));
     }
 
     @Override
-    public Optional<String> kept(String run, String keptName) throws NodeUnreachable {
-        return withShell(shell -> new NodeLock(name, shell).kept(run, keptName));
+    public Optional<String> readRunFile(String run, String fileName) throws NodeUnreachableException {
+        return withShell(shell -> new NodeLock(name, shell).readRunFile(run, fileName));
     }
 
     @Override
-    public NodeJournal readJournal(String run) throws NodeUnreachable {
+    public NodeJournal readJournal(String run) throws NodeUnreachableException {
         return withShell(shell -> new NodeLock(name, shell).readJournal(run));
     }
 
     @Override
-    public NodeJournal settle(Batch left) throws NodeUnreachable {
-        var session = connected().session();
+    public NodeJournal awaitPendingActions(Batch inDoubt) throws NodeUnreachableException {
+        var session = ensureConnected().session();
         return withShell(shell -> {
             var lock = new NodeLock(name, shell);
-            lock.settle(left, session);
-            return lock.readJournal(left.run());
+            lock.awaitPendingActions(inDoubt, session);
+            return lock.readJournal(inDoubt.run());
         });
     }
 
     @Override
-    public List<String> runs() throws NodeUnreachable {
-        return withShell(shell -> new NodeLock(name, shell).runs());
+    public List<String> runs() throws NodeUnreachableException {
+        return withShell(shell -> new NodeLock(name, shell).listRuns());
     }
 
     @Override
-    public List<RetainedFolder> remains(String run, List<String> folders) throws NodeUnreachable {
-        return withShell(shell -> new NodeLock(name, shell).remains("rb_remains", run, folders));
+    public List<RetainedDirectory> listRetainedDirectories(String run, List<String> directories)
+            throws NodeUnreachableException {
+        return withShell(shell -> new NodeLock(name, shell).readRetainedDirectories("rb_remains", run, directories));
     }
 
     @Override
-    public List<RetainedFolder> clean(String run, List<String> folders) throws NodeUnreachable {
-        return withShell(shell -> new NodeLock(name, shell).remains("rb_clean", run, folders));
+    public List<RetainedDirectory> clean(String run, List<String> directories) throws NodeUnreachableException {
+        return withShell(shell -> new NodeLock(name, shell).readRetainedDirectories("rb_clean", run, directories));
     }
 
     @Override
-    public void release(Claim claim) throws NodeUnreachable {
+    public void release(Claim claim) throws NodeUnreachableException {
         withShell(shell -> new NodeLock(name, shell).release(claim));
     }
 
     @Override
-    public ProbeResult check(Probe probe, Duration deadline) throws NodeUnreachable {
+    public ProbeResult check(Probe probe, Duration deadline) throws NodeUnreachableException {
         return switch (probe) {
-            case Probe.OnNode onNode -> checkThere(onNode, deadline);
-            case Probe.Tunnelled through -> tunnelled.check(through, deadline);
+            case Probe.OnNode onNode -> checkOnNode(onNode, deadline);
+            case Probe.Tunnelled through -> probes.check(through, deadline);
         };
     }
 
-    private ProbeResult checkThere(Probe.OnNode probe, Duration deadline) throws NodeUnreachable {
+    private ProbeResult checkOnNode(Probe.OnNode probe, Duration deadline) throws NodeUnreachableException {
         return withShell(shell -> {
-            shell.send(BatchScript.ask(0, ProbeScript.render(probe)));
-            var outcome = shell.outcome(0, Deadline.in(deadline));
+            shell.send(BatchScript.renderQuery(0, ProbeScript.render(probe)));
+            var outcome = shell.awaitResult(0, Deadline.after(deadline));
             if (outcome.status() == 0) {
-                return new ProbeResult.Holds();
+                return new ProbeResult.Satisfied();
             }
             var found = new String(outcome.output(), java.nio.charset.StandardCharsets.UTF_8).strip();
-            return new ProbeResult.DoesNotHold(found.isEmpty() ? outcome.why() : found);
+            return new ProbeResult.NotSatisfied(found.isEmpty() ? outcome.failureReason() : found);
         });
     }
 
     @Override
-    public MemberReader openMember(EtcdAccess access) throws NodeUnreachable, MemberUnreachable {
+    public MemberReader openMember(EtcdAccess access) throws NodeUnreachableException, MemberUnreachableException {
         return members.open(access);
     }
 
     @Override
     public void cancel() {
-        dialling.giveUp();
+        connector.abortRetries();
         var current = running;
         if (current == null) {
             return;
@@ -246,31 +250,31 @@ public final class ShellNode implements Node {
             transfer.close();
         }
         try (var side = start.open(current.link().transport(), false)) {
-            side.send(BatchScript.ask(0, List.of("rb_cancel", current.run(), current.token())));
-            side.outcome(0, Deadline.in(settings.startPatience()));
-        } catch (NodeUnreachable | ShellLost e) {
-            // No second way in: giving up the first one ends the wait, and leaves the action in doubt.
+            side.send(BatchScript.renderQuery(0, List.of("rb_cancel", current.run(), current.token())));
+            side.awaitResult(0, Deadline.after(settings.startTimeout()));
+        } catch (NodeUnreachableException | ShellLostException e) {
+            // A second shell cannot be opened. Closing the connection ends the wait and leaves the action in doubt.
             current.link().close();
         }
     }
 
     @Override
     public void close() {
-        dialling.giveUp();
-        lose();
+        connector.abortRetries();
+        dropConnection();
     }
 
-    private NodeConnection connected() throws NodeUnreachable {
+    private NodeConnection ensureConnected() throws NodeUnreachableException {
         var current = link;
-        if (current == null || !current.shell().alive()) {
-            lose();
-            current = dialling.connect(start);
+        if (current == null || !current.shell().isAlive()) {
+            dropConnection();
+            current = connector.connect(start);
             link = current;
         }
         return current;
     }
 
-    private void lose() {
+    private void dropConnection() {
         var current = link;
         link = null;
         members.close();
@@ -280,46 +284,46 @@ public final class ShellNode implements Node {
     }
 
     @FunctionalInterface
-    private interface Work<T> {
-        T with(FramedShell shell) throws ShellLost, NodeUnreachable;
+    private interface ShellOperation<T> {
+        T apply(FramedShell shell) throws ShellLostException, NodeUnreachableException;
     }
 
-    private <T> T withShell(Work<T> work) throws NodeUnreachable {
+    private <T> T withShell(ShellOperation<T> work) throws NodeUnreachableException {
         try {
-            return work.with(connected().shell());
-        } catch (ShellLost e) {
-            lose();
-            throw new NodeUnreachable(
+            return work.apply(ensureConnected().shell());
+        } catch (ShellLostException e) {
+            dropConnection();
+            throw new NodeUnreachableException(
                     name + " does not answer: " + e.getMessage(), "check that host and the way to it, then try again");
         }
     }
 
-    /** A tunnel from the node to an address as it sees that. */
-    Tunnel tunnel(String host, int port) throws NodeUnreachable {
-        return connected().tunnel(host, port);
+    /** Returns a tunnel to an address as seen from the node. */
+    Tunnel tunnel(String host, int port) throws NodeUnreachableException {
+        return ensureConnected().tunnel(host, port);
     }
 
-    /** A second shell, for bytes; {@link #cancel} closes it. */
-    FramedShell openBulkShell() throws NodeUnreachable {
-        var opened = start.open(connected().transport(), true);
+    /** Opens a second shell for bulk data. {@link #cancel} closes this shell. */
+    FramedShell openBulkShell() throws NodeUnreachableException {
+        var opened = start.open(ensureConnected().transport(), true);
         bulk = opened;
         return opened;
     }
 
-    /** Another shell on the connection that is there, for the work of another host; from any thread. */
-    FramedShell openBeside() throws NodeUnreachable {
+    /** Opens an additional shell on the existing connection, to serve another host. May be called from any thread. */
+    FramedShell openAdditionalShell() throws NodeUnreachableException {
         var current = link;
-        if (current == null || !current.shell().alive()) {
-            throw new NodeUnreachable(name + " is not connected at the moment", "try again");
+        if (current == null || !current.shell().isAlive()) {
+            throw new NodeUnreachableException(name + " is not connected at the moment", "try again");
         }
         return start.open(current.transport(), true);
     }
 
-    TunnelledMembers members() {
+    TunnelledMemberConnector members() {
         return members;
     }
 
-    TunnelledProbes tunnelled() {
-        return tunnelled;
+    TunnelledProbes probes() {
+        return probes;
     }
 }

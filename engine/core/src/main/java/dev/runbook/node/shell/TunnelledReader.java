@@ -1,130 +1,138 @@
 package dev.runbook.node.shell;
 
 import dev.runbook.etcd.client.KeyEntry;
-import dev.runbook.facts.Silence;
+import dev.runbook.facts.UnreachableReason;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.shell.wire.Tunnel;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** A member behind a tunnel: what the client sees as a lost connection is told by the tunnel, which knows the reason. */
+/**
+ * Reads from a member through a tunnel. When the client loses its connection, the reader reports the tunnel's more
+ * specific error.
+ */
 final class TunnelledReader implements MemberReader {
     private final MemberReader reader;
     private final EtcdAccess access;
     private final Tunnel tunnel;
-    private final KeptMembers kept;
+    private final MemberConnectionCache connectionCache;
     private volatile boolean failed;
 
-    TunnelledReader(MemberReader reader, EtcdAccess access, Tunnel tunnel, KeptMembers kept) {
+    TunnelledReader(MemberReader reader, EtcdAccess access, Tunnel tunnel, MemberConnectionCache connectionCache) {
         this.reader = reader;
         this.access = access;
         this.tunnel = tunnel;
-        this.kept = kept;
+        this.connectionCache = connectionCache;
     }
 
     @FunctionalInterface
-    private interface Question<T> {
-        T ask() throws MemberUnreachable;
+    private interface MemberRequest<T> {
+        T ask() throws MemberUnreachableException;
     }
 
-    private <T> T explaining(Question<T> question) throws MemberUnreachable {
+    private <T> T executeRequest(MemberRequest<T> request) throws MemberUnreachableException {
         try {
-            return question.ask();
-        } catch (MemberUnreachable e) {
+            return request.ask();
+        } catch (MemberUnreachableException e) {
             failed = true;
-            throw explained(e, access, tunnel);
+            throw withTunnelError(e, access, tunnel);
         }
     }
 
-    /** A certificate or a deadline is the client's own matter: then the connection was there. */
-    static MemberUnreachable explained(MemberUnreachable failure, EtcdAccess access, Tunnel tunnel) {
-        boolean lost = failure.silence() == Silence.OTHER || failure.silence() == Silence.NOTHING_LISTENS;
-        return tunnel.trouble()
+    /**
+     * Replaces a connection failure with the tunnel's error, if any. TLS errors and timeouts are unchanged, because
+     * they show that the connection was established.
+     */
+    static MemberUnreachableException withTunnelError(
+            MemberUnreachableException failure, EtcdAccess access, Tunnel tunnel) {
+        boolean lost =
+                failure.reason() == UnreachableReason.OTHER || failure.reason() == UnreachableReason.NOTHING_LISTENS;
+        return tunnel.lastFailure()
                 .filter(_ -> lost)
-                .map(trouble -> new MemberUnreachable(
-                        "etcd at " + access.host() + ":" + access.port() + " cannot be reached: " + trouble.text(),
+                .map(trouble -> new MemberUnreachableException(
+                        "etcd at " + access.host() + ":" + access.port() + " cannot be reached: " + trouble.message(),
                         trouble.kind()))
                 .orElse(failure);
     }
 
     @Override
-    public Status status() throws MemberUnreachable {
-        return explaining(() -> reader.status());
+    public Status status() throws MemberUnreachableException {
+        return executeRequest(() -> reader.status());
     }
 
     @Override
-    public List<Member> members() throws MemberUnreachable {
-        return explaining(() -> reader.members());
+    public List<Member> members() throws MemberUnreachableException {
+        return executeRequest(() -> reader.members());
     }
 
     @Override
-    public Hash hashAt(long revision) throws MemberUnreachable {
-        return explaining(() -> reader.hashAt(revision));
+    public Hash hashAt(long revision) throws MemberUnreachableException {
+        return executeRequest(() -> reader.hashAt(revision));
     }
 
     @Override
-    public List<String> alarms() throws MemberUnreachable {
-        return explaining(() -> reader.alarms());
+    public List<String> alarms() throws MemberUnreachableException {
+        return executeRequest(() -> reader.alarms());
     }
 
     @Override
-    public void probeWrite() throws MemberUnreachable {
-        explaining(() -> {
+    public void probeWrite() throws MemberUnreachableException {
+        executeRequest(() -> {
             reader.probeWrite();
             return true;
         });
     }
 
     @Override
-    public List<String> keys(String prefix, int limit) throws MemberUnreachable {
-        return explaining(() -> reader.keys(prefix, limit));
+    public List<String> keys(String prefix, int limit) throws MemberUnreachableException {
+        return executeRequest(() -> reader.keys(prefix, limit));
     }
 
     @Override
-    public List<String> apiServers() throws MemberUnreachable {
-        return explaining(reader::apiServers);
+    public List<String> apiServers() throws MemberUnreachableException {
+        return executeRequest(reader::apiServers);
     }
 
     @Override
-    public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachable {
-        return explaining(() -> reader.visitKeys(revision, prefix, visitor));
+    public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException {
+        return executeRequest(() -> reader.visitKeys(revision, prefix, visitor));
     }
 
     @Override
-    public long countKeys(long revision) throws MemberUnreachable {
-        return explaining(() -> reader.countKeys(revision));
+    public long countKeys(long revision) throws MemberUnreachableException {
+        return executeRequest(() -> reader.countKeys(revision));
     }
 
     @Override
-    public SortedMap<String, Long> countObjects(long revision) throws MemberUnreachable {
-        return explaining(() -> reader.countObjects(revision));
+    public SortedMap<String, Long> countObjects(long revision) throws MemberUnreachableException {
+        return executeRequest(() -> reader.countObjects(revision));
     }
 
     @Override
-    public Optional<byte[]> value(String key) throws MemberUnreachable {
-        return explaining(() -> reader.value(key));
+    public Optional<byte[]> value(String key) throws MemberUnreachableException {
+        return executeRequest(() -> reader.value(key));
     }
 
     @Override
-    public String metrics() throws MemberUnreachable {
-        return explaining(() -> reader.metrics());
+    public String metrics() throws MemberUnreachableException {
+        return executeRequest(() -> reader.metrics());
     }
 
-    /** Whatever asks this member next may use this connection. */
+    /** Returns the connection to the cache for reuse, or closes it if a request has failed. */
     @Override
     public void close() {
         if (failed) {
-            end();
+            closeConnection();
         } else {
-            kept.keep(access, this);
+            connectionCache.put(access, this);
         }
     }
 
-    void end() {
+    void closeConnection() {
         reader.close();
     }
 }

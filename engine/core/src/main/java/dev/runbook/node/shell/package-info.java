@@ -1,4 +1,6 @@
-/** Nodes that a POSIX shell is spoken to on: rendering to sh, the framed shell, and the node built of them. */
+/**
+ * Implements nodes that are controlled through a POSIX shell, including script rendering and the framed shell protocol.
+ */
 @NullMarked
 package dev.runbook.node.shell;
 

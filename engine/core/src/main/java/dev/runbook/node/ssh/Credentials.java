@@ -1,6 +1,6 @@
 package dev.runbook.node.ssh;
 
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,22 +14,22 @@ import net.schmizz.sshj.userauth.method.AuthPassword;
 import net.schmizz.sshj.userauth.method.PasswordResponseProvider;
 import net.schmizz.sshj.userauth.password.PasswordUtils;
 
-/** What we have to show who we are, in the order in which it is offered. */
+/** The SSH credentials for a host, in the order in which they are offered to the server. */
 final class Credentials {
     private final SshTarget target;
-    private final KeyFiles files;
+    private final PrivateKeyLoader files;
     private final List<AuthMethod> methods = new ArrayList<>();
     private final List<String> offered = new ArrayList<>();
-    private final List<String> passedOver = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
 
-    /** Public halves of what was offered, or may be where only named keys are. */
+    /** The public keys that have already been offered, which are tracked to avoid offering a key twice. */
     private final List<byte[]> keys = new ArrayList<>();
 
-    private final List<byte[]> named = new ArrayList<>();
+    private final List<byte[]> configuredKeys = new ArrayList<>();
     private final List<byte[]> certificates;
-    private Optional<NodeUnreachable> locked = Optional.empty();
+    private Optional<NodeUnreachableException> lockedKeyError = Optional.empty();
 
-    private Credentials(SshTarget target, KeyFiles files) {
+    private Credentials(SshTarget target, PrivateKeyLoader files) {
         this.target = target;
         this.files = files;
         this.certificates = new ArrayList<>(target.certificates().stream()
@@ -37,19 +37,20 @@ final class Credentials {
                 .toList());
     }
 
-    static Credentials of(SshTarget target, SshSettings settings, KeyFiles files) throws NodeUnreachable {
+    static Credentials of(SshTarget target, SshSettings settings, PrivateKeyLoader files)
+            throws NodeUnreachableException {
         var credentials = new Credentials(target, files);
         for (var path : target.host().keys()) {
-            credentials.required(path);
+            credentials.addRequiredKey(path);
         }
-        target.identities().forEach(credentials::ifUsable);
-        if (target.host().keys().isEmpty() && (target.identities().isEmpty() || settings.namesKeys())) {
-            settings.defaultKeys().stream().filter(Files::exists).forEach(credentials::ifUsable);
+        target.identities().forEach(credentials::addKeyIfUsable);
+        if (target.host().keys().isEmpty() && (target.identities().isEmpty() || settings.hasCustomKeys())) {
+            settings.defaultKeys().stream().filter(Files::exists).forEach(credentials::addKeyIfUsable);
         }
-        target.agent().ifPresent(credentials::agent);
-        credentials.password();
-        if (credentials.methods.isEmpty() && credentials.locked.isPresent()) {
-            throw credentials.locked.get();
+        target.agent().ifPresent(credentials::addAgentKeys);
+        credentials.addPassword();
+        if (credentials.methods.isEmpty() && credentials.lockedKeyError.isPresent()) {
+            throw credentials.lockedKeyError.get();
         }
         return credentials;
     }
@@ -58,57 +59,57 @@ final class Credentials {
         return methods;
     }
 
-    /** In words, for the message when none was taken. */
+    /** Returns descriptions of the offered credentials, for the error message when the server rejects all of them. */
     List<String> offered() {
         return offered;
     }
 
-    /** Keys that were not offered, and why. */
-    List<String> passedOver() {
-        return passedOver;
+    /** Returns the keys that were skipped, each with the reason. */
+    List<String> skipped() {
+        return skipped;
     }
 
-    private void required(Path path) throws NodeUnreachable {
+    private void addRequiredKey(Path path) throws NodeUnreachableException {
         try {
-            file(path);
-        } catch (KeyFiles.Unusable e) {
-            var unusable = e.unreachable();
+            addKeyFile(path);
+        } catch (PrivateKeyLoader.UnusableKeyException e) {
+            var unusable = e.toUnreachableException();
             if (!e.isLocked() || target.agent().isEmpty()) {
                 throw unusable;
             }
-            locked = Optional.of(unusable);
-            passedOver.add(String.valueOf(e.getMessage()));
+            lockedKeyError = Optional.of(unusable);
+            skipped.add(String.valueOf(e.getMessage()));
         }
     }
 
-    private void ifUsable(Path path) {
+    private void addKeyIfUsable(Path path) {
         try {
-            file(path);
-        } catch (KeyFiles.Unusable e) {
-            passedOver.add(String.valueOf(e.getMessage()));
+            addKeyFile(path);
+        } catch (PrivateKeyLoader.UnusableKeyException e) {
+            skipped.add(String.valueOf(e.getMessage()));
         }
     }
 
-    private void file(Path path) throws KeyFiles.Unusable {
+    private void addKeyFile(Path path) throws PrivateKeyLoader.UnusableKeyException {
         SshKeys.read(path.resolveSibling(path.getFileName() + "-cert.pub")).ifPresent(certificates::add);
-        // The agent may have the private half of a key whose file is locked, or is only the public half.
+        // The agent may hold the private key even if the key file is encrypted or contains only the public key.
         SshKeys.read(path.resolveSibling(path.getFileName() + ".pub"))
                 .or(() -> SshKeys.read(path))
-                .ifPresent(named::add);
+                .ifPresent(configuredKeys::add);
         if (String.valueOf(path.getFileName()).endsWith(".pub")
                 && target.agent().isPresent()) {
             return;
         }
         try {
             var signer = Signer.InMemory.of(files.load(path, target.host().keyPassphrase()));
-            named.add(signer.publicKey());
+            configuredKeys.add(signer.publicKey());
             offer(signer, path.toString());
         } catch (IOException e) {
-            passedOver.add(path + ": " + e.getMessage());
+            skipped.add(path + ": " + e.getMessage());
         }
     }
 
-    /** Its certificates first, as ssh does. */
+    /** Offers the certificates of a key and then the key itself, in the same order as OpenSSH. */
     private void offer(Signer signer, String name) {
         var key = signer.publicKey();
         if (keys.stream().anyMatch(other -> Arrays.equals(other, key))) {
@@ -116,7 +117,7 @@ final class Credentials {
         }
         keys.add(key);
         for (var certificate : certificates) {
-            if (SshKeys.isFor(certificate, key)) {
+            if (SshKeys.isCertificateFor(certificate, key)) {
                 methods.add(new PublicKeyAuthentication(certificate, signer));
                 offered.add("the certificate of " + name);
             }
@@ -125,25 +126,25 @@ final class Credentials {
         offered.add(name);
     }
 
-    private void agent(Path socket) {
+    private void addAgentKeys(Path socket) {
         try {
-            for (var identity : SshAgent.identities(socket)) {
-                if (!target.namedOnly() || named.stream().anyMatch(key -> identity.isOf(key))) {
-                    offer(new Signer.InAgent(socket, identity), "the agent's " + identity.comment());
+            for (var identity : SshAgent.listIdentities(socket)) {
+                if (!target.identitiesOnly() || configuredKeys.stream().anyMatch(key -> identity.matchesKey(key))) {
+                    offer(new Signer.AgentBacked(socket, identity), "the agent's " + identity.comment());
                 }
             }
-        } catch (SshAgent.Unavailable e) {
-            passedOver.add("the agent at " + socket + " does not answer: " + e.getMessage());
+        } catch (SshAgent.AgentUnavailableException e) {
+            skipped.add("the agent at " + socket + " does not answer: " + e.getMessage());
         }
     }
 
-    private void password() {
+    private void addPassword() {
         target.host().password().ifPresent(password -> {
             var finder = PasswordUtils.createOneOff(password.reveal().toCharArray());
             methods.add(new AuthPassword(finder));
-            // Some servers ask for a password in this way only.
-            var again = PasswordUtils.createOneOff(password.reveal().toCharArray());
-            methods.add(new AuthKeyboardInteractive(new PasswordResponseProvider(again)));
+            // Some servers accept passwords only through keyboard-interactive authentication.
+            var interactiveFinder = PasswordUtils.createOneOff(password.reveal().toCharArray());
+            methods.add(new AuthKeyboardInteractive(new PasswordResponseProvider(interactiveFinder)));
             offered.add("a password");
         });
     }

@@ -6,45 +6,47 @@ import java.time.Duration;
 import java.util.Optional;
 import net.schmizz.sshj.SSHClient;
 
-/** A connection that ends what it goes through, too: other connections, or a program. */
+/** An SSH client that also closes the jump host connections or the ProxyCommand process that it connects through. */
 final class HopClient extends SSHClient {
     private final Connection.Ssh host;
-    private final Optional<SSHClient> before;
-    private final Optional<ProxyCommand> program;
+    private final Optional<SSHClient> jumpClient;
+    private final Optional<ProxyCommand> proxyCommand;
 
-    HopClient(SshTarget target, Optional<SSHClient> before) {
+    HopClient(SshTarget target, Optional<SSHClient> jumpClient) {
         super(new SshConfig());
         this.host = target.host();
-        this.before = before;
-        this.program = target.proxyCommand().map(ProxyCommand::new);
+        this.jumpClient = jumpClient;
+        this.proxyCommand = target.proxyCommand().map(ProxyCommand::new);
         setSocketFactory(new NoDelaySocketFactory());
-        // The limit of a dial closes the socket. One that was connected with a timeout asks the system three times for
-        // each
-        // packet.
+        // The connect deadline closes the socket instead. A socket that was connected with a timeout makes three system
+        // calls for each packet.
         setConnectTimeout(0);
     }
 
-    void dial(DialLimit limit, Duration patience) throws IOException {
-        if (program.isPresent()) {
-            limit.set(patience, program.get()::close);
-            var streams = program.get().start();
+    void dial(ConnectDeadline deadline, Duration timeout) throws IOException {
+        if (proxyCommand.isPresent()) {
+            deadline.start(timeout, proxyCommand.get()::close);
+            var streams = proxyCommand.get().start();
             connectVia(streams.output(), streams.input());
-        } else if (before.isPresent()) {
-            var way = before.get().newDirectConnection(host.address(), host.port());
-            limit.set(patience, way::close);
-            connectVia(way);
+        } else if (jumpClient.isPresent()) {
+            var jumpChannel = jumpClient.get().newDirectConnection(host.address(), host.port());
+            deadline.start(timeout, jumpChannel::close);
+            connectVia(jumpChannel);
         } else {
-            limit.set(patience, () -> getSocket().close());
+            deadline.start(timeout, () -> getSocket().close());
             connect(host.address(), host.port());
         }
     }
 
-    /** What the program on the way said, for a message. */
-    String said() {
-        return program.map(ProxyCommand::said).orElse("");
+    /** Returns the error output of the ProxyCommand, for use in an error message. */
+    String describeProxyErrors() {
+        return proxyCommand.map(ProxyCommand::describeErrors).orElse("");
     }
 
-    /** sshj takes the other end of a program for localhost, and would look up that one's key. */
+    /**
+     * Returns the real host name. Otherwise sshj would treat a ProxyCommand peer as localhost and look up the wrong
+     * host key.
+     */
     @Override
     public String getRemoteHostname() {
         return host.address();
@@ -55,15 +57,15 @@ final class HopClient extends SSHClient {
         return host.port();
     }
 
-    /** Its own first: its channel runs through the others. */
+    /** Closes this connection before the jump host connections, because its channel runs through them. */
     @Override
     public void disconnect() throws IOException {
         try {
             super.disconnect();
         } finally {
-            program.ifPresent(ProxyCommand::close);
-            if (before.isPresent()) {
-                before.get().disconnect();
+            proxyCommand.ifPresent(ProxyCommand::close);
+            if (jumpClient.isPresent()) {
+                jumpClient.get().disconnect();
             }
         }
     }

@@ -15,9 +15,9 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * One line of a known_hosts file.
  *
- * @param hosts the patterns, or one hashed name
- * @param type of the key, such as {@code ssh-ed25519}
- * @param key in base64
+ * @param hosts the host patterns, or one hashed host name
+ * @param type the key type, such as {@code ssh-ed25519}
+ * @param key the Base64-encoded key
  */
 record KnownHost(Path file, int line, Marker marker, String hosts, String type, String key, String text) {
     enum Marker {
@@ -26,7 +26,7 @@ record KnownHost(Path file, int line, Marker marker, String hosts, String type, 
         REVOKED
     }
 
-    /** Empty for a comment, an empty line, or one that OpenSSH would pass over, too. */
+    /** Parses a line. Returns empty for comments, blank lines and other lines that OpenSSH ignores. */
     static Optional<KnownHost> parse(Path file, int line, String text) {
         var fields = text.strip().split("\\s+", -1);
         if (fields[0].isEmpty() || fields[0].startsWith("#")) {
@@ -45,21 +45,26 @@ record KnownHost(Path file, int line, Marker marker, String hosts, String type, 
                 new KnownHost(file, line, marker, fields[first], fields[first + 1], fields[first + 2], text.strip()));
     }
 
-    /** @param name as OpenSSH writes it: {@code host}, or {@code [host]:port} for another port than 22 */
+    /**
+     * Returns whether this entry matches a host.
+     *
+     * @param name the host in OpenSSH's format: {@code host}, or {@code [host]:port} if the port is not 22
+     */
     boolean appliesTo(String name) {
         if (hosts.startsWith("|1|")) {
-            return hashed(name);
+            return matchesHashedName(name);
         }
         return SshPattern.matches(List.of(hosts.split(",", -1)), name);
     }
 
-    private boolean hashed(String name) {
+    private boolean matchesHashedName(String name) {
         var parts = hosts.split("\\|", -1);
         if (parts.length != 4) {
             return false;
         }
         try {
-            // RFC 2104 over SHA-1 is what ssh-keygen -H writes; it hides names, it vouches for nothing.
+            // ssh-keygen -H uses HMAC-SHA1 (RFC 2104). The hash only hides host names and does not authenticate
+            // anything.
             var mac = Mac.getInstance("HmacSHA1");
             mac.init(new SecretKeySpec(Base64.getDecoder().decode(parts[2]), "HmacSHA1"));
             var hash = mac.doFinal(name.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
@@ -69,7 +74,7 @@ record KnownHost(Path file, int line, Marker marker, String hosts, String type, 
         }
     }
 
-    /** As ssh-keygen -l shows it. */
+    /** Returns the key's fingerprint in the format of {@code ssh-keygen -l}. */
     String fingerprint() {
         try {
             return fingerprint(Base64.getDecoder().decode(key));
@@ -87,7 +92,7 @@ record KnownHost(Path file, int line, Marker marker, String hosts, String type, 
         }
     }
 
-    String place() {
+    String location() {
         return file + ":" + line;
     }
 }

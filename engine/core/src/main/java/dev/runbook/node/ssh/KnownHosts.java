@@ -20,16 +20,19 @@ import java.util.function.Supplier;
 import net.schmizz.sshj.common.Buffer;
 import net.schmizz.sshj.common.KeyType;
 
-/** The known host keys, from OpenSSH's files. Read anew for each connection, because the operator may have just mended them. */
+/**
+ * The host keys in OpenSSH's known_hosts files. The files are read again for each connection, because the operator may
+ * have just corrected them.
+ */
 final class KnownHosts {
     /**
-     * Guards every access to the files. Closing any descriptor of a file releases all POSIX locks that the process holds on
-     * it, so no thread may read while another one appends.
+     * Guards all access to the files. Closing any descriptor of a file releases all POSIX locks that the process holds
+     * on the file, so no thread may read while another thread appends.
      */
     private static final ReentrantLock FILE_ACCESS = new ReentrantLock();
 
-    /** The type of a certificate for a host; one for a user proves no machine. */
-    private static final long OF_A_HOST = 2;
+    /** The certificate type of a host certificate. A user certificate cannot authenticate a host. */
+    private static final long HOST_CERTIFICATE_TYPE = 2;
 
     private final List<Path> files;
 
@@ -37,17 +40,17 @@ final class KnownHosts {
         this.files = List.copyOf(files);
     }
 
-    /** The file that new lines go to. */
-    Path first() {
+    /** Returns the file to which new entries are appended. */
+    Path primaryFile() {
         return files.getFirst();
     }
 
-    static String name(String host, int port) {
+    static String formatHostName(String host, int port) {
         return port == 22 ? host : "[" + host + "]:" + port;
     }
 
-    /** Every line about this host, those of the first file first. */
-    List<KnownHost> about(String name) throws IOException {
+    /** Returns all entries that match a host, in file order. */
+    List<KnownHost> findEntries(String name) throws IOException {
         var found = new ArrayList<KnownHost>();
         for (var file : files) {
             if (!Files.exists(file)) {
@@ -74,47 +77,47 @@ final class KnownHosts {
     }
 
     /**
-     * Compares a host's key with what is known. That a certificate is valid, and for this host, is checked before, in the key
-     * exchange; here counts who signed it.
+     * Compares a host key with the known keys. For a certificate, only the signing CA is checked here, because the key
+     * exchange has already checked the validity and the host name.
      */
-    HostVerdict judge(String name, PublicKey shown) throws IOException {
+    HostKeyStatus checkKey(String name, PublicKey presented) throws IOException {
         var certificate =
-                shown instanceof Certificate<?> signed ? Optional.of(signed) : Optional.<Certificate<?>>empty();
-        PublicKey key = certificate.<PublicKey>map(Certificate::getKey).orElse(shown);
+                presented instanceof Certificate<?> signed ? Optional.of(signed) : Optional.<Certificate<?>>empty();
+        PublicKey key = certificate.<PublicKey>map(Certificate::getKey).orElse(presented);
         var blob = new Buffer.PlainBuffer().putPublicKey(key).getCompactData();
         var encoded = Base64.getEncoder().encodeToString(blob);
-        var authority = certificate
-                .filter(signed -> signed.getType() == OF_A_HOST)
+        var caKey = certificate
+                .filter(signed -> signed.getType() == HOST_CERTIFICATE_TYPE)
                 .map(signed -> Base64.getEncoder().encodeToString(signed.getSignatureKey()))
                 .orElse("");
         var type = KeyType.fromKey(key).toString();
         var fingerprint = KnownHost.fingerprint(blob);
-        var lines = about(name);
+        var lines = findEntries(name);
         for (var line : lines) {
             if (line.marker() == KnownHost.Marker.REVOKED
-                    && List.of(encoded, authority).contains(line.key())) {
-                return new HostVerdict.Revoked(line, fingerprint);
+                    && List.of(encoded, caKey).contains(line.key())) {
+                return new HostKeyStatus.Revoked(line, fingerprint);
             }
         }
         for (var line : lines) {
             var known = switch (line.marker()) {
                 case NONE -> line.key().equals(encoded);
-                case AUTHORITY -> line.key().equals(authority);
+                case AUTHORITY -> line.key().equals(caKey);
                 case REVOKED -> false;
             };
             if (known) {
-                return new HostVerdict.Known();
+                return new HostKeyStatus.Known();
             }
         }
         for (var line : lines) {
             if (line.marker() == KnownHost.Marker.NONE) {
-                return new HostVerdict.Changed(line, type, fingerprint);
+                return new HostKeyStatus.Changed(line, type, fingerprint);
             }
         }
-        return new HostVerdict.Unknown(type, encoded, fingerprint);
+        return new HostKeyStatus.Unknown(type, encoded, fingerprint);
     }
 
-    /** Adds a line to the first file. One write at its end, so that readers see all of it or nothing. */
+    /** Appends an entry to the first file in a single write, so that readers never see a partial line. */
     void add(String name, String type, String key) throws IOException {
         append(() -> name + " " + type + " " + key + "\n");
     }
@@ -124,14 +127,14 @@ final class KnownHosts {
         var file = files.getFirst();
         FILE_ACCESS.lock();
         try {
-            var folder = file.toAbsolutePath().getParent();
-            if (folder != null && !Files.exists(folder)) {
-                var mine = PosixFilePermissions.fromString("rwx------");
-                Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(mine));
+            var directory = file.toAbsolutePath().getParent();
+            if (directory != null && !Files.exists(directory)) {
+                var ownerOnly = PosixFilePermissions.fromString("rwx------");
+                Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(ownerOnly));
             }
             var options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            var mine = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-            try (var channel = FileChannel.open(file, options, mine);
+            var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+            try (var channel = FileChannel.open(file, options, ownerOnly);
                     // The reader stays open until the lock is released.
                     var reader = FileChannel.open(file, StandardOpenOption.READ);
                     var _ = channel.lock()) {

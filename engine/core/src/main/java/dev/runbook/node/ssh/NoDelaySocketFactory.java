@@ -16,95 +16,104 @@ import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sockets that send at once, and say at once what has arrived. Without the first, one small script costs 40 ms: sshj leaves Nagle's
- * algorithm on. Servers do, too: then each login costs 40 ms without the second.
+ * Creates sockets that send data and acknowledgements without delay. sshj leaves Nagle's algorithm enabled, which adds
+ * 40 ms to each small script unless TCP_NODELAY is set. Servers also leave it enabled, which adds 40 ms to each login
+ * unless TCP_QUICKACK is set.
  */
 final class NoDelaySocketFactory extends SocketFactory {
-    /** The second until OpenSSH 9.7. */
-    private static final Set<String> REFUSALS = Set.of("Not allowed at this time", "Exceeded MaxStartups");
+    /** The messages with which sshd rejects a connection. The second message is used up to OpenSSH 9.7. */
+    private static final Set<String> REJECTION_MESSAGES = Set.of("Not allowed at this time", "Exceeded MaxStartups");
 
     @Override
     public Socket createSocket() throws IOException {
-        return noDelay(new Buffered());
+        return enableNoDelay(new BufferedSocket());
     }
 
     @Override
     public Socket createSocket(String host, int port) throws IOException {
-        return noDelay(new Socket(host, port));
+        return enableNoDelay(new Socket(host, port));
     }
 
     @Override
     public Socket createSocket(String host, int port, InetAddress localHost, int localPort) throws IOException {
-        return noDelay(new Socket(host, port, localHost, localPort));
+        return enableNoDelay(new Socket(host, port, localHost, localPort));
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port) throws IOException {
-        return noDelay(new Socket(host, port));
+        return enableNoDelay(new Socket(host, port));
     }
 
     @Override
     public Socket createSocket(InetAddress host, int port, InetAddress localHost, int localPort) throws IOException {
-        return noDelay(new Socket(host, port, localHost, localPort));
+        return enableNoDelay(new Socket(host, port, localHost, localPort));
     }
 
-    /** What sshd said in place of its version, if it refuses this address for now. */
-    static Optional<String> refusal(@Nullable Socket socket) {
-        return socket instanceof Buffered buffered && buffered.gathering != null
-                ? Optional.of(buffered.gathering.greeting.strip()).filter(REFUSALS::contains)
+    /**
+     * Returns the message that sshd sent instead of its version banner if sshd is temporarily rejecting this address.
+     */
+    static Optional<String> findRejectionMessage(@Nullable Socket socket) {
+        return socket instanceof BufferedSocket buffered && buffered.batchingInput != null
+                ? Optional.of(buffered.batchingInput.banner.strip()).filter(REJECTION_MESSAGES::contains)
                 : Optional.empty();
     }
 
-    private static Socket noDelay(Socket socket) throws IOException {
+    private static Socket enableNoDelay(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         return socket;
     }
 
-    /** sshj reads the length of each packet by itself. */
-    private static final class Buffered extends Socket {
-        private static final int PACKETS = 1 << 18;
+    /** A socket with buffered input, because sshj reads the length of each packet separately. */
+    private static final class BufferedSocket extends Socket {
+        private static final int BUFFER_BYTES = 1 << 18;
 
-        private volatile @Nullable Gathering gathering;
+        private volatile @Nullable BatchingInputStream batchingInput;
 
         @Override
         public InputStream getInputStream() throws IOException {
-            var packets = new Gathering(this, super.getInputStream());
-            gathering = packets;
-            return new BufferedInputStream(packets, PACKETS);
+            var packets = new BatchingInputStream(this, super.getInputStream());
+            batchingInput = packets;
+            return new BufferedInputStream(packets, BUFFER_BYTES);
         }
     }
 
-    /** While much arrives it reads once a millisecond: for each packet alone, a thread would wake thousands of times a second. */
-    private static final class Gathering extends FilterInputStream {
+    /**
+     * Reads only once per millisecond during bulk transfers. Reading each packet separately would wake the thread
+     * thousands of times per second.
+     */
+    private static final class BatchingInputStream extends FilterInputStream {
         private static final Duration PAUSE = Duration.ofMillis(1);
 
-        /** No answer to a script comes in so many parts. */
-        private static final int MUCH = 100;
+        /**
+         * The number of consecutive reads that indicates a bulk transfer. The response to a script never arrives in
+         * this many parts.
+         */
+        private static final int BULK_READ_THRESHOLD = 100;
 
         private final Socket socket;
-        private final boolean quick;
-        private int inRow;
-        private volatile String greeting = "";
+        private final boolean supportsQuickAck;
+        private int consecutiveReads;
+        private volatile String banner = "";
 
-        Gathering(Socket socket, InputStream in) {
+        BatchingInputStream(Socket socket, InputStream in) {
             super(in);
             this.socket = socket;
-            this.quick = socket.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK);
+            this.supportsQuickAck = socket.supportedOptions().contains(ExtendedSocketOptions.TCP_QUICKACK);
         }
 
         @Override
         public int read(byte[] bytes, int from, int length) throws IOException {
-            if (inRow > MUCH) {
+            if (consecutiveReads > BULK_READ_THRESHOLD) {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
-            var called = System.nanoTime();
+            var startNanos = System.nanoTime();
             var count = super.read(bytes, from, length);
-            if (greeting.isEmpty() && count > 0) {
-                greeting = new String(bytes, from, Math.min(count, 255), StandardCharsets.ISO_8859_1);
+            if (banner.isEmpty() && count > 0) {
+                banner = new String(bytes, from, Math.min(count, 255), StandardCharsets.ISO_8859_1);
             }
-            inRow = System.nanoTime() - called < PAUSE.toNanos() ? inRow + 1 : 0;
-            // The system forgets it each time that something is sent.
-            if (quick && count > 0 && inRow <= MUCH) {
+            consecutiveReads = System.nanoTime() - startNanos < PAUSE.toNanos() ? consecutiveReads + 1 : 0;
+            // The kernel resets TCP_QUICKACK whenever data is sent.
+            if (supportsQuickAck && count > 0 && consecutiveReads <= BULK_READ_THRESHOLD) {
                 socket.setOption(ExtendedSocketOptions.TCP_QUICKACK, true);
             }
             return count;

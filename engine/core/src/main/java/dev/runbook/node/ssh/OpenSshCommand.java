@@ -9,70 +9,77 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * How the system's {@code ssh} is called to reach the last machine of a route. It reads its own settings, as it does for the
- * operator; what stands here first counts before them.
+ * Builds the command line with which the system's {@code ssh} connects to the last host of a route. {@code ssh} still
+ * reads the operator's configuration, but the options given first on this command line take precedence.
  */
 record OpenSshCommand(SshSettings settings, List<SshTarget> route) {
-    private static final int LOST_AFTER = 3;
+    private static final int SERVER_ALIVE_COUNT_MAX = 3;
 
-    /** The way is in the ProxyCommand, beside which ssh refuses -J; of -S the last would count. */
-    private static final Set<String> OURS = Set.of("-J", "-S");
+    /**
+     * The options that are removed from the operator's arguments. ssh rejects -J together with the ProxyCommand that
+     * defines the route, and a later -S would override the control socket.
+     */
+    private static final Set<String> RESERVED_OPTIONS = Set.of("-J", "-S");
 
-    /** The host last. */
-    List<String> words(List<String> more) {
+    /** Returns the command line, with the host as the last argument. */
+    List<String> buildCommandLine(List<String> extraArguments) {
         var target = route.getLast();
         var host = target.host();
-        var words = new ArrayList<>(List.of("ssh"));
-        words.addAll(more);
-        option(words, "BatchMode=yes");
-        // Of jump hosts, too, whatever the operator's own settings allow.
-        option(words, "StrictHostKeyChecking=" + (settings.acceptNew() ? "accept-new" : "yes"));
-        option(words, "UserKnownHostsFile=" + files(target.knownHosts()));
-        option(words, "GlobalKnownHostsFile=/dev/null");
-        option(words, "ConnectTimeout=" + settings.connectTimeout().toSeconds());
-        option(words, "ServerAliveInterval=" + Math.max(1, settings.keepAlive().toSeconds()));
-        option(words, "ServerAliveCountMax=" + LOST_AFTER);
+        var commandLine = new ArrayList<>(List.of("ssh"));
+        commandLine.addAll(extraArguments);
+        addOption(commandLine, "BatchMode=yes");
+        // Host keys are also checked for jump hosts, regardless of the operator's configuration.
+        addOption(commandLine, "StrictHostKeyChecking=" + (settings.acceptNew() ? "accept-new" : "yes"));
+        addOption(commandLine, "UserKnownHostsFile=" + quotePaths(target.knownHosts()));
+        addOption(commandLine, "GlobalKnownHostsFile=/dev/null");
+        addOption(commandLine, "ConnectTimeout=" + settings.connectTimeout().toSeconds());
+        addOption(
+                commandLine,
+                "ServerAliveInterval=" + Math.max(1, settings.keepAlive().toSeconds()));
+        addOption(commandLine, "ServerAliveCountMax=" + SERVER_ALIVE_COUNT_MAX);
         if (route.size() > 1) {
-            var through = new OpenSshCommand(settings, route.subList(0, route.size() - 1)).words(List.of());
-            var jump = through.removeLast();
-            option(
-                    words,
-                    "ProxyCommand=" + ShellQuote.words(through).replace("%", "%%") + " -W '[%h]:%p' "
-                            + ShellQuote.word(jump).replace("%", "%%"));
+            var jumpCommand =
+                    new OpenSshCommand(settings, route.subList(0, route.size() - 1)).buildCommandLine(List.of());
+            var jump = jumpCommand.removeLast();
+            addOption(
+                    commandLine,
+                    "ProxyCommand=" + ShellQuote.quoteAll(jumpCommand).replace("%", "%%") + " -W '[%h]:%p' "
+                            + ShellQuote.quote(jump).replace("%", "%%"));
         }
-        host.keys().forEach(key -> words.addAll(List.of("-i", key.toString())));
+        host.keys().forEach(key -> commandLine.addAll(List.of("-i", key.toString())));
         if (settings.openSsh().isPresent() && !host.arguments().isEmpty()) {
-            own(words, host);
+            addOperatorArguments(commandLine, host);
         } else {
-            target.agent().ifPresent(socket -> option(words, "IdentityAgent=" + socket));
-            words.addAll(List.of("-F", "none", "-p", Integer.toString(host.port()), "-l", host.user(), host.address()));
+            target.agent().ifPresent(socket -> addOption(commandLine, "IdentityAgent=" + socket));
+            commandLine.addAll(
+                    List.of("-F", "none", "-p", Integer.toString(host.port()), "-l", host.user(), host.address()));
         }
-        return words;
+        return commandLine;
     }
 
-    private void own(List<String> words, Connection.Ssh host) {
-        if (host.keys().isEmpty() && settings.namesKeys()) {
-            settings.defaultKeys().forEach(key -> words.addAll(List.of("-i", key.toString())));
+    private void addOperatorArguments(List<String> commandLine, Connection.Ssh host) {
+        if (host.keys().isEmpty() && settings.hasCustomKeys()) {
+            settings.defaultKeys().forEach(key -> commandLine.addAll(List.of("-i", key.toString())));
         }
         settings.openSsh()
                 .flatMap(SshSettings.OpenSsh::file)
                 .filter(_ -> !host.arguments().contains("-F"))
-                .ifPresent(file -> words.addAll(List.of("-F", file.toString())));
+                .ifPresent(file -> commandLine.addAll(List.of("-F", file.toString())));
         for (var arguments = host.arguments().iterator(); arguments.hasNext(); ) {
             var argument = arguments.next();
-            if (OURS.contains(argument) && arguments.hasNext()) {
+            if (RESERVED_OPTIONS.contains(argument) && arguments.hasNext()) {
                 arguments.next();
-            } else if (OURS.stream().noneMatch(argument::startsWith)) {
-                words.add(argument);
+            } else if (RESERVED_OPTIONS.stream().noneMatch(argument::startsWith)) {
+                commandLine.add(argument);
             }
         }
     }
 
-    private static void option(List<String> words, String option) {
-        words.addAll(List.of("-o", option));
+    private static void addOption(List<String> commandLine, String option) {
+        commandLine.addAll(List.of("-o", option));
     }
 
-    private static String files(List<Path> files) {
+    private static String quotePaths(List<Path> files) {
         return files.stream().map(file -> "\"" + file + "\"").collect(Collectors.joining(" "));
     }
 }

@@ -3,10 +3,10 @@ package dev.runbook.node.ssh;
 import dev.runbook.load.ssh.SshArguments;
 import dev.runbook.load.ssh.SshConfigFile;
 import dev.runbook.load.ssh.SshDestination;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.local.LocalTransport;
 import dev.runbook.node.shell.script.ShellQuote;
-import dev.runbook.node.shell.wire.ProgramEnd;
+import dev.runbook.node.shell.wire.ProcessTermination;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,19 +18,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * ssh's own settings for a host, such as {@code ~/.ssh/config}: {@code ssh -G} is asked, which knows every condition and
- * default. Their files are read here where ssh is not installed, and where they have no setting that matters.
+ * Resolves the OpenSSH configuration of a host from files such as {@code ~/.ssh/config}. Normally runs {@code ssh -G},
+ * which evaluates all conditions and defaults. The files are parsed directly if ssh is not installed or if they contain
+ * no relevant setting.
  */
 final class OpenSshSettings {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
     private static final int NOT_INSTALLED = 127;
-    private static final Path SYSTEM = Path.of("/etc/ssh");
+    private static final Path SYSTEM_CONFIG_DIRECTORY = Path.of("/etc/ssh");
 
     private final Path home;
     private final Optional<Path> file;
     private final String program;
 
-    /** @param file in the place of the user's and the system's */
+    /**
+     * Creates a resolver.
+     *
+     * @param file the configuration file to use instead of the user and system files
+     */
     OpenSshSettings(Path home, Optional<Path> file) {
         this(home, file, "ssh");
     }
@@ -42,27 +47,28 @@ final class OpenSshSettings {
     }
 
     /**
-     * The settings by name in lower case, those of the arguments first.
+     * Returns the settings by lowercase name. Settings from the arguments take precedence.
      *
-     * @param arguments of ssh, the host last
+     * @param arguments the ssh arguments, with the host last
      */
-    Map<String, List<String>> of(List<String> arguments) throws NodeUnreachable {
+    Map<String, List<String>> resolve(List<String> arguments) throws NodeUnreachableException {
         var host = arguments.getLast();
         var options = arguments.subList(0, arguments.size() - 1);
-        var given = SshArguments.of(options);
-        var files = files(given);
-        if (files.stream().anyMatch(read -> read.sets(SshConfigFile.OF_CONNECTIONS))) {
-            var asked = ask(given.configuration().isPresent() ? List.of() : other(), options, host);
-            if (asked.isPresent()) {
-                return asked.get();
+        var parsedArguments = SshArguments.of(options);
+        var files = readConfigFiles(parsedArguments);
+        if (files.stream().anyMatch(read -> read.hasAnySetting(SshConfigFile.CONNECTION_SETTINGS))) {
+            var resolved = querySsh(
+                    parsedArguments.configuration().isPresent() ? List.of() : configFileArguments(), options, host);
+            if (resolved.isPresent()) {
+                return resolved.get();
             }
         }
         Map<String, List<String>> settings = new LinkedHashMap<>();
         var destination = SshDestination.ofHost(host);
-        add(given.settings(), settings);
+        addAll(parsedArguments.settings(), settings);
         destination.user().ifPresent(user -> SshConfigFile.add(settings, "user", user));
         destination.port().ifPresent(port -> SshConfigFile.add(settings, "port", port.toString()));
-        files.forEach(read -> add(read.about(destination.address()), settings));
+        files.forEach(read -> addAll(read.settingsFor(destination.address()), settings));
         settings.merge(
                 "hostname",
                 List.of(destination.address()),
@@ -70,60 +76,63 @@ final class OpenSshSettings {
         return settings;
     }
 
-    private static void add(Map<String, List<String>> more, Map<String, List<String>> settings) {
-        more.forEach((name, values) -> values.forEach(value -> SshConfigFile.add(settings, name, value)));
+    private static void addAll(Map<String, List<String>> additional, Map<String, List<String>> settings) {
+        additional.forEach((name, values) -> values.forEach(value -> SshConfigFile.add(settings, name, value)));
     }
 
-    private List<String> other() {
+    private List<String> configFileArguments() {
         return file.map(path -> List.of("-F", path.toString())).orElse(List.of());
     }
 
-    private List<SshConfigFile> files(SshArguments given) {
-        var folder = home.resolve(".ssh");
-        var named = given.configuration().map(Path::of).or(() -> file);
+    private List<SshConfigFile> readConfigFiles(SshArguments parsedArguments) {
+        var directory = home.resolve(".ssh");
+        var named = parsedArguments.configuration().map(Path::of).or(() -> file);
         return named.isPresent()
-                ? List.of(SshConfigFile.read(named.get(), home, folder))
+                ? List.of(SshConfigFile.read(named.get(), home, directory))
                 : List.of(
-                        SshConfigFile.read(folder.resolve("config"), home, folder),
-                        SshConfigFile.read(SYSTEM.resolve("ssh_config"), home, SYSTEM));
+                        SshConfigFile.read(directory.resolve("config"), home, directory),
+                        SshConfigFile.read(
+                                SYSTEM_CONFIG_DIRECTORY.resolve("ssh_config"), home, SYSTEM_CONFIG_DIRECTORY));
     }
 
-    /** Empty where ssh is not installed. */
-    private Optional<Map<String, List<String>>> ask(List<String> file, List<String> options, String host)
-            throws NodeUnreachable {
-        var words = new ArrayList<>(List.of(program, "-G", "-o", "ControlPath=none"));
-        words.addAll(file);
-        words.addAll(options);
-        words.addAll(List.of("--", host));
-        var limit = new DialLimit();
-        try (limit;
-                var program = new LocalTransport().start("exec " + ShellQuote.words(words) + " </dev/null", false)) {
-            limit.set(PATIENCE, program::close);
-            var said = new String(program.output().readAllBytes(), StandardCharsets.UTF_8);
+    /** Runs {@code ssh -G} and returns the settings, or empty if ssh is not installed. */
+    private Optional<Map<String, List<String>>> querySsh(List<String> file, List<String> options, String host)
+            throws NodeUnreachableException {
+        var commandLine = new ArrayList<>(List.of(program, "-G", "-o", "ControlPath=none"));
+        commandLine.addAll(file);
+        commandLine.addAll(options);
+        commandLine.addAll(List.of("--", host));
+        var deadline = new ConnectDeadline();
+        try (deadline;
+                var program =
+                        new LocalTransport().start("exec " + ShellQuote.quoteAll(commandLine) + " </dev/null", false)) {
+            deadline.start(TIMEOUT, program::close);
+            var output = new String(program.output().readAllBytes(), StandardCharsets.UTF_8);
             var errors = new String(program.errors().readAllBytes(), StandardCharsets.UTF_8);
-            var end = program.ending(PATIENCE);
-            if (end.equals(new ProgramEnd.Exited(0))) {
-                return Optional.of(parse(said));
+            var end = program.awaitTermination(TIMEOUT);
+            if (end.equals(new ProcessTermination.Exited(0))) {
+                return Optional.of(parse(output));
             }
-            if (end.equals(new ProgramEnd.Exited(NOT_INSTALLED))) {
+            if (end.equals(new ProcessTermination.Exited(NOT_INSTALLED))) {
                 return Optional.empty();
             }
-            throw unusable(host, errors.strip().replaceAll("\\s*\\R\\s*", "; "));
+            throw invalidConfigError(host, errors.strip().replaceAll("\\s*\\R\\s*", "; "));
         } catch (IOException e) {
-            throw unusable(host, String.valueOf(e.getMessage()));
+            throw invalidConfigError(host, String.valueOf(e.getMessage()));
         }
     }
 
-    private static NodeUnreachable unusable(String host, String why) {
-        return new NodeUnreachable(
-                "ssh refuses its own settings for " + host + ": " + why, "correct them; `ssh -G " + host + "` checks");
+    private static NodeUnreachableException invalidConfigError(String host, String reason) {
+        return new NodeUnreachableException(
+                "ssh refuses its own settings for " + host + ": " + reason,
+                "correct them; `ssh -G " + host + "` checks");
     }
 
-    private static Map<String, List<String>> parse(String said) {
+    private static Map<String, List<String>> parse(String output) {
         Map<String, List<String>> settings = new LinkedHashMap<>();
-        said.lines().forEach(line -> {
+        output.lines().forEach(line -> {
             var parts = line.split(" ", 2);
-            if (parts.length == 2 && SshConfigFile.OF_CONNECTIONS.contains(parts[0])) {
+            if (parts.length == 2 && SshConfigFile.CONNECTION_SETTINGS.contains(parts[0])) {
                 SshConfigFile.add(settings, parts[0], parts[1]);
             }
         });

@@ -1,11 +1,11 @@
 package dev.runbook.node.ssh;
 
-import dev.runbook.node.LoginRefused;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.LoginRejectedException;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.local.LocalTransport;
 import dev.runbook.node.shell.script.ShellQuote;
 import dev.runbook.node.shell.wire.Channel;
-import dev.runbook.node.shell.wire.ProgramEnd;
+import dev.runbook.node.shell.wire.ProcessTermination;
 import dev.runbook.node.shell.wire.Transport;
 import dev.runbook.node.shell.wire.Tunnel;
 import java.io.ByteArrayOutputStream;
@@ -21,29 +21,32 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * One connection of the system's {@code ssh} (ControlMaster), which every channel shares: for GSSAPI and whatever else it can
- * do and sshj cannot.
+ * A transport whose channels share one ControlMaster connection of the system's {@code ssh}. Used for GSSAPI and other
+ * features that sshj does not support.
  */
 final class OpenSshTransport implements Transport {
-    /** For a login, beyond the time to connect: a security key may wait to be touched. */
-    private static final Duration LOGIN = Duration.ofSeconds(30);
+    /** The time allowed for a login in addition to the connect timeout, because a security key may wait for a touch. */
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
 
-    /** What ssh ends with when the connection and not the program failed. */
+    /** The exit status of ssh when the connection failed rather than the remote command. */
     private static final int CONNECTION_FAILED = 255;
 
-    /** Java tells a status above 128 as that signal. */
-    private static final int SIGNALS = 128;
+    /** Java reports an exit status above 128 as a signal number. */
+    private static final int SIGNAL_STATUS_OFFSET = 128;
 
-    /** In a page of ssh's words about it. */
+    /** Extracts the fingerprint and the known_hosts location from ssh's long warning about a changed host key. */
     private static final Pattern CHANGED_KEY =
             Pattern.compile("(?s)(?<shown>SHA256:[^; ]+?)\\.?;.*Offending \\S+ key in (?<place>[^;]+)");
 
-    /** Signals of the terminal, such as Ctrl-C, are for us to answer: what runs below has a session of its own. */
-    private static final String OWN_SESSION =
+    /** Runs a command in its own session, so that terminal signals such as Ctrl-C are handled only by this process. */
+    private static final String NEW_SESSION_SCRIPT =
             "if command -v setsid >/dev/null 2>&1; then set -- setsid \"$@\"; fi\nexec \"$@\"";
 
-    /** Lives as long as its standard input is open, so the connection and its folder go when this process does, too. */
-    private static final String MASTER = """
+    /**
+     * The script that runs the master connection until its standard input is closed. The connection and its directory
+     * are therefore removed when this process exits.
+     */
+    private static final String MASTER_SCRIPT = """
         rb_folder=$1
         shift
         trap : HUP INT TERM
@@ -59,26 +62,27 @@ final class OpenSshTransport implements Transport {
     private final String node;
     private final Path socket;
     private final Channel master;
-    private final LocalTransport programs;
+    private final LocalTransport localTransport;
 
-    private OpenSshTransport(String node, Path socket, Channel master, LocalTransport programs) {
+    private OpenSshTransport(String node, Path socket, Channel master, LocalTransport localTransport) {
         this.node = node;
         this.socket = socket;
         this.master = master;
-        this.programs = programs;
+        this.localTransport = localTransport;
     }
 
-    static OpenSshTransport open(String node, List<SshTarget> route, SshSettings settings) throws NodeUnreachable {
-        var programs = new LocalTransport();
-        var patience = settings.connectTimeout().multipliedBy(route.size()).plus(LOGIN);
-        var limit = new DialLimit();
-        try (limit) {
-            // A socket's path has room for a hundred characters only.
-            var folder = Files.createTempDirectory("rb");
-            var socket = folder.resolve("s");
-            var words = new ArrayList<>(List.of("sh", "-c", MASTER, "sh", folder.toString()));
-            words.addAll(new OpenSshCommand(settings, route)
-                    .words(List.of(
+    static OpenSshTransport open(String node, List<SshTarget> route, SshSettings settings)
+            throws NodeUnreachableException {
+        var localTransport = new LocalTransport();
+        var timeout = settings.connectTimeout().multipliedBy(route.size()).plus(LOGIN_TIMEOUT);
+        var deadline = new ConnectDeadline();
+        try (deadline) {
+            // The path of a Unix socket is limited to about 100 characters.
+            var directory = Files.createTempDirectory("rb");
+            var socket = directory.resolve("s");
+            var commandLine = new ArrayList<>(List.of("sh", "-c", MASTER_SCRIPT, "sh", directory.toString()));
+            commandLine.addAll(new OpenSshCommand(settings, route)
+                    .buildCommandLine(List.of(
                             "-M",
                             "-N",
                             "-T",
@@ -92,29 +96,31 @@ final class OpenSshTransport implements Transport {
                             "PermitLocalCommand=yes",
                             "-o",
                             "LocalCommand=echo ready")));
-            var master = start(programs, words, false);
-            limit.set(patience, master::close);
-            var said = new ArrayList<String>();
-            for (var line = line(master.output()); !line.isEmpty(); line = line(master.output())) {
+            var master = start(localTransport, commandLine, false);
+            deadline.start(timeout, master::close);
+            var outputLines = new ArrayList<String>();
+            for (var line = readLine(master.output()); !line.isEmpty(); line = readLine(master.output())) {
                 if (line.equals("ready\n")) {
-                    return new OpenSshTransport(node, socket, master, programs);
+                    return new OpenSshTransport(node, socket, master, localTransport);
                 }
                 if (!line.isBlank()) {
-                    said.add(line.strip());
+                    outputLines.add(line.strip());
                 }
             }
             master.close();
-            throw refused(
+            throw connectionError(
                     node,
                     route,
-                    limit.reached() ? "no login within " + patience.toSeconds() + " s" : String.join("; ", said));
+                    deadline.hasExpired()
+                            ? "no login within " + timeout.toSeconds() + " s"
+                            : String.join("; ", outputLines));
         } catch (IOException e) {
-            throw refused(node, route, String.valueOf(e.getMessage()));
+            throw connectionError(node, route, String.valueOf(e.getMessage()));
         }
     }
 
-    /** With its line feed; empty at the end. */
-    private static String line(InputStream stream) throws IOException {
+    /** Reads a line including its line feed. Returns an empty string at the end of the stream. */
+    private static String readLine(InputStream stream) throws IOException {
         var line = new ByteArrayOutputStream();
         for (int next = stream.read(); next >= 0; next = stream.read()) {
             line.write(next);
@@ -125,12 +131,12 @@ final class OpenSshTransport implements Transport {
         return line.toString(StandardCharsets.UTF_8);
     }
 
-    private static NodeUnreachable refused(String node, List<SshTarget> route, String why) {
+    private static NodeUnreachableException connectionError(String node, List<SshTarget> route, String reason) {
         var host = route.getLast().host();
         var summary = node + ": ssh makes no connection to " + host.address() + " port " + host.port() + ": ";
-        var changed = CHANGED_KEY.matcher(why);
+        var changed = CHANGED_KEY.matcher(reason);
         if (changed.find()) {
-            return new NodeUnreachable(
+            return new NodeUnreachableException(
                     summary + "a machine on the way shows another host key (" + changed.group("shown") + ") than "
                             + changed.group("place") + " has",
                     "another machine may be in between; if that host was set up anew, remove that line and compare the"
@@ -138,40 +144,45 @@ final class OpenSshTransport implements Transport {
         }
         var jumps =
                 route.subList(0, route.size() - 1).stream().map(SshTarget::host).toList();
-        var next = "try `" + HandCommands.login(host, jumps) + "` from here, which must ask nothing";
-        // ssh does not show the line in which sshd refuses an address.
-        if (why.contains("kex_exchange_identification")) {
-            // Nor whose: a jump host's connection may have been closed.
-            return new LoginRefused(
-                            summary + why, "if logins from here failed before: " + SshConnector.WAIT + "; else " + next)
-                    .onTheWay();
+        var hint = "try `" + SshCommandHints.loginCommand(host, jumps) + "` from here, which must ask nothing";
+        // ssh does not print the message with which sshd rejects an address.
+        if (reason.contains("kex_exchange_identification")) {
+            // ssh also does not say which host closed the connection, so it may have been a jump host.
+            return new LoginRejectedException(
+                            summary + reason,
+                            "if logins from here failed before: " + SshConnector.RATE_LIMIT_HINT + "; else " + hint)
+                    .asJumpHostRejection();
         }
-        if (!why.contains("Permission denied")) {
-            return new NodeUnreachable(summary + why, next);
+        if (!reason.contains("Permission denied")) {
+            return new NodeUnreachableException(summary + reason, hint);
         }
-        var refused = new LoginRefused(summary + why, next);
-        return why.contains("@" + host.address() + ": Permission denied") ? refused : refused.onTheWay();
+        var refused = new LoginRejectedException(summary + reason, hint);
+        return reason.contains("@" + host.address() + ": Permission denied") ? refused : refused.asJumpHostRejection();
     }
 
     @Override
-    public Channel start(String command, boolean bulk) throws NodeUnreachable {
-        // Where the master is gone ssh would dial by itself.
-        var words = List.of(
+    public Channel start(String command, boolean bulk) throws NodeUnreachableException {
+        // ProxyCommand=false prevents ssh from opening a new connection if the master has exited.
+        var commandLine = List.of(
                 "ssh", "-F", "none", "-S", socket.toString(), "-o", "ProxyCommand=false", "-T", node, "--", command);
-        return new Session(start(programs, words, bulk));
+        return new Session(start(localTransport, commandLine, bulk));
     }
 
-    private static Channel start(LocalTransport programs, List<String> words, boolean bulk) throws NodeUnreachable {
-        return programs.start("set -- " + ShellQuote.words(words) + "\n" + OWN_SESSION, bulk);
+    private static Channel start(LocalTransport localTransport, List<String> commandLine, boolean bulk)
+            throws NodeUnreachableException {
+        return localTransport.start("set -- " + ShellQuote.quoteAll(commandLine) + "\n" + NEW_SESSION_SCRIPT, bulk);
     }
 
-    /** Through a program there: ssh does not tell why sshd made no connection. */
+    /**
+     * Opens a tunnel through a relay process on the node, because ssh does not report why sshd failed to forward a
+     * connection.
+     */
     @Override
-    public Tunnel tunnel(String host, int port) throws NodeUnreachable {
+    public Tunnel tunnel(String host, int port) throws NodeUnreachableException {
         try {
             return SshTunnel.open(() -> SshRelay.open(command -> start(command, true), host, port));
         } catch (IOException e) {
-            throw new NodeUnreachable(
+            throw new NodeUnreachableException(
                     node + ": no tunnel to " + host + " port " + port + ": " + e.getMessage(),
                     "this machine has no free port on its loopback");
         }
@@ -179,41 +190,43 @@ final class OpenSshTransport implements Transport {
 
     @Override
     public void close() {
-        programs.close();
+        localTransport.close();
         master.close();
     }
 
-    private record Session(Channel program) implements Channel {
+    private record Session(Channel process) implements Channel {
         @Override
         public OutputStream input() {
-            return program.input();
+            return process.input();
         }
 
         @Override
         public InputStream output() {
-            return program.output();
+            return process.output();
         }
 
         @Override
         public InputStream errors() {
-            return program.errors();
+            return process.errors();
         }
 
         @Override
-        public ProgramEnd ending(Duration patience) {
-            return switch (program.ending(patience)) {
-                case ProgramEnd.Exited exited -> exited;
-                case ProgramEnd.Signalled(var signal) -> {
-                    var status = SIGNALS + Integer.parseInt(signal);
-                    yield status == CONNECTION_FAILED ? new ProgramEnd.ConnectionLost() : new ProgramEnd.Exited(status);
+        public ProcessTermination awaitTermination(Duration timeout) {
+            return switch (process.awaitTermination(timeout)) {
+                case ProcessTermination.Exited exited -> exited;
+                case ProcessTermination.Signalled(var signal) -> {
+                    var status = SIGNAL_STATUS_OFFSET + Integer.parseInt(signal);
+                    yield status == CONNECTION_FAILED
+                            ? new ProcessTermination.ConnectionLost()
+                            : new ProcessTermination.Exited(status);
                 }
-                case ProgramEnd.ConnectionLost lost -> lost;
+                case ProcessTermination.ConnectionLost lost -> lost;
             };
         }
 
         @Override
         public void close() {
-            program.close();
+            process.close();
         }
     }
 }

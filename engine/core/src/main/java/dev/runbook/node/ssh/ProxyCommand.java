@@ -1,6 +1,6 @@
 package dev.runbook.node.ssh;
 
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.local.LocalTransport;
 import dev.runbook.node.shell.wire.Channel;
 import java.io.IOException;
@@ -8,61 +8,66 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** A program of this machine whose streams are a connection, as ssh's ProxyCommand. */
+/** A local process whose standard streams carry an SSH connection, like OpenSSH's ProxyCommand. */
 final class ProxyCommand {
-    private static final int LONGEST_REASON = 500;
-    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+    private static final int MAX_ERROR_LENGTH = 500;
+    private static final Duration OUTPUT_DRAIN_TIMEOUT = Duration.ofSeconds(1);
 
-    private final LocalTransport machine = new LocalTransport();
+    private final LocalTransport localTransport = new LocalTransport();
     private final String command;
     private volatile String errors = "";
-    private volatile Thread listener = Thread.ofPlatform().unstarted(() -> {});
+    private volatile Thread errorReader = Thread.ofPlatform().unstarted(() -> {});
 
-    /** @param command for the shell, without tokens */
+    /**
+     * Creates a proxy command.
+     *
+     * @param command the shell command, with all tokens already expanded
+     */
     ProxyCommand(String command) {
         this.command = command;
     }
 
-    /** What the program said last, for a message; often nothing. */
-    String said() {
+    /** Describes the last error output of the process, for use in an error message. The output is often empty. */
+    String describeErrors() {
         try {
-            // What it said before it ended may be on its way still.
-            listener.join(LAST_WORDS);
+            // Output that the process wrote before exiting may not have been read yet.
+            errorReader.join(OUTPUT_DRAIN_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         var text = errors.strip().replaceAll("\\s+", " ");
-        var last = text.substring(Math.max(0, text.length() - LONGEST_REASON));
+        var last = text.substring(Math.max(0, text.length() - MAX_ERROR_LENGTH));
         return "; its ProxyCommand said: " + (last.isEmpty() ? "nothing" : last);
     }
 
     Channel start() throws IOException {
         try {
-            var program = machine.start("exec " + command, true);
-            listener = Thread.ofPlatform().daemon().name("proxy-command-errors").start(() -> listen(program.errors()));
-            return program;
-        } catch (NodeUnreachable e) {
+            var process = localTransport.start("exec " + command, true);
+            errorReader =
+                    Thread.ofPlatform().daemon().name("proxy-command-errors").start(() -> readErrors(process.errors()));
+            return process;
+        } catch (NodeUnreachableException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
     void close() {
-        machine.close();
+        localTransport.close();
     }
 
-    private void listen(InputStream stream) {
+    private void readErrors(InputStream stream) {
         try (stream) {
             var buffer = new byte[1024];
-            var heard = new StringBuilder();
+            var output = new StringBuilder();
             for (var count = stream.read(buffer); count >= 0; count = stream.read(buffer)) {
-                // A program that talks for hours, as ssh -v does, must not fill the memory.
-                if (heard.length() < LONGEST_REASON * 10) {
-                    heard.append(new String(buffer, 0, count, StandardCharsets.UTF_8));
-                    errors = heard.toString();
+                // Limit memory use, because a process such as ssh -v may write output for hours.
+                if (output.length() < MAX_ERROR_LENGTH * 10) {
+                    output.append(new String(buffer, 0, count, StandardCharsets.UTF_8));
+                    errors = output.toString();
                 }
             }
         } catch (IOException ended) {
-            // The program is gone, and with it what it had to say.
+            // The process has exited, so there is no more output to read.
             return;
         }
     }

@@ -8,9 +8,9 @@ import net.schmizz.sshj.userauth.UserAuthException;
 import net.schmizz.sshj.userauth.method.AbstractAuthMethod;
 
 /**
- * Public key authentication (RFC 4252, 7) with a key or its certificate. Not sshj's own: that one offers each RSA key twice, once for
- * each hash, and a server counts both. With an agent it signs for RSA certificates with SHA-1, which servers refuse, and passes over
- * certificates of security keys.
+ * Public key authentication (RFC 4252, section 7) with a key or its certificate. Replaces sshj's implementation, which
+ * offers each RSA key once per hash algorithm, so that the server counts two attempts. With an agent, sshj also signs
+ * for RSA certificates with SHA-1, which servers reject, and skips the certificates of security keys.
  */
 final class PublicKeyAuthentication extends AbstractAuthMethod {
     private static final String CERTIFICATE = "-cert-v01@openssh.com";
@@ -18,23 +18,33 @@ final class PublicKeyAuthentication extends AbstractAuthMethod {
     private final byte[] offered;
     private final Signer signer;
 
-    /** @param offered the public key, or a certificate of it */
+    /**
+     * Creates the authentication method.
+     *
+     * @param offered the public key or its certificate
+     */
     PublicKeyAuthentication(byte[] offered, Signer signer) {
         super("publickey");
         this.offered = offered;
         this.signer = signer;
     }
 
-    /** First asks whether the key would do: a signature may need a touch or a prompt at the agent. */
+    /**
+     * Builds an unsigned request that checks whether the server accepts the key, because signing may require a touch or
+     * a prompt from the agent.
+     */
     @Override
     protected SSHPacket buildReq() throws UserAuthException {
-        return request(false);
+        return buildRequest(false);
     }
 
-    private SSHPacket request(boolean signed) throws UserAuthException {
+    private SSHPacket buildRequest(boolean signed) throws UserAuthException {
         var packet = super.buildReq();
         packet.putBoolean(signed);
-        packet.putString(isCertificate() ? signature().replace("@openssh.com", "") + CERTIFICATE : signature());
+        packet.putString(
+                isCertificate()
+                        ? signatureAlgorithm().replace("@openssh.com", "") + CERTIFICATE
+                        : signatureAlgorithm());
         packet.putString(offered);
         return packet;
     }
@@ -45,29 +55,29 @@ final class PublicKeyAuthentication extends AbstractAuthMethod {
             super.handle(message, packet);
             return;
         }
-        var request = request(true);
+        var request = buildRequest(true);
         var data = new Buffer.PlainBuffer()
                 .putString(params.getTransport().getSessionID())
                 .putBuffer(request)
                 .getCompactData();
-        request.putString(signer.sign(data, signature()));
+        request.putString(signer.sign(data, signatureAlgorithm()));
         params.getTransport().write(request);
     }
 
     private boolean isCertificate() throws UserAuthException {
-        return type().endsWith(CERTIFICATE);
+        return keyType().endsWith(CERTIFICATE);
     }
 
-    /** What the key signs with. */
-    private String signature() throws UserAuthException {
-        var type = type();
+    /** Returns the name of the key's signature algorithm. */
+    private String signatureAlgorithm() throws UserAuthException {
+        var type = keyType();
         if (type.startsWith("ssh-rsa")) {
             return "rsa-sha2-512";
         }
         return isCertificate() ? SshKeys.plainType(type) : type;
     }
 
-    private String type() throws UserAuthException {
-        return SshKeys.type(offered).orElseThrow(() -> new UserAuthException("a key is not understood"));
+    private String keyType() throws UserAuthException {
+        return SshKeys.parseType(offered).orElseThrow(() -> new UserAuthException("a key is not understood"));
     }
 }

@@ -1,8 +1,8 @@
 package dev.runbook.node.ssh;
 
 import com.hierynomus.sshj.userauth.certificate.Certificate;
+import dev.runbook.node.ssh.SshAgent.AgentUnavailableException;
 import dev.runbook.node.ssh.SshAgent.Identity;
-import dev.runbook.node.ssh.SshAgent.Unavailable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -11,25 +11,29 @@ import net.schmizz.sshj.common.Factory;
 import net.schmizz.sshj.userauth.UserAuthException;
 import net.schmizz.sshj.userauth.keyprovider.KeyProvider;
 
-/** A private key that signs: one in memory, or one that an agent holds. */
+/** Signs data with a private key that is held in memory or by an SSH agent. */
 sealed interface Signer {
-    /** The public half, as it goes over the wire. */
+    /** Returns the public key in SSH wire format. */
     byte[] publicKey();
 
     /**
-     * A signature, as it goes over the wire.
+     * Signs data and returns the signature in SSH wire format.
      *
-     * @param algorithm such as {@code rsa-sha2-512}
+     * @param algorithm the signature algorithm, such as {@code rsa-sha2-512}
      */
     byte[] sign(byte[] data, String algorithm) throws UserAuthException;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record InMemory(KeyProvider key, byte[] publicKey) implements Signer {
-        /** sshj takes a certificate beside the file for the key's public half. */
+        /**
+         * Creates a signer for the plain key. If a certificate is stored next to the key file, sshj returns the
+         * certificate as the public key.
+         */
         static InMemory of(KeyProvider key) throws IOException {
-            PublicKey half =
+            PublicKey plainKey =
                     key.getPublic() instanceof Certificate<?> certificate ? certificate.getKey() : key.getPublic();
-            return new InMemory(key, new Buffer.PlainBuffer().putPublicKey(half).getCompactData());
+            return new InMemory(
+                    key, new Buffer.PlainBuffer().putPublicKey(plainKey).getCompactData());
         }
 
         @Override
@@ -49,7 +53,7 @@ sealed interface Signer {
         }
     }
 
-    record InAgent(Path socket, Identity identity) implements Signer {
+    record AgentBacked(Path socket, Identity identity) implements Signer {
         private static final int RSA_SHA2_256 = 2;
         private static final int RSA_SHA2_512 = 4;
 
@@ -67,7 +71,7 @@ sealed interface Signer {
             };
             try {
                 return SshAgent.sign(socket, identity, data, flags);
-            } catch (Unavailable e) {
+            } catch (AgentUnavailableException e) {
                 throw new UserAuthException("the agent did not sign: " + e.getMessage(), e);
             }
         }

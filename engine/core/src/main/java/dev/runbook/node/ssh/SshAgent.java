@@ -11,59 +11,64 @@ import java.util.Arrays;
 import java.util.List;
 import net.schmizz.sshj.common.Buffer;
 
-/** Asks an ssh-agent for its keys and for signatures (draft-miller-ssh-agent). */
+/** Requests keys and signatures from an ssh-agent (draft-miller-ssh-agent). */
 final class SshAgent {
     private static final byte REQUEST_IDENTITIES = 11;
     private static final byte IDENTITIES_ANSWER = 12;
     private static final byte SIGN_REQUEST = 13;
     private static final byte SIGN_RESPONSE = 14;
-    private static final int LONGEST_ANSWER = 1 << 20;
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     private SshAgent() {}
 
-    /** A public key, as it goes over the wire, that the agent has the private half of. */
+    /** A public key, in SSH wire format, whose private key is held by the agent. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Identity(byte[] blob, String comment) {
-        /** Whether it is this key, or a certificate of it. */
-        boolean isOf(byte[] key) {
-            return Arrays.equals(blob, key) || SshKeys.isFor(blob, key);
+        /** Returns whether this identity is the given key or a certificate for that key. */
+        boolean matchesKey(byte[] key) {
+            return Arrays.equals(blob, key) || SshKeys.isCertificateFor(blob, key);
         }
     }
 
-    static final class Unavailable extends Exception {
-        Unavailable(String why) {
-            super(why);
+    static final class AgentUnavailableException extends Exception {
+        AgentUnavailableException(String reason) {
+            super(reason);
         }
     }
 
-    static List<Identity> identities(Path socket) throws Unavailable {
+    static List<Identity> listIdentities(Path socket) throws AgentUnavailableException {
         try {
-            var answer = ask(socket, new Buffer.PlainBuffer().putByte(REQUEST_IDENTITIES), IDENTITIES_ANSWER);
+            var response = sendRequest(socket, new Buffer.PlainBuffer().putByte(REQUEST_IDENTITIES), IDENTITIES_ANSWER);
             var found = new ArrayList<Identity>();
-            for (var left = answer.readUInt32(); left > 0; left--) {
-                found.add(new Identity(answer.readBytes(), answer.readString()));
+            for (var remaining = response.readUInt32(); remaining > 0; remaining--) {
+                found.add(new Identity(response.readBytes(), response.readString()));
             }
             return found;
         } catch (Buffer.BufferException e) {
-            throw new Unavailable("its answer is cut short");
+            throw new AgentUnavailableException("its answer is cut short");
         }
     }
 
-    /** @param flags 0, or which hash an RSA key shall sign with */
-    static byte[] sign(Path socket, Identity identity, byte[] data, int flags) throws Unavailable {
+    /**
+     * Requests a signature from the agent.
+     *
+     * @param flags 0, or the flag that selects the hash algorithm for an RSA key
+     */
+    static byte[] sign(Path socket, Identity identity, byte[] data, int flags) throws AgentUnavailableException {
         var request = new Buffer.PlainBuffer()
                 .putByte(SIGN_REQUEST)
                 .putString(identity.blob())
                 .putString(data)
                 .putUInt32(flags);
         try {
-            return ask(socket, request, SIGN_RESPONSE).readBytes();
+            return sendRequest(socket, request, SIGN_RESPONSE).readBytes();
         } catch (Buffer.BufferException e) {
-            throw new Unavailable("its answer is cut short");
+            throw new AgentUnavailableException("its answer is cut short");
         }
     }
 
-    private static Buffer.PlainBuffer ask(Path socket, Buffer.PlainBuffer request, byte expected) throws Unavailable {
+    private static Buffer.PlainBuffer sendRequest(Path socket, Buffer.PlainBuffer request, byte expected)
+            throws AgentUnavailableException {
         try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             var body = request.getCompactData();
             var framed = ByteBuffer.allocate(4 + body.length)
@@ -75,17 +80,17 @@ final class SshAgent {
             }
             var in = Channels.newInputStream(channel);
             var length = ByteBuffer.wrap(in.readNBytes(4)).getInt();
-            if (length < 1 || length > LONGEST_ANSWER) {
-                throw new Unavailable("its answer has an odd length, " + length);
+            if (length < 1 || length > MAX_RESPONSE_BYTES) {
+                throw new AgentUnavailableException("its answer has an odd length, " + length);
             }
-            var answer = new Buffer.PlainBuffer(in.readNBytes(length));
-            var kind = answer.readByte();
+            var response = new Buffer.PlainBuffer(in.readNBytes(length));
+            var kind = response.readByte();
             if (kind != expected) {
-                throw new Unavailable("it refused (it answered " + kind + ")");
+                throw new AgentUnavailableException("it refused (it answered " + kind + ")");
             }
-            return answer;
+            return response;
         } catch (IOException | RuntimeException e) {
-            throw new Unavailable(String.valueOf(e.getMessage()));
+            throw new AgentUnavailableException(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.runbook.node.ssh;
 
 import dev.runbook.node.shell.wire.Channel;
-import dev.runbook.node.shell.wire.ProgramEnd;
+import dev.runbook.node.shell.wire.ProcessTermination;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -18,7 +18,7 @@ import net.schmizz.sshj.connection.ConnectionException;
 import net.schmizz.sshj.connection.channel.direct.Session;
 import net.schmizz.sshj.connection.channel.direct.SessionChannel;
 
-/** One program at the other end of an SSH connection. */
+/** A remote command that runs over an SSH connection. */
 final class SshChannel implements Channel {
     private final Session session;
     private final Session.Command command;
@@ -27,7 +27,7 @@ final class SshChannel implements Channel {
     SshChannel(Session session, Session.Command command) {
         this.session = session;
         this.command = command;
-        this.input = new Input(command);
+        this.input = new WindowPollingOutputStream(command);
     }
 
     @Override
@@ -46,54 +46,60 @@ final class SshChannel implements Channel {
     }
 
     @Override
-    public void listen(Listener heard, Listener heardErrors) {
-        if (session instanceof HeardSession own) {
-            own.listen(heard, heardErrors);
+    public void listen(Listener outputListener, Listener errorListener) {
+        if (session instanceof ListeningSession listening) {
+            listening.listen(outputListener, errorListener);
         } else {
-            Channel.super.listen(heard, heardErrors);
+            Channel.super.listen(outputListener, errorListener);
         }
     }
 
     @Override
-    public ProgramEnd ending(Duration patience) {
+    public ProcessTermination awaitTermination(Duration timeout) {
         try {
-            command.join(patience.toMillis(), TimeUnit.MILLISECONDS);
+            command.join(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ConnectionException e) {
-            return new ProgramEnd.ConnectionLost();
+            return new ProcessTermination.ConnectionLost();
         }
-        // sshj's null is the absence of a message: the other end never said how it went.
+        // sshj returns null if the server never sent an exit status.
         var status = command.getExitStatus();
         if (status != null) {
-            return new ProgramEnd.Exited(status);
+            return new ProcessTermination.Exited(status);
         }
         var signal = command.getExitSignal();
-        return signal != null ? new ProgramEnd.Signalled(signal.toString()) : new ProgramEnd.ConnectionLost();
+        return signal != null
+                ? new ProcessTermination.Signalled(signal.toString())
+                : new ProcessTermination.ConnectionLost();
     }
 
-    /** On a thread of its own, since sshj waits for the other end to agree. */
+    /** Closes the channel on a separate thread, because sshj blocks until the server confirms. */
     @Override
     public void close() {
         Thread.ofPlatform().daemon().name("ssh-close").start(() -> IOUtils.closeQuietly(session));
     }
 
     /**
-     * The other end makes room for a few packets at a time. A thread that waits for each of them wakes thousands of times a second, and
-     * sshj lets it wait for as long as a connection may take, which is less than a slow disk may pause. So this one looks now and then.
+     * Writes to the remote command and polls the channel window for space. The server enlarges the window by a few
+     * packets at a time, so a thread that blocked on each adjustment would wake thousands of times per second. sshj
+     * also limits such a wait to the connection timeout, which can be shorter than the pause of a slow disk.
      */
-    private static final class Input extends OutputStream {
+    private static final class WindowPollingOutputStream extends OutputStream {
         private static final Duration PAUSE = Duration.ofMillis(1);
 
-        /** After so many pauses any room will do: a server may wait for the last byte of it. */
-        private static final int PATIENCE = 100;
+        /**
+         * The number of polls after which any free window space is used, because a server may wait until the window is
+         * completely full.
+         */
+        private static final int MAX_POLLS = 100;
 
         private final Session.Command command;
         private final OutputStream out;
-        private final long enough;
+        private final long minChunkSize;
 
-        Input(Session.Command command) {
+        WindowPollingOutputStream(Session.Command command) {
             this.command = command;
             this.out = command.getOutputStream();
-            this.enough = Math.clamp(command.getRemoteWinSize() / 4, 1, command.getRemoteMaxPacketSize());
+            this.minChunkSize = Math.clamp(command.getRemoteWinSize() / 4, 1, command.getRemoteMaxPacketSize());
         }
 
         @Override
@@ -104,27 +110,30 @@ final class SshChannel implements Channel {
         @Override
         public void write(byte[] bytes, int from, int length) throws IOException {
             for (var sent = 0; sent < length; ) {
-                var count = (int) Math.min(length - sent, room());
+                var count = (int) Math.min(length - sent, awaitWindowSpace());
                 out.write(bytes, from + sent, count);
-                // What sshj held back would not count in the next look.
+                // Flush, because the next window check would not count the data that sshj has buffered.
                 out.flush();
                 sent += count;
             }
         }
 
-        /** Has no deadline of its own: who waits for the result has one, and closes the channel, which ends this. */
-        private long room() throws IOException {
+        /**
+         * Waits for free window space and returns its size. There is no timeout here, because the caller that waits for
+         * the result closes the channel when its own timeout expires.
+         */
+        private long awaitWindowSpace() throws IOException {
             for (var pauses = 0; command.isOpen(); pauses++) {
-                var room = command.getRemoteWinSize();
-                if (room >= enough) {
-                    return room - room % enough;
+                var windowSize = command.getRemoteWinSize();
+                if (windowSize >= minChunkSize) {
+                    return windowSize - windowSize % minChunkSize;
                 }
-                if (room > 0 && pauses > PATIENCE) {
-                    return room;
+                if (windowSize > 0 && pauses > MAX_POLLS) {
+                    return windowSize;
                 }
                 pause();
             }
-            // To write a byte says why it is closed.
+            // The channel is closed. Writing one byte raises an exception that gives the reason.
             return 1;
         }
 
@@ -149,42 +158,42 @@ final class SshChannel implements Channel {
     }
 
     /**
-     * A session whose output is passed on by the thread that reads the connection. Each answer of a node would wake two more
-     * threads otherwise, which took as long as all the rest of the answer.
+     * A session whose output is delivered to listeners directly by the connection's reader thread. Otherwise each
+     * response would wake two more threads, which doubled the response time.
      */
-    static final class HeardSession extends SessionChannel {
-        private final Object turn = new Object();
-        private Optional<Heard> output = Optional.empty();
-        private Optional<Heard> errors = Optional.empty();
+    static final class ListeningSession extends SessionChannel {
+        private final Object deliveryLock = new Object();
+        private Optional<StreamSubscription> output = Optional.empty();
+        private Optional<StreamSubscription> errors = Optional.empty();
         private boolean ended;
-        private String why = "";
+        private String closeReason = "";
 
-        /** A stream and who is told of it. */
-        private record Heard(InputStream stream, Listener listener) {
-            void passOn() throws IOException {
-                // Reading also makes room at the other end.
-                for (var there = stream.available(); there > 0; there = stream.available()) {
-                    var bytes = new byte[there];
-                    listener.says(bytes, stream.read(bytes));
+        /** A stream and the listener that receives its data. */
+        private record StreamSubscription(InputStream stream, Listener listener) {
+            void deliverOutput() throws IOException {
+                // Reading also enlarges the window for the server.
+                for (var available = stream.available(); available > 0; available = stream.available()) {
+                    var bytes = new byte[available];
+                    listener.onData(bytes, stream.read(bytes));
                 }
             }
         }
 
-        private HeardSession(Connection connection) {
+        private ListeningSession(Connection connection) {
             super(connection);
         }
 
-        static HeardSession open(Connection connection) throws IOException {
-            var session = new HeardSession(connection);
+        static ListeningSession open(Connection connection) throws IOException {
+            var session = new ListeningSession(connection);
             session.open();
             return session;
         }
 
-        void listen(Listener heard, Listener heardErrors) {
-            synchronized (turn) {
-                output = Optional.of(new Heard(getInputStream(), heard));
-                errors = Optional.of(new Heard(getErrorStream(), heardErrors));
-                passOn();
+        void listen(Listener outputListener, Listener errorListener) {
+            synchronized (deliveryLock) {
+                output = Optional.of(new StreamSubscription(getInputStream(), outputListener));
+                errors = Optional.of(new StreamSubscription(getErrorStream(), errorListener));
+                deliverOutput();
             }
         }
 
@@ -192,8 +201,8 @@ final class SshChannel implements Channel {
         public void handle(Message message, SSHPacket packet) throws SSHException {
             super.handle(message, packet);
             if (message == Message.CHANNEL_DATA || message == Message.CHANNEL_EXTENDED_DATA) {
-                synchronized (turn) {
-                    passOn();
+                synchronized (deliveryLock) {
+                    deliverOutput();
                 }
             }
         }
@@ -201,49 +210,50 @@ final class SshChannel implements Channel {
         @Override
         protected void eofInputStreams() {
             super.eofInputStreams();
-            end("");
+            markClosed("");
         }
 
         @Override
         protected void closeAllStreams() {
             super.closeAllStreams();
-            end("");
+            markClosed("");
         }
 
         @Override
         public void notifyError(SSHException error) {
             super.notifyError(error);
-            end(String.valueOf(error.getMessage()));
+            markClosed(String.valueOf(error.getMessage()));
         }
 
-        private void end(String reason) {
-            // A connection that is lost while this object is made: then it is never opened.
-            if (turn == null) {
+        private void markClosed(String reason) {
+            // If the connection is lost during construction, the fields are not initialized and the session is never
+            // opened.
+            if (deliveryLock == null) {
                 return;
             }
-            synchronized (turn) {
+            synchronized (deliveryLock) {
                 if (!ended) {
                     ended = true;
-                    why = reason;
-                    passOn();
+                    closeReason = reason;
+                    deliverOutput();
                 }
             }
         }
 
-        private void passOn() {
+        private void deliverOutput() {
             if (output.isEmpty() || errors.isEmpty()) {
                 return;
             }
             try {
-                errors.get().passOn();
-                output.get().passOn();
+                errors.get().deliverOutput();
+                output.get().deliverOutput();
             } catch (IOException e) {
                 ended = true;
-                why = String.valueOf(e.getMessage());
+                closeReason = String.valueOf(e.getMessage());
             }
             if (ended) {
-                errors.get().listener().ends(why);
-                output.get().listener().ends(why);
+                errors.get().listener().onEnd(closeReason);
+                output.get().listener().onEnd(closeReason);
                 output = Optional.empty();
             }
         }

@@ -20,9 +20,15 @@ import net.schmizz.sshj.transport.kex.Curve25519SHA256;
 import net.schmizz.sshj.transport.kex.DHGexSHA256;
 import net.schmizz.sshj.transport.kex.ECDHNistP;
 
-/** What we speak: what OpenSSH has had switched on for ten years, and nothing older. */
+/**
+ * The sshj configuration. Enables the algorithms that OpenSSH has enabled by default for the last ten years, and no
+ * older ones.
+ */
 final class SshConfig extends DefaultConfig {
-    /** What a bulk channel may have under way, and hold in memory, on a long link: 8 MB is 200 MB/s at 40 ms. */
+    /**
+     * The window size of a bulk channel, which limits the data in flight and in memory. On a link with 40 ms latency, 8
+     * MB allows 200 MB/s.
+     */
     static final int BULK_WINDOW = 8 << 20;
 
     static {
@@ -52,7 +58,7 @@ final class SshConfig extends DefaultConfig {
 
     @Override
     protected void initKeyAlgorithms() {
-        // Certificates last: they move to the front for hosts that a known authority vouches for.
+        // Certificate algorithms come last. They move to the front for hosts that are certified by a known CA.
         setKeyAlgorithms(List.of(
                 KeyAlgorithms.EdDSA25519(),
                 KeyAlgorithms.ECDSASHANistp256(),
@@ -68,7 +74,10 @@ final class SshConfig extends DefaultConfig {
                 rsaCertificate("rsa-sha2-256", new SignatureRSA.FactoryRSASHA256())));
     }
 
-    /** sshj has them with SHA-1 only, which servers no longer sign with. */
+    /**
+     * Creates an RSA certificate algorithm with SHA-2. sshj supports RSA certificates only with SHA-1, which servers no
+     * longer use for signing.
+     */
     private static KeyAlgorithms.Factory rsaCertificate(String name, Factory.Named<Signature> signature) {
         return new KeyAlgorithms.Factory(name + "-cert-v01@openssh.com", signature, KeyType.RSA_CERT);
     }

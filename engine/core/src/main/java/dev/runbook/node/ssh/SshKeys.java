@@ -9,13 +9,13 @@ import java.util.Base64;
 import java.util.Optional;
 import net.schmizz.sshj.common.Buffer;
 
-/** Public keys and certificates as they go over the wire, and as lines of OpenSSH's files. */
+/** Parses public keys and certificates in SSH wire format and in OpenSSH's file format. */
 final class SshKeys {
     private static final String CERTIFICATE = "-cert-v01@openssh.com";
 
     private SshKeys() {}
 
-    static Optional<String> type(byte[] key) {
+    static Optional<String> parseType(byte[] key) {
         try {
             return Optional.of(new Buffer.PlainBuffer(key).readString());
         } catch (Buffer.BufferException e) {
@@ -23,14 +23,17 @@ final class SshKeys {
         }
     }
 
-    /** The type of the key that a certificate of this type is for. Security keys have their maker in the name. */
+    /** Returns the key type that corresponds to a certificate type. Security key types keep their vendor suffix. */
     static String plainType(String certificate) {
         var type = certificate.replace(CERTIFICATE, "");
         return type.startsWith("sk-") ? type + "@openssh.com" : type;
     }
 
-    /** Whether the certificate is for this key: behind its type and a nonce it has the key's own fields. */
-    static boolean isFor(byte[] certificate, byte[] key) {
+    /**
+     * Returns whether the certificate was issued for the key. In a certificate, the key's fields follow the type and a
+     * nonce.
+     */
+    static boolean isCertificateFor(byte[] certificate, byte[] key) {
         try {
             var outer = new Buffer.PlainBuffer(certificate);
             var inner = new Buffer.PlainBuffer(key);
@@ -45,7 +48,10 @@ final class SshKeys {
         }
     }
 
-    /** The key of a file such as {@code id.pub} or {@code id-cert.pub}; empty if it is none. */
+    /**
+     * Reads the key from a file such as {@code id.pub} or {@code id-cert.pub}. Returns empty if the file contains no
+     * key.
+     */
     static Optional<byte[]> read(Path file) {
         try {
             var fields =

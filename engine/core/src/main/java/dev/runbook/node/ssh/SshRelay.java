@@ -1,11 +1,11 @@
 package dev.runbook.node.ssh;
 
-import dev.runbook.facts.Silence;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.facts.UnreachableReason;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.shell.script.RelayCommand;
 import dev.runbook.node.shell.wire.Channel;
 import dev.runbook.node.shell.wire.Nonces;
-import dev.runbook.node.shell.wire.Trouble;
+import dev.runbook.node.shell.wire.TunnelFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,95 +14,103 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 
-/** A connection that a program on the node made, which passes its bytes through a channel of the login. */
-record SshRelay(Channel channel) implements Dialled {
-    /** What else a login shell may print before the program begins. */
-    private static final int LONGEST_GREETING = 64 << 10;
+/** A TCP connection that a relay process on the node has opened. The data passes through an SSH session channel. */
+record SshRelay(Channel channel) implements RemoteConnection {
+    /** The maximum number of bytes that a login shell may print before the relay starts. */
+    private static final int MAX_LOGIN_OUTPUT_BYTES = 64 << 10;
 
-    private static final int LONGEST_REASON = 2000;
+    private static final int MAX_ERROR_BYTES = 2000;
 
-    /** For the program to start and to connect. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /** The time allowed for the relay to start and connect. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Starts programs at the other end. */
+    /** Starts commands on the remote host. */
     @FunctionalInterface
-    interface Starter {
-        Channel start(String command) throws NodeUnreachable;
+    interface CommandLauncher {
+        Channel start(String command) throws NodeUnreachableException;
     }
 
-    /** The connection was not made. */
-    static final class NotMade extends IOException {
+    /** Thrown when the relay cannot connect to the target. */
+    static final class RelayConnectException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        private final transient Trouble trouble;
+        private final transient TunnelFailure failure;
 
-        NotMade(Silence kind, String text) {
+        RelayConnectException(UnreachableReason kind, String text) {
             super(text);
-            this.trouble = new Trouble(kind, text);
+            this.failure = new TunnelFailure(kind, text);
         }
 
-        Trouble trouble() {
-            return trouble;
+        TunnelFailure failure() {
+            return failure;
         }
     }
 
-    static SshRelay open(Starter starter, String host, int port) throws NotMade {
+    static SshRelay open(CommandLauncher launcher, String host, int port) throws RelayConnectException {
         var token = Nonces.next();
         Channel channel;
         try {
-            channel = starter.start(RelayCommand.render(host, port, token));
-        } catch (NodeUnreachable e) {
-            throw refused(host, port, String.valueOf(e.getMessage()));
+            channel = launcher.start(RelayCommand.render(host, port, token));
+        } catch (NodeUnreachableException e) {
+            throw forwardingRefusedError(host, port, String.valueOf(e.getMessage()));
         }
-        var limit = new DialLimit();
-        try (limit) {
-            limit.set(PATIENCE, channel::close);
-            var said = said(channel.output(), token);
-            if (said.equals("relay")) {
+        var deadline = new ConnectDeadline();
+        try (deadline) {
+            deadline.start(CONNECT_TIMEOUT, channel::close);
+            var status = readStatus(channel.output(), token);
+            if (status.equals("relay")) {
                 return new SshRelay(channel);
             }
-            if (limit.reached()) {
-                throw late();
+            if (deadline.hasExpired()) {
+                throw timeoutError();
             }
-            var why = reason(channel.errors());
+            var reason = readErrorOutput(channel.errors());
             channel.close();
-            throw said.equals("none")
-                    ? refused(host, port, "it has none of bash, python3, socat and nc")
-                    : notConnected(host, port, why);
-        } catch (NotMade e) {
+            throw status.equals("none")
+                    ? forwardingRefusedError(host, port, "it has none of bash, python3, socat and nc")
+                    : classifyConnectError(host, port, reason);
+        } catch (RelayConnectException e) {
             throw e;
         } catch (IOException e) {
             channel.close();
-            throw limit.reached() ? late() : refused(host, port, String.valueOf(e.getMessage()));
+            throw deadline.hasExpired()
+                    ? timeoutError()
+                    : forwardingRefusedError(host, port, String.valueOf(e.getMessage()));
         }
     }
 
-    private static NotMade late() {
-        return new NotMade(Silence.TIMED_OUT, "no connection was made within " + PATIENCE.toSeconds() + " s");
+    private static RelayConnectException timeoutError() {
+        return new RelayConnectException(
+                UnreachableReason.TIMED_OUT, "no connection was made within " + CONNECT_TIMEOUT.toSeconds() + " s");
     }
 
-    private static NotMade refused(String host, int port, String why) {
-        return new NotMade(
-                Silence.FORWARDING_REFUSED,
+    private static RelayConnectException forwardingRefusedError(String host, int port, String reason) {
+        return new RelayConnectException(
+                UnreachableReason.FORWARDING_REFUSED,
                 "sshd there refuses TCP forwarding to " + host + " port " + port
                         + " (AllowTcpForwarding, PermitOpen, DisableForwarding, or the key's own options), and no"
-                        + " program there can connect in its place: " + why);
+                        + " program there can connect in its place: " + reason);
     }
 
-    private static NotMade notConnected(String host, int port, String why) {
-        var words = why.toLowerCase(Locale.ROOT);
-        if (words.contains("refused")) {
-            return new NotMade(Silence.NOTHING_LISTENS, "connection refused");
+    private static RelayConnectException classifyConnectError(String host, int port, String reason) {
+        var lowerCaseReason = reason.toLowerCase(Locale.ROOT);
+        if (lowerCaseReason.contains("refused")) {
+            return new RelayConnectException(UnreachableReason.NOTHING_LISTENS, "connection refused");
         }
-        return words.contains("timed out") || words.contains("no route") || words.contains("unreachable")
-                ? new NotMade(Silence.OTHER, why)
-                : refused(host, port, why);
+        return lowerCaseReason.contains("timed out")
+                        || lowerCaseReason.contains("no route")
+                        || lowerCaseReason.contains("unreachable")
+                ? new RelayConnectException(UnreachableReason.OTHER, reason)
+                : forwardingRefusedError(host, port, reason);
     }
 
-    /** The word behind the token; empty when the program ended before it said one. */
-    private static String said(InputStream output, String token) throws IOException {
+    /**
+     * Reads the status word that follows the token. Returns an empty string if the relay exits without printing a
+     * status.
+     */
+    private static String readStatus(InputStream output, String token) throws IOException {
         var line = new ByteArrayOutputStream();
-        for (int count = 0; count < LONGEST_GREETING; count++) {
+        for (int count = 0; count < MAX_LOGIN_OUTPUT_BYTES; count++) {
             int next = output.read();
             if (next < 0) {
                 return "";
@@ -120,8 +128,8 @@ record SshRelay(Channel channel) implements Dialled {
         throw new IOException("its login prints without an end");
     }
 
-    private static String reason(InputStream errors) throws IOException {
-        var text = new String(errors.readNBytes(LONGEST_REASON), StandardCharsets.UTF_8)
+    private static String readErrorOutput(InputStream errors) throws IOException {
+        var text = new String(errors.readNBytes(MAX_ERROR_BYTES), StandardCharsets.UTF_8)
                 .replaceAll("\\s+", " ")
                 .strip();
         return text.isEmpty() ? "the program ended without a word" : text;

@@ -3,38 +3,41 @@ package dev.runbook.node.ssh;
 import dev.runbook.load.ssh.SshArguments;
 import dev.runbook.load.ssh.SshDestination;
 import dev.runbook.model.Connection;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the machines on the way to a host, with the user's own SSH settings for each. */
+/** Resolves the jump hosts on the route to a host, applying the user's SSH configuration to each hop. */
 final class SshRoutes {
-    private static final int MOST_HOPS = 10;
+    private static final int MAX_HOPS = 10;
 
     private final SshSettings settings;
-    private final Optional<OpenSshSettings> own;
+    private final Optional<OpenSshSettings> userConfig;
 
     SshRoutes(SshSettings settings) {
         this.settings = settings;
-        this.own = settings.openSsh().map(openSsh -> new OpenSshSettings(openSsh.home(), openSsh.file()));
+        this.userConfig = settings.openSsh().map(openSsh -> new OpenSshSettings(openSsh.home(), openSsh.file()));
     }
 
-    /** The host last, before it the jump hosts in the order of connection. */
-    List<SshTarget> to(Connection.Ssh host) throws NodeUnreachable {
+    /** Returns the jump hosts in connection order, followed by the host itself. */
+    List<SshTarget> resolveRoute(Connection.Ssh host) throws NodeUnreachableException {
         List<SshTarget> route = new ArrayList<>();
-        add(host, route, 0);
+        addHops(host, route, 0);
         return route;
     }
 
-    /** As in ssh the first jump host's own settings may name one before it; those of the others do not count. */
-    private void add(Connection.Ssh host, List<SshTarget> route, int depth) throws NodeUnreachable {
-        var target = target(host);
+    /**
+     * Adds a host and its jump hosts to the route. As in OpenSSH, only the first jump host may have further jump hosts
+     * in its own configuration.
+     */
+    private void addHops(Connection.Ssh host, List<SshTarget> route, int depth) throws NodeUnreachableException {
+        var target = resolveTarget(host);
         var jumps = target.host().jumps();
-        if (depth > MOST_HOPS) {
-            throw new NodeUnreachable(
+        if (depth > MAX_HOPS) {
+            throw new NodeUnreachableException(
                     "the jump hosts lead in a circle, by way of " + host.address(),
                     "exclude " + host.address() + " from ProxyJump in ~/.ssh/config: `Host * !" + host.address() + "`");
         }
@@ -42,23 +45,23 @@ final class SshRoutes {
             route.add(target);
             return;
         }
-        add(jumps.getFirst(), route, depth + 1);
+        addHops(jumps.getFirst(), route, depth + 1);
         for (var jump : jumps.subList(1, jumps.size())) {
-            route.add(target(jump).direct());
+            route.add(resolveTarget(jump).withoutProxy());
         }
         route.add(target);
     }
 
-    private SshTarget target(Connection.Ssh host) throws NodeUnreachable {
-        return own.isEmpty() || host.arguments().isEmpty()
-                ? SshTarget.plain(host, settings)
-                : target(host, own.get().of(host.arguments()));
+    private SshTarget resolveTarget(Connection.Ssh host) throws NodeUnreachableException {
+        return userConfig.isEmpty() || host.arguments().isEmpty()
+                ? SshTarget.fromInventory(host, settings)
+                : resolveTarget(host, userConfig.get().resolve(host.arguments()));
     }
 
-    private SshTarget target(Connection.Ssh host, Map<String, List<String>> found) {
-        var user = first(found, "user").orElse(host.user());
-        var address = first(found, "hostname").orElse(host.address());
-        var port = first(found, "port").map(Integer::parseInt).orElse(host.port());
+    private SshTarget resolveTarget(Connection.Ssh host, Map<String, List<String>> options) {
+        var user = firstValue(options, "user").orElse(host.user());
+        var address = firstValue(options, "hostname").orElse(host.address());
+        var port = firstValue(options, "port").map(Integer::parseInt).orElse(host.port());
         var tokens = new SshTokens(
                 home(),
                 settings,
@@ -66,13 +69,15 @@ final class SshRoutes {
                 address,
                 port,
                 user);
-        var jumps = host.jumps().isEmpty() ? jumps(host, first(found, "proxyjump")) : host.jumps();
+        var jumps = host.jumps().isEmpty() ? parseJumpHosts(host, firstValue(options, "proxyjump")) : host.jumps();
         var knownHosts = new ArrayList<>(settings.knownHosts());
         if (settings.openSsh().filter(SshSettings.OpenSsh::knownHosts).isPresent()) {
-            var named = new ArrayList<>(tokens.files(found.getOrDefault("userknownhostsfile", List.of())));
-            named.addAll(tokens.files(found.getOrDefault("globalknownhostsfile", List.of())));
-            if (!named.isEmpty()) {
-                knownHosts = named;
+            var configuredFiles = new ArrayList<>(
+                    tokens.expandKnownHostsFiles(options.getOrDefault("userknownhostsfile", List.of())));
+            configuredFiles.addAll(
+                    tokens.expandKnownHostsFiles(options.getOrDefault("globalknownhostsfile", List.of())));
+            if (!configuredFiles.isEmpty()) {
+                knownHosts = configuredFiles;
             }
         }
         return new SshTarget(
@@ -86,25 +91,28 @@ final class SshRoutes {
                         jumps,
                         host.become(),
                         host.arguments()),
-                tokens.identities(found.getOrDefault("identityfile", List.of())),
-                tokens.paths(found.getOrDefault("certificatefile", List.of())),
-                first(found, "identitiesonly").filter("yes"::equals).isPresent(),
-                tokens.agent(first(found, "identityagent")),
+                tokens.expandIdentityFiles(options.getOrDefault("identityfile", List.of())),
+                tokens.expandPaths(options.getOrDefault("certificatefile", List.of())),
+                firstValue(options, "identitiesonly").filter("yes"::equals).isPresent(),
+                tokens.resolveAgentSocket(firstValue(options, "identityagent")),
                 knownHosts,
-                first(found, "hostkeyalias"),
-                jumps.isEmpty() ? first(found, "proxycommand").map(tokens::expand) : Optional.empty());
+                firstValue(options, "hostkeyalias"),
+                jumps.isEmpty() ? firstValue(options, "proxycommand").map(tokens::expand) : Optional.empty());
     }
 
     private Path home() {
         return settings.openSsh().orElseThrow().home();
     }
 
-    private static Optional<String> first(Map<String, List<String>> found, String name) {
-        return found.getOrDefault(name, List.of()).stream().findFirst().filter(value -> !value.equals("none"));
+    private static Optional<String> firstValue(Map<String, List<String>> options, String name) {
+        return options.getOrDefault(name, List.of()).stream().findFirst().filter(value -> !value.equals("none"));
     }
 
-    /** Each with its own settings; keys of the inventory are offered to jump hosts, too. */
-    private static List<Connection.Ssh> jumps(Connection.Ssh host, Optional<String> list) {
+    /**
+     * Parses a ProxyJump list. Each jump host uses its own SSH configuration, and is also offered the keys from the
+     * inventory.
+     */
+    private static List<Connection.Ssh> parseJumpHosts(Connection.Ssh host, Optional<String> list) {
         var configuration = SshArguments.of(
                         host.arguments().subList(0, host.arguments().size() - 1))
                 .configuration();

@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How SSH connections are made, the same for every host.
+ * The SSH connection settings that apply to all hosts.
  *
- * @param knownHosts OpenSSH's files, the user's own first: new keys are added there
- * @param acceptNew whether the key of a host that no file knows is added instead of refused; a changed one never is
- * @param connectTimeout for each of dialling, key exchange and opening a channel
- * @param keepAlive how often a silent link is asked whether it lives; three times without an answer is its end
- * @param defaultKeys offered where the inventory names no key; those that are not there are passed over
- * @param agentSocket of an ssh-agent
- * @param openSsh where the user's own SSH settings are, if they count
+ * @param knownHosts the known_hosts files, starting with the user's file, to which new keys are added
+ * @param acceptNew whether to add the key of an unknown host instead of rejecting it. A changed key is always rejected.
+ * @param connectTimeout the timeout that applies separately to connecting, key exchange and opening a channel
+ * @param keepAlive the interval between keep-alive requests on an idle connection. The connection is closed after three
+ *     unanswered requests.
+ * @param defaultKeys the keys to offer if the inventory specifies none. Missing files are skipped.
+ * @param agentSocket the socket of an ssh-agent
+ * @param openSsh the location of the user's OpenSSH configuration, or empty to ignore that configuration
  */
 public record SshSettings(
         List<Path> knownHosts,
@@ -25,11 +26,11 @@ public record SshSettings(
         Optional<Path> agentSocket,
         Optional<OpenSsh> openSsh) {
     /**
-     * ssh's own settings.
+     * The location of the user's OpenSSH configuration.
      *
-     * @param home of the user
-     * @param file in the place of {@code ~/.ssh/config} and the system's
-     * @param knownHosts whether the files of known hosts that they name count, too
+     * @param home the user's home directory
+     * @param file the file to use instead of {@code ~/.ssh/config} and the system configuration
+     * @param knownHosts whether to use the known_hosts files that the configuration specifies
      */
     public record OpenSsh(Path home, Optional<Path> file, boolean knownHosts) {}
 
@@ -48,25 +49,28 @@ public record SshSettings(
         defaultKeys = List.copyOf(defaultKeys);
     }
 
-    /** As OpenSSH does it, for the user with this home folder. */
-    public static SshSettings usual(Path home) {
-        var folder = home.resolve(".ssh");
+    /** Returns OpenSSH's default settings for the user with the given home directory. */
+    public static SshSettings defaults(Path home) {
+        var directory = home.resolve(".ssh");
         return new SshSettings(
-                List.of(folder.resolve("known_hosts"), Path.of("/etc/ssh/ssh_known_hosts")),
+                List.of(directory.resolve("known_hosts"), Path.of("/etc/ssh/ssh_known_hosts")),
                 false,
                 Duration.ofSeconds(10),
                 Duration.ofSeconds(5),
-                List.of(folder.resolve("id_ed25519"), folder.resolve("id_ecdsa"), folder.resolve("id_rsa")),
+                List.of(directory.resolve("id_ed25519"), directory.resolve("id_ecdsa"), directory.resolve("id_rsa")),
                 Optional.empty());
     }
 
-    /** Whether the default keys are not the usual ones, and count beside those of ssh's settings. */
-    boolean namesKeys() {
-        return openSsh.filter(own -> !usual(own.home()).defaultKeys().equals(defaultKeys))
+    /**
+     * Returns whether the default keys have been customized. Custom keys are offered in addition to the keys in the
+     * OpenSSH configuration.
+     */
+    boolean hasCustomKeys() {
+        return openSsh.filter(config -> !defaults(config.home()).defaultKeys().equals(defaultKeys))
                 .isPresent();
     }
 
-    public SshSettings acceptingNew() {
+    public SshSettings withAcceptNewHostKeys() {
         return new SshSettings(knownHosts, true, connectTimeout, keepAlive, defaultKeys, agentSocket, openSsh);
     }
 
@@ -75,8 +79,8 @@ public record SshSettings(
                 knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, Optional.of(socket), openSsh);
     }
 
-    public SshSettings with(OpenSsh own) {
+    public SshSettings withOpenSshConfig(OpenSsh config) {
         return new SshSettings(
-                knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, Optional.of(own));
+                knownHosts, acceptNew, connectTimeout, keepAlive, defaultKeys, agentSocket, Optional.of(config));
     }
 }

@@ -6,26 +6,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A machine to connect to: as the inventory says, and where it is silent as ssh's own settings say.
+ * A host to connect to. Settings come from the inventory, and the OpenSSH configuration supplies any that the inventory
+ * omits.
  *
- * @param host with the address, the port, the user and the jump hosts that count
- * @param identities private keys that ssh's settings name beside those of the inventory
- * @param certificates for any of the keys
- * @param namedOnly whether an agent may only offer keys that are named, too
- * @param keyName the name in known_hosts, in the place of the address and the port
- * @param proxyCommand a program whose streams are the connection
+ * @param host the effective address, port, user and jump hosts
+ * @param identities the private keys from the OpenSSH configuration, in addition to the keys from the inventory
+ * @param certificates the certificates for any of the keys
+ * @param identitiesOnly whether only explicitly configured keys may be offered from the agent (IdentitiesOnly)
+ * @param hostKeyAlias the name to look up in known_hosts instead of the address and port
+ * @param proxyCommand a command whose standard streams carry the connection
  */
 record SshTarget(
         Connection.Ssh host,
         List<Path> identities,
         List<Path> certificates,
-        boolean namedOnly,
+        boolean identitiesOnly,
         Optional<Path> agent,
         List<Path> knownHosts,
-        Optional<String> keyName,
+        Optional<String> hostKeyAlias,
         Optional<String> proxyCommand) {
-    /** As the inventory says. */
-    static SshTarget plain(Connection.Ssh host, SshSettings settings) {
+    /** Creates a target from the inventory settings alone. */
+    static SshTarget fromInventory(Connection.Ssh host, SshSettings settings) {
         return new SshTarget(
                 host,
                 List.of(),
@@ -37,15 +38,15 @@ record SshTarget(
                 Optional.empty());
     }
 
-    SshTarget direct() {
+    SshTarget withoutProxy() {
         return new SshTarget(
-                host.through(List.of()),
+                host.withJumpHosts(List.of()),
                 identities,
                 certificates,
-                namedOnly,
+                identitiesOnly,
                 agent,
                 knownHosts,
-                keyName,
+                hostKeyAlias,
                 Optional.empty());
     }
 }

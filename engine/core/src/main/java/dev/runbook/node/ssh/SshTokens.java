@@ -9,16 +9,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Expands {@code ~} and the tokens of ssh's settings (ssh_config(5), TOKENS).
+ * Expands {@code ~} and the percent tokens in OpenSSH settings (ssh_config(5), TOKENS).
  *
- * @param name as given to ssh
- * @param address what it stands for
+ * @param name the host name as passed to ssh
+ * @param address the address to which the name resolves
  */
 record SshTokens(Path home, SshSettings settings, String name, String address, int port, String user) {
     private static final Pattern TOKEN = Pattern.compile("%(.)");
 
-    /** Among the keys that ssh tries where no setting names one; no person lists these. */
-    private static final Set<String> DEFAULTS = Set.of("~/.ssh/id_ecdsa_sk", "~/.ssh/id_ed25519_sk");
+    /**
+     * Entries in ssh's default key list that users do not configure by hand. Their presence shows that ssh is reporting
+     * its defaults.
+     */
+    private static final Set<String> DEFAULT_KEY_MARKERS = Set.of("~/.ssh/id_ecdsa_sk", "~/.ssh/id_ed25519_sk");
 
     String expand(String text) {
         return TOKEN.matcher(text)
@@ -35,36 +38,39 @@ record SshTokens(Path home, SshSettings settings, String name, String address, i
                         }));
     }
 
-    Path path(String text) {
+    Path expandPath(String text) {
         var expanded = expand(text);
         return expanded.startsWith("~/") ? home.resolve(expanded.substring(2)) : home.resolve(expanded);
     }
 
-    List<Path> paths(List<String> texts) {
+    List<Path> expandPaths(List<String> texts) {
         return texts.stream()
                 .filter(text -> !text.equals("none"))
-                .map(this::path)
+                .map(this::expandPath)
                 .toList();
     }
 
-    /** None where ssh lists its defaults. */
-    List<Path> identities(List<String> texts) {
-        return texts.containsAll(DEFAULTS) ? List.of() : paths(texts);
+    /** Expands the identity file paths. Returns an empty list if ssh reported only its default keys. */
+    List<Path> expandIdentityFiles(List<String> texts) {
+        return texts.containsAll(DEFAULT_KEY_MARKERS) ? List.of() : expandPaths(texts);
     }
 
-    /** Files of known hosts, several in a value. One that is always empty would refuse every host. */
-    List<Path> files(List<String> values) {
+    /**
+     * Expands known_hosts settings, each of which may list several files. /dev/null is dropped because an empty file
+     * would reject every host.
+     */
+    List<Path> expandKnownHostsFiles(List<String> values) {
         return values.stream()
                 .flatMap(value -> ShellWords.split(value).stream())
                 .filter(file -> !file.equals("none") && !file.equals("/dev/null"))
-                .map(this::path)
+                .map(this::expandPath)
                 .toList();
     }
 
-    /** A name of a variable of the environment means the usual agent. */
-    Optional<Path> agent(Optional<String> value) {
+    /** Returns the agent socket. A value that names an environment variable selects the default agent. */
+    Optional<Path> resolveAgentSocket(Optional<String> value) {
         return value.filter(text -> !text.equals("SSH_AUTH_SOCK") && !text.startsWith("$"))
-                .map(this::path)
+                .map(this::expandPath)
                 .or(settings::agentSocket);
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.node.ssh;
 
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.shell.wire.Channel;
 import dev.runbook.node.shell.wire.Transport;
 import dev.runbook.node.shell.wire.Tunnel;
@@ -10,11 +10,11 @@ import net.schmizz.sshj.SSHClient;
 import net.schmizz.sshj.common.IOUtils;
 import net.schmizz.sshj.connection.channel.OpenFailException;
 
-/** One SSH connection; every channel goes over it. */
+/** A transport that opens all channels on a single SSH connection. */
 final class SshTransport implements Transport {
     private final String node;
     private final SSHClient client;
-    private final ReentrantLock opening = new ReentrantLock();
+    private final ReentrantLock channelOpenLock = new ReentrantLock();
 
     SshTransport(String node, SSHClient client) {
         this.node = node;
@@ -22,34 +22,35 @@ final class SshTransport implements Transport {
     }
 
     @Override
-    public Channel start(String command, boolean bulk) throws NodeUnreachable {
+    public Channel start(String command, boolean bulk) throws NodeUnreachableException {
         var connection = client.getConnection();
-        // A channel takes the connection's window size when it is made, so only one is made at a time.
-        opening.lock();
-        var usual = connection.getWindowSize();
+        // A new channel inherits the connection's window size, so channels are opened one at a time.
+        channelOpenLock.lock();
+        var defaultWindowSize = connection.getWindowSize();
         try {
             if (bulk) {
                 connection.setWindowSize(SshConfig.BULK_WINDOW);
             }
-            // Bytes of files may have to wait for a disk, and the thread of the connection must not.
-            var session = bulk ? client.startSession() : SshChannel.HeardSession.open(connection);
+            // File transfers may block on disk I/O, so their output must not be handled by the connection's reader
+            // thread.
+            var session = bulk ? client.startSession() : SshChannel.ListeningSession.open(connection);
             return new SshChannel(session, session.exec(command));
         } catch (IOException e) {
-            throw new NodeUnreachable(
+            throw new NodeUnreachableException(
                     node + ": no channel could be opened: " + e.getMessage(),
                     "its sshd may allow fewer (MaxSessions), or the link is gone");
         } finally {
-            connection.setWindowSize(usual);
-            opening.unlock();
+            connection.setWindowSize(defaultWindowSize);
+            channelOpenLock.unlock();
         }
     }
 
     @Override
-    public Tunnel tunnel(String host, int port) throws NodeUnreachable {
+    public Tunnel tunnel(String host, int port) throws NodeUnreachableException {
         try {
-            return SshTunnel.open(new Target(host, port));
+            return SshTunnel.open(new TargetConnector(host, port));
         } catch (IOException e) {
-            throw new NodeUnreachable(
+            throw new NodeUnreachableException(
                     node + ": no tunnel to " + host + " port " + port + ": " + e.getMessage(),
                     "this machine has no free port on its loopback");
         }
@@ -61,38 +62,38 @@ final class SshTransport implements Transport {
     }
 
     /**
-     * An address that sshd there connects to, or a program there where sshd refuses to: hardened nodes have {@code
-     * AllowTcpForwarding no}.
+     * Connects to an address from the node through port forwarding. Falls back to a relay process if sshd prohibits
+     * forwarding, as on hardened nodes with {@code AllowTcpForwarding no}.
      */
-    private final class Target implements SshTunnel.Dialler {
+    private final class TargetConnector implements SshTunnel.Connector {
         private final String host;
         private final int port;
 
-        /** Then it is not asked again. */
-        private volatile boolean refused;
+        /** Set when sshd has prohibited forwarding, so that forwarding is not attempted again. */
+        private volatile boolean forwardingProhibited;
 
-        Target(String host, int port) {
+        TargetConnector(String host, int port) {
             this.host = host;
             this.port = port;
         }
 
         @Override
-        public Dialled dial() throws IOException {
-            if (!refused) {
+        public RemoteConnection connect() throws IOException {
+            if (!forwardingProhibited) {
                 try {
-                    return new Dialled.Forwarded(client.newDirectConnection(host, port));
+                    return new RemoteConnection.Forwarded(client.newDirectConnection(host, port));
                 } catch (OpenFailException e) {
-                    if (!Forwarding.isRefused(e)) {
+                    if (!ForwardingErrors.isProhibited(e)) {
                         throw e;
                     }
-                    refused = true;
+                    forwardingProhibited = true;
                 }
             }
             return SshRelay.open(command -> start(command, true), host, port);
         }
     }
 
-    /** Says good-bye on a thread of its own, since a dead link would hold us here. */
+    /** Disconnects on a separate thread, because a dead connection would block the caller. */
     static void disconnect(SSHClient client) {
         Thread.ofPlatform().daemon().name("ssh-disconnect").start(() -> IOUtils.closeQuietly(client));
     }

@@ -1,8 +1,8 @@
 package dev.runbook.node.ssh;
 
-import dev.runbook.facts.Silence;
-import dev.runbook.node.shell.wire.Trouble;
+import dev.runbook.facts.UnreachableReason;
 import dev.runbook.node.shell.wire.Tunnel;
+import dev.runbook.node.shell.wire.TunnelFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,29 +16,29 @@ import net.schmizz.sshj.common.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port on our loopback whose connections are dialled from a node. Not sshj's own forwarder: that one ends with the first
- * connection that the server cannot make, and a member that is down is what we ask about most. Its threads are no virtual ones, whose
- * poller never ends: a JVM waits 0.3 s for that before it ends itself.
+ * A local loopback port whose connections are forwarded through a node. Replaces sshj's forwarder, which stops after
+ * the first connection that the server fails to open. Such failures are common when querying members that are down.
+ * Uses platform threads because the virtual thread poller never exits, which delays JVM shutdown by 0.3 s.
  */
 final class SshTunnel implements Tunnel {
-    private static final Duration LAST_WORDS = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     private final ServerSocket listener;
-    private final Dialler target;
-    private volatile @Nullable Trouble trouble;
+    private final Connector target;
+    private volatile @Nullable TunnelFailure lastError;
 
-    /** Makes a connection to the target from the node. */
+    /** Opens a connection from the node to the target. */
     @FunctionalInterface
-    interface Dialler {
-        Dialled dial() throws IOException;
+    interface Connector {
+        RemoteConnection connect() throws IOException;
     }
 
-    private SshTunnel(ServerSocket listener, Dialler target) {
+    private SshTunnel(ServerSocket listener, Connector target) {
         this.listener = listener;
         this.target = target;
     }
 
-    static SshTunnel open(Dialler target) throws IOException {
+    static SshTunnel open(Connector target) throws IOException {
         var listener = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
         var tunnel = new SshTunnel(listener, target);
         Thread.ofPlatform().daemon().name("ssh-tunnel").start(tunnel::accept);
@@ -52,22 +52,22 @@ final class SshTunnel implements Tunnel {
                 socket.setTcpNoDelay(true);
                 Thread.ofPlatform().daemon().name("ssh-tunnel-connection").start(() -> forward(socket));
             } catch (IOException e) {
-                trouble = new Trouble(Silence.OTHER, "the tunnel is closed: " + e.getMessage());
+                lastError = new TunnelFailure(UnreachableReason.OTHER, "the tunnel is closed: " + e.getMessage());
                 IOUtils.closeQuietly(listener);
             }
         }
     }
 
     private void forward(Socket socket) {
-        try (var channel = dial();
+        try (var channel = connect();
                 socket) {
-            var back = Thread.ofPlatform()
+            var responsePump = Thread.ofPlatform()
                     .daemon()
                     .name("ssh-tunnel-back")
-                    .start(() -> pump(channel.input(), socket::getOutputStream));
-            pump(socket.getInputStream(), channel::output);
-            // Time for the rest of an answer to one who has stopped asking.
-            back.join(LAST_WORDS);
+                    .start(() -> copyStream(channel.input(), socket::getOutputStream));
+            copyStream(socket.getInputStream(), channel::output);
+            // Allow time for the rest of the response after the client has stopped sending.
+            responsePump.join(RESPONSE_DRAIN_TIMEOUT);
         } catch (IOException e) {
             IOUtils.closeQuietly(socket);
         } catch (InterruptedException e) {
@@ -75,30 +75,34 @@ final class SshTunnel implements Tunnel {
         }
     }
 
-    /** Told before our end is closed: whoever sees that asks for the reason at once. */
-    private Dialled dial() throws IOException {
+    /**
+     * Connects to the target. A failure is recorded before the local socket is closed, because the client looks up the
+     * reason as soon as it sees the close.
+     */
+    private RemoteConnection connect() throws IOException {
         try {
-            return target.dial();
-        } catch (SshRelay.NotMade e) {
-            trouble = e.trouble();
+            return target.connect();
+        } catch (SshRelay.RelayConnectException e) {
+            lastError = e.failure();
             throw e;
         } catch (IOException e) {
-            var said = String.valueOf(e.getMessage());
-            trouble = new Trouble(Silence.told(said), said);
+            var message = String.valueOf(e.getMessage());
+            lastError = new TunnelFailure(UnreachableReason.fromMessage(message), message);
             throw e;
         }
     }
 
     @FunctionalInterface
-    private interface Opened {
+    private interface OutputStreamSupplier {
         OutputStream stream() throws IOException;
     }
 
     /**
-     * Until one side has no more to say, or is gone. Closes only what it writes to, which passes that on: sshj takes
-     * data for a channel whose input stream was closed for an error of the whole connection.
+     * Copies data until the input ends or either side disconnects. Closes only the output stream, which signals the end
+     * to the peer. The input stream stays open because sshj fails the whole connection if data arrives for a channel
+     * whose input stream is closed.
      */
-    private static void pump(InputStream from, Opened to) {
+    private static void copyStream(InputStream from, OutputStreamSupplier to) {
         try (var out = to.stream()) {
             var buffer = new byte[1 << 15];
             for (var count = from.read(buffer); count >= 0; count = from.read(buffer)) {
@@ -106,7 +110,7 @@ final class SshTunnel implements Tunnel {
                 out.flush();
             }
         } catch (IOException e) {
-            // Either end may hang up whenever it likes; the other learns of it by the stream that is closed now.
+            // Either side may disconnect at any time. Closing the output stream notifies the other side.
             return;
         }
     }
@@ -122,13 +126,13 @@ final class SshTunnel implements Tunnel {
     }
 
     @Override
-    public Optional<Trouble> trouble() {
-        return Optional.ofNullable(trouble);
+    public Optional<TunnelFailure> lastFailure() {
+        return Optional.ofNullable(lastError);
     }
 
     @Override
-    public void forgetTrouble() {
-        trouble = null;
+    public void clearFailure() {
+        lastError = null;
     }
 
     @Override

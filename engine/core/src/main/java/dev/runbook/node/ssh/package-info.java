@@ -1,4 +1,4 @@
-/** Nodes over SSH: whom we trust, who we are, the way through jump hosts, channels and tunnels. */
+/** Connects to nodes over SSH. Covers host key verification, authentication, jump hosts, channels and tunnels. */
 @NullMarked
 package dev.runbook.node.ssh;
 

@@ -5,7 +5,7 @@ import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
-import dev.runbook.step.Effects.Need;
+import dev.runbook.step.Effects.Precondition;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.Output;
 import dev.runbook.step.StepContext;
@@ -15,17 +15,17 @@ import dev.runbook.step.WrittenParameter;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes a stopped host ready to join the cluster that serves: as a learner, on an empty data folder. */
+/** Prepares a stopped member to join the running cluster as a learner with an empty data directory. */
 public final class AddMember extends NamedStepType<AddMember.Parameters> {
-    /** What to do with data that is in the host's data folder. */
+    /** Specifies how to handle existing data in the host's data directory. */
     public enum OldData {
-        /** It blocks the run. */
+        /** Existing data blocks the run. */
         REFUSE,
-        /** It is moved to the run's folder. */
+        /** Existing data is moved to the run's directory. */
         MOVE
     }
 
-    /** Fields of the step. */
+    /** The parameters of the {@code add-member} step. */
     public record Parameters(
             @Doc("What to do with data in the host's data folder: refuse the run, or move it to the run's folder.")
             @Default("refuse")
@@ -58,13 +58,13 @@ public final class AddMember extends NamedStepType<AddMember.Parameters> {
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Nature.CHANGES)
-                .needing(Need.not(Effect.COMMITTED), Need.here(Effect.MEMBER_STOPPED))
-                .setting(Effect.SWITCHED)
-                .clearing(Effect.VERIFIED);
+                .withPreconditions(Precondition.not(Effect.COMMITTED), Precondition.onOwnHosts(Effect.MEMBER_STOPPED))
+                .withSetEffects(Effect.SWITCHED)
+                .withClearedEffects(Effect.VERIFIED);
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return new AddPlanning(parameters, context).plan();
+        return new AddMemberPlanner(parameters, context).plan();
     }
 }

@@ -24,11 +24,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Backs up what a restore needs beside the snapshot: certificates, keys and configuration of each host. */
+/**
+ * Backs up the certificates, keys and configuration of each host, which a restore needs in addition to the snapshot.
+ */
 public final class BackupPki extends NamedStepType<BackupPki.Parameters> {
-    private static final Duration USUAL = Duration.ofMinutes(5);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
 
-    /** Fields of the step. */
+    /** The parameters of the {@code backup-pki} step. */
     public record Parameters(
             @Doc("Store of this cluster's backups: a URL such as s3://bucket/prod, or an absolute folder on this"
                     + " machine. Its last part names the cluster.")
@@ -105,11 +107,11 @@ public final class BackupPki extends NamedStepType<BackupPki.Parameters> {
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return parameters
                 .signWith()
                 .filter(key -> files.read(key).isEmpty())
-                .map(key -> Problem.ofCall(
+                .map(key -> Problem.onCommandLine(
                         "no-such-file",
                         key + " does not exist or cannot be read",
                         "correct sign_with of the step backup-pki"))
@@ -120,27 +122,27 @@ public final class BackupPki extends NamedStepType<BackupPki.Parameters> {
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         if (context.host().equals(BackupTarget.SNAPSHOT)) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "host-named-as-snapshot",
                     "a host's files are the part of the backup that has the host's name, and " + BackupTarget.SNAPSHOT
                             + " is the part with the snapshot",
                     "give the host another name in the inventory, and its address as ansible_host"));
         }
-        var profile = parameters.profile().or(() -> NeededFiles.profile(context.facts()));
+        var profile = parameters.profile().or(() -> RequiredHostFiles.detectProfile(context.facts()));
         if (profile.isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "unknown-profile",
                     "neither static pods of kubeadm's nor etcd, K3s or RKE2 under systemd are configured here, so the"
                             + " needed files are unknown",
                     "leave the host out of the step's hosts, or set its profile"));
         }
-        var files = new NeededFiles(context.facts(), profile.get(), parameters.keptElsewhere());
+        var files = new RequiredHostFiles(context.facts(), profile.get(), parameters.keptElsewhere());
         if (!files.problems().isEmpty()) {
             return new StepPlan.Refused(files.problems());
         }
-        var needed = new ArrayList<>(files.needed());
+        var needed = new ArrayList<>(files.required());
         parameters.include().stream().filter(path -> !needed.contains(path)).forEach(needed::add);
         var stem = BackupStem.of(context, parameters.to(), parameters.stem());
         return new StepPlan.Planned(
@@ -154,16 +156,16 @@ public final class BackupPki extends NamedStepType<BackupPki.Parameters> {
                                 context.host(),
                                 parameters.encryptTo(),
                                 parameters.signWith()),
-                        context.timeoutOr(USUAL))),
+                        context.timeoutOr(DEFAULT_TIMEOUT))),
                 Map.of("stem", stem),
-                List.of(profile.get().label() + ": " + String.join(" ", outermost(needed))),
+                List.of(profile.get().label() + ": " + String.join(" ", removeNestedPaths(needed))),
                 List.of(),
                 List.of(),
                 false);
     }
 
-    /** Without what lies in folders that are listed, too. */
-    private static List<String> outermost(List<String> paths) {
+    /** Removes the paths that are inside another listed directory. */
+    private static List<String> removeNestedPaths(List<String> paths) {
         return paths.stream()
                 .filter(path -> paths.stream().noneMatch(other -> path.startsWith(other + "/")))
                 .toList();

@@ -7,8 +7,8 @@ import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
+import dev.runbook.step.FactLevel;
 import dev.runbook.step.NamedStepType;
-import dev.runbook.step.NeededFacts;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Runs a program directly, without a shell. */
+/** Runs a command directly, without a shell. */
 public final class Command extends NamedStepType<Command.Parameters> {
     /** Common command lines that interrupt etcd or an API server. The list helps authors and cannot be complete. */
     private static final Pattern RESTART =
@@ -28,7 +28,7 @@ public final class Command extends NamedStepType<Command.Parameters> {
                     + " ([^;&|]* )?(etcd|kube-apiserver|containerd|crio|docker)(\\.service)?(?![\\w.-])"
                     + "|\\bkubeadm upgrade (apply|node)\\b(?!.*--dry-run)");
 
-    /** Fields of the step. */
+    /** The parameters of the {@code command} step. */
     public record Parameters(
             @Doc("Program and arguments, one list entry each; no shell reads them.")
             List<String> argv,
@@ -76,8 +76,8 @@ public final class Command extends NamedStepType<Command.Parameters> {
     }
 
     @Override
-    public NeededFacts facts(WrittenParameter parameters) {
-        return declaresRestarts(parameters) ? NeededFacts.CONTROL_PLANE : NeededFacts.LOGIN;
+    public FactLevel requiredFacts(WrittenParameter parameters) {
+        return declaresRestarts(parameters) ? FactLevel.CONTROL_PLANE : FactLevel.LOGIN;
     }
 
     private static boolean declaresRestarts(WrittenParameter parameters) {
@@ -95,13 +95,13 @@ public final class Command extends NamedStepType<Command.Parameters> {
                 !declaresRestarts(parameters) && RESTART.matcher(commandLine).find()
                         ? List.of(new Effects.Claim.UndeclaredRestart(List.of("argv")))
                         : List.<Effects.Claim>of();
-        if (parameters.field("read_only").is(true)) {
-            return Effects.of(Nature.CHECKS).claiming(restarts);
+        if (parameters.field("read_only").hasValue(true)) {
+            return Effects.of(Nature.CHECKS).withClaims(restarts);
         }
-        var nature = parameters.field("irreversible").is(true) ? Nature.IRREVERSIBLE : Nature.CHANGES;
+        var nature = parameters.field("irreversible").hasValue(true) ? Nature.IRREVERSIBLE : Nature.CHANGES;
         return Effects.of(nature)
-                .claiming(RestoreArguments.claims(parameters.field("argv")))
-                .claiming(restarts);
+                .withClaims(RestoreArguments.extractClaims(parameters.field("argv")))
+                .withClaims(restarts);
     }
 
     @Override

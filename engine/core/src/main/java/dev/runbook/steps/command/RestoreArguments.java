@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Claims in the arguments of a program on new members' data, where the program is etcd's own tool or a shell that calls
- * it. Only findings of the linter use them; no plan depends on them.
+ * Extracts claims about new member data from the arguments of a command that runs an etcd tool, directly or through a
+ * shell. Only the linter uses these claims, and no plan depends on them.
  */
 final class RestoreArguments {
     private static final Pattern DATA_DIR = Pattern.compile("--data-dir(?:[= ]\\s*[\"']?([^\\s\"']+)|$)");
@@ -18,7 +18,7 @@ final class RestoreArguments {
 
     private RestoreArguments() {}
 
-    static List<Claim> claims(WrittenParameter argv) {
+    static List<Claim> extractClaims(WrittenParameter argv) {
         var arguments = argv.items();
         var line = String.join(
                 " ",
@@ -26,21 +26,21 @@ final class RestoreArguments {
         List<Claim> claims = new ArrayList<>();
         for (int index = 0; index < arguments.size(); index++) {
             var field = List.of("argv", Integer.toString(index));
-            var folder = value(DATA_DIR, arguments, index);
+            var directory = findFlagValue(DATA_DIR, arguments, index);
             boolean restores = RESTORE.matcher(line).find();
-            folder.ifPresent(path -> claims.add(new Claim.DataFolder(field, path, restores)));
+            directory.ifPresent(path -> claims.add(new Claim.DataDirectoryClaim(field, path, restores)));
             if (restores) {
-                folder.ifPresent(path -> claims.add(new Claim.OwnerUnspecified(field, path)));
+                directory.ifPresent(path -> claims.add(new Claim.OwnerUnspecified(field, path)));
             }
             int at = index;
-            value(TOKEN, arguments, index)
+            findFlagValue(TOKEN, arguments, index)
                     .ifPresent(token -> claims.add(new Claim.Token(field, isFresh(arguments, at))));
         }
         return claims;
     }
 
-    /** The flag's value: in the same argument, or in the next one. */
-    private static Optional<String> value(Pattern flag, List<WrittenParameter> arguments, int index) {
+    /** Returns the value of a flag, which is either in the same argument or in the next argument. */
+    private static Optional<String> findFlagValue(Pattern flag, List<WrittenParameter> arguments, int index) {
         var matcher = flag.matcher(arguments.get(index).text().orElse(""));
         if (!matcher.find()) {
             return Optional.empty();

@@ -3,7 +3,7 @@ package dev.runbook.steps.commit;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
-import dev.runbook.step.Effects.Need;
+import dev.runbook.step.Effects.Precondition;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
@@ -11,9 +11,12 @@ import dev.runbook.step.WrittenParameter;
 import java.util.List;
 import java.util.Map;
 
-/** The point of no return: a failure before it rolls back the run; after it the run can only continue. */
+/**
+ * Marks the point of no return. A failure before this step rolls back the run, and after this step the run can only
+ * continue.
+ */
 public final class Commit extends NamedStepType<Commit.Parameters> {
-    /** No fields. */
+    /** The {@code commit} step has no parameters. */
     public record Parameters() {}
 
     public Commit() {
@@ -27,8 +30,9 @@ public final class Commit extends NamedStepType<Commit.Parameters> {
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Nature.OBSERVES)
-                .needing(Need.not(Effect.COMMITTED), Need.once(Effect.SWITCHED, Effect.VERIFIED))
-                .setting(Effect.COMMITTED);
+                .withPreconditions(
+                        Precondition.not(Effect.COMMITTED), Precondition.onlyAfter(Effect.SWITCHED, Effect.VERIFIED))
+                .withSetEffects(Effect.COMMITTED);
     }
 
     @Override

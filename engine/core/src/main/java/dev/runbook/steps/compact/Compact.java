@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Drops the history of keys, so that its pages are free. */
+/** Compacts the key history to free the database pages that it occupies. */
 public final class Compact extends NamedStepType<Compact.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code compact} step. */
     public record Parameters(
             @Doc("Revisions that stay, counted back from the one at the time of the plan. A watch that is further"
                     + " behind has to list again.")
@@ -50,7 +50,7 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
         }
     }
 
-    /** Bytes that a database needs for its other buckets. */
+    /** The number of bytes that a database needs for buckets other than the key bucket. */
     private static final long OVERHEAD = 1 << 20;
 
     public Compact() {
@@ -76,28 +76,29 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         long revision = context.cluster().highestRevision().orElse(0) - parameters.keep();
-        // A full database shows that the automatic compaction does not keep up, whatever the flags say.
-        boolean full =
-                context.cluster().answers().anyMatch(answer -> !answer.alarms().isEmpty());
-        var needless = revision < 2
+        // A full database shows that automatic compaction is not keeping up, regardless of how it is configured.
+        boolean full = context.cluster()
+                .memberStatuses()
+                .anyMatch(answer -> !answer.alarms().isEmpty());
+        var skipReason = revision < 2
                 ? Optional.of("the history is no longer than what is to stay")
-                : others(context.cluster()).filter(_ -> !parameters.always() && !full);
+                : describeAutoCompaction(context.cluster()).filter(_ -> !parameters.always() && !full);
         var plan = ServingMember.planMaintenance(
                 context,
                 parameters.allow(),
-                serving -> needless.isPresent()
-                        ? StepPlan.Planned.nothing(needless.get())
-                        : compact(parameters, serving, revision));
+                serving -> skipReason.isPresent()
+                        ? StepPlan.Planned.noOp(skipReason.get())
+                        : planCompaction(parameters, serving, revision));
         return plan instanceof StepPlan.Planned planned
                 ? new StepPlan.Planned(
                         planned.actions(),
                         Map.of(
                                 "compacts",
-                                needless.isEmpty(),
+                                skipReason.isEmpty(),
                                 "alarm",
                                 full,
                                 "in_use",
-                                needless.isEmpty() ? estimateInUse(parameters, context) : 0L),
+                                skipReason.isEmpty() ? estimateInUse(parameters, context) : 0L),
                         planned.notes(),
                         List.of(),
                         planned.warnings(),
@@ -112,17 +113,17 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
                 || !(context.snapshots().read(snapshot.get()) instanceof Snapshots.Read.Good(var facts))) {
             return 0;
         }
-        var filling = context.snapshots().filling(snapshot.get());
+        var usage = context.snapshots().filling(snapshot.get());
         long grownSince = context.cluster()
-                .answers()
+                .memberStatuses()
                 .flatMap(answer -> answer.database().stream())
                 .mapToLong(database -> database.inUse() - facts.usedBytes())
                 .reduce(0, Math::max);
-        // A backup that stays in its store has not been read.
-        return filling.heaviest().isEmpty() ? 0 : 2 * filling.presentBytes() + grownSince + OVERHEAD;
+        // A backup that stays in its store has not been read, so no estimate is possible.
+        return usage.heaviest().isEmpty() ? 0 : 2 * usage.liveBytes() + grownSince + OVERHEAD;
     }
 
-    private static Optional<String> others(ClusterFacts cluster) {
+    private static Optional<String> describeAutoCompaction(ClusterFacts cluster) {
         if (cluster.members().stream()
                 .anyMatch(member -> !isZero(member.flags().getOrDefault("auto-compaction-retention", "0")))) {
             return Optional.of("the members compact by themselves");
@@ -131,7 +132,8 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
                 .flatMap(host -> ApiServerFacts.of(host).stream())
                 .toList();
         boolean compacting = known.isEmpty()
-                ? cluster.answers().anyMatch(answer -> !answer.apiServers().isEmpty())
+                ? cluster.memberStatuses()
+                        .anyMatch(answer -> !answer.apiServers().isEmpty())
                 : known.stream()
                         .anyMatch(server ->
                                 !isZero(server.flag("etcd-compaction-interval").orElse("5m")));
@@ -142,29 +144,29 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
         return !amount.matches(".*[1-9].*");
     }
 
-    private static StepPlan compact(Parameters parameters, ServingMember serving, long revision) {
+    private static StepPlan planCompaction(Parameters parameters, ServingMember serving, long revision) {
         var context = serving.context();
         if (parameters.snapshot().map(context.snapshots()::read).orElse(null)
                 instanceof Snapshots.Read.Bad(Problem problem)) {
             return StepPlan.Refused.because(problem);
         }
-        var filling = parameters.snapshot().map(context.snapshots()::filling);
-        var largest = filling.map(Snapshots.Filling::largest).orElse(List.of());
+        var usage = parameters.snapshot().map(context.snapshots()::filling);
+        var largest = usage.map(Snapshots.SpaceUsageSummary::largest).orElse(List.of());
         double quota = parameters.quota() > 0 ? (double) parameters.quota() : serving.quota();
         if (quota < serving.quota()) {
-            return StepPlan.Refused.because(Problem.ofCall(
+            return StepPlan.Refused.because(Problem.onCommandLine(
                     "too-full",
                     "the new quota of " + Metric.format(quota) + " is below the present one, "
                             + Metric.format(serving.quota()),
                     "give a larger one, or none"));
         }
-        var tooFull = filling.flatMap(found -> FullDatabase.check(serving, found, quota));
+        var tooFull = usage.flatMap(found -> FullDatabaseCheck.check(serving, found, quota));
         if (tooFull.isPresent()) {
             return StepPlan.Refused.because(tooFull.get());
         }
-        return serving.withEtcdctl(through -> StepPlan.Planned.of(
+        return serving.withEtcdctl(endpoint -> StepPlan.Planned.of(
                 List.of(new MaintenanceAction.Compact(
-                        through, revision, context.membersTimeoutOr(Duration.ofMinutes(10)))),
+                        endpoint, revision, context.membersTimeoutOr(Duration.ofMinutes(10)))),
                 largest));
     }
 }

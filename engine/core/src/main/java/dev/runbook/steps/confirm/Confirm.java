@@ -1,11 +1,11 @@
 package dev.runbook.steps.confirm;
 
-import dev.runbook.model.Question;
+import dev.runbook.model.OperatorPrompt;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
+import dev.runbook.step.FactLevel;
 import dev.runbook.step.NamedStepType;
-import dev.runbook.step.NeededFacts;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Asks the operator a question, and continues only on yes. */
+/** Prompts the operator and continues only if the operator confirms. */
 public final class Confirm extends NamedStepType<Confirm.Parameters> {
-    private static final Duration USUAL = Duration.ofMinutes(15);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(15);
 
-    /** Fields of the step. */
+    /** The parameters of the {@code confirm} step. */
     public record Parameters(
             @Doc("Question to the operator, answered with yes or no. It may differ from host to host; all are asked at"
                     + " once.")
@@ -45,8 +45,8 @@ public final class Confirm extends NamedStepType<Confirm.Parameters> {
     }
 
     @Override
-    public NeededFacts facts(WrittenParameter parameters) {
-        return NeededFacts.LOGIN;
+    public FactLevel requiredFacts(WrittenParameter parameters) {
+        return FactLevel.LOGIN;
     }
 
     @Override
@@ -63,6 +63,6 @@ public final class Confirm extends NamedStepType<Confirm.Parameters> {
                 List.of(),
                 List.of(),
                 false,
-                Optional.of(new Question(parameters.question(), context.timeoutOr(USUAL))));
+                Optional.of(new OperatorPrompt(parameters.question(), context.timeoutOr(DEFAULT_TIMEOUT))));
     }
 }

@@ -9,15 +9,15 @@ import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Claim;
+import dev.runbook.step.FactLevel;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.NamedStepType;
-import dev.runbook.step.NeededFacts;
 import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
-import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.ActionListBuilder;
+import dev.runbook.steps.shared.RunDirectories;
 import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,11 +26,11 @@ import java.util.regex.Pattern;
 
 /** Writes a file on a host. */
 public final class Copy extends NamedStepType<Copy.Parameters> {
-    /** Paths that may be a static pod manifest. Only the facts of the control plane show whether they are. */
+    /** Matches paths that might be static pod manifests. Only the control-plane facts can show whether they are. */
     private static final Pattern POSSIBLE_MANIFEST =
             Pattern.compile("manifest|kubelet|apiserver|/etcd[^/]*$|\\.(ya?ml|json)$");
 
-    /** Fields of the step. */
+    /** The parameters of the {@code copy} step. */
     public record Parameters(
             @Doc("File on this machine to send; alternative to content.")
             Optional<Path> src,
@@ -53,11 +53,14 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
             if (src.isPresent() == content.isPresent()) {
                 throw new IllegalArgumentException("give exactly one of src and content");
             }
-            attributes(mode, owner, group);
+            buildAttributes(mode, owner, group);
         }
 
-        /** Also called by the constructor, so that a bad mode is an error when the runbook is loaded. */
-        private static Attributes attributes(String mode, int owner, int group) {
+        /**
+         * Builds the file attributes. The constructor also calls this method so that an invalid mode is reported when
+         * the runbook is loaded.
+         */
+        private static Attributes buildAttributes(String mode, int owner, int group) {
             return new Attributes(mode, owner, group);
         }
     }
@@ -72,10 +75,10 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
     }
 
     @Override
-    public NeededFacts facts(WrittenParameter parameters) {
+    public FactLevel requiredFacts(WrittenParameter parameters) {
         boolean isOrdinaryFile = parameters.field("dest") instanceof WrittenParameter.Known(var dest, var _)
                 && !POSSIBLE_MANIFEST.matcher(dest.toString()).find();
-        return isOrdinaryFile ? NeededFacts.LOGIN : NeededFacts.CONTROL_PLANE;
+        return isOrdinaryFile ? FactLevel.LOGIN : FactLevel.CONTROL_PLANE;
     }
 
     @Override
@@ -83,7 +86,7 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
         var isUnspecified =
                 parameters.field("owner") instanceof WrittenParameter.Known(var owner, var isDefault) && isDefault;
         return Effects.of(Effects.Nature.CHANGES)
-                .claiming(
+                .withClaims(
                         isUnspecified
                                 ? List.of(new Claim.OwnerUnspecified(
                                         List.of("dest"),
@@ -92,33 +95,33 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
-        return parameters.src().filter(source -> files.read(source).isEmpty()).map(Copy::missing).stream()
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+        return parameters.src().filter(source -> files.read(source).isEmpty()).map(Copy::missingSourceProblem).stream()
                 .toList();
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var actions = new Actions(context.state());
-        var folder = RunFolder.parent(parameters.dest()) + "/.runbook-"
+        var actions = new ActionListBuilder(context.state());
+        var stagingDirectory = RunDirectories.parent(parameters.dest()) + "/.runbook-"
                 + context.run().id();
-        var staged = folder + "/" + RunFolder.name(parameters.dest());
-        // A path that the run copies to twice is retained twice.
-        for (int number = 2; actions.state().at(staged).isPresent(); number++) {
-            staged = folder + "/" + RunFolder.name(parameters.dest()) + "." + number;
+        var staged = stagingDirectory + "/" + RunDirectories.fileName(parameters.dest());
+        // If the run copies to the same path twice, it retains both earlier versions.
+        for (int number = 2; actions.state().stateOf(staged).isPresent(); number++) {
+            staged = stagingDirectory + "/" + RunDirectories.fileName(parameters.dest()) + "." + number;
         }
-        var attributes = Parameters.attributes(parameters.mode(), parameters.owner(), parameters.group());
+        var attributes = Parameters.buildAttributes(parameters.mode(), parameters.owner(), parameters.group());
         if (isInPlace(parameters, attributes, context)) {
-            return StepPlan.Planned.nothing(parameters.dest() + " already has this content, owner and mode");
+            return StepPlan.Planned.noOp(parameters.dest() + " already has this content, owner and mode");
         }
-        RunFolder.ensure(actions, folder);
+        RunDirectories.ensureExists(actions, stagingDirectory);
         if (parameters.content().isPresent()) {
             actions.add(new FileAction.CreateFile(staged, parameters.content().get(), attributes, staged + ".unused"));
         } else {
             var source = parameters.src().orElseThrow();
             var file = context.files().read(source);
             if (file.isEmpty()) {
-                return StepPlan.Refused.because(missing(source));
+                return StepPlan.Refused.because(missingSourceProblem(source));
             }
             actions.add(new TransferAction.SendFile(
                     source, staged, file.get().size(), file.get().sha256(), attributes));
@@ -127,22 +130,25 @@ public final class Copy extends NamedStepType<Copy.Parameters> {
         return StepPlan.Planned.of(RollingRestart.guard(context, actions.list()));
     }
 
-    /** Returns whether the facts show the wanted file, so that running the step again restarts no static pod. */
+    /**
+     * Returns whether the facts show that the manifest already has the desired content and attributes, so that running
+     * the step again does not restart a static pod.
+     */
     private static boolean isInPlace(Parameters parameters, Attributes attributes, StepContext context) {
-        var wanted = parameters
+        var desiredHash = parameters
                 .content()
                 .map(FileFacts::sha256)
                 .or(() -> parameters.src().flatMap(context.files()::read).map(LocalFiles.LocalFile::sha256));
         return context.facts().manifests().stream()
                 .flatMap(directory -> directory.manifests().stream())
                 .filter(manifest -> manifest.path().equals(parameters.dest()))
-                .flatMap(manifest -> context.state().text(manifest.path()).stream())
+                .flatMap(manifest -> context.state().textFileAt(manifest.path()).stream())
                 .anyMatch(file -> file.attributes().equals(attributes)
-                        && wanted.equals(Optional.of(FileFacts.sha256(file.text()))));
+                        && desiredHash.equals(Optional.of(FileFacts.sha256(file.text()))));
     }
 
-    private static Problem missing(Path source) {
-        return Problem.ofCall(
+    private static Problem missingSourceProblem(Path source) {
+        return Problem.onCommandLine(
                 "no-such-file", source + " does not exist or cannot be read", "correct src of the step copy");
     }
 }

@@ -1,7 +1,7 @@
 package dev.runbook.steps.defragment;
 
 import dev.cel.runtime.CelEvaluationException;
-import dev.runbook.cel.Condition;
+import dev.runbook.cel.CelCondition;
 import dev.runbook.etcd.metrics.Metric;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
@@ -15,7 +15,7 @@ import dev.runbook.step.Doc;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.TemporaryDatabases;
 import dev.runbook.steps.shared.rolling.ServingMember;
 import java.time.Duration;
@@ -25,20 +25,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Gives the free pages of databases back, one member after the other. */
+/** Defragments the members' databases one at a time to release their free pages. */
 public final class Defragment extends NamedStepType<Defragment.Parameters> {
-    /** Bytes a second, of a cloud disk. */
-    private static final long RATE = 100_000_000;
+    /** The assumed write rate of a cloud disk, in bytes per second. */
+    private static final long DISK_BYTES_PER_SECOND = 100_000_000;
 
-    /** Bytes per second that the deadline allows for with {@code slow_disk}. */
-    private static final long SLOW_RATE = 1_000_000;
+    /** The write rate, in bytes per second, that the timeout allows for when {@code slow_disk} is set. */
+    private static final long SLOW_DISK_BYTES_PER_SECOND = 1_000_000;
 
     private static final Duration LONG_PAUSE = MaintenanceAction.Defragment.LONG_PAUSE;
 
-    /** Time between two long pauses: twice the 15 s after which a controller that lost its lease is replaced. */
+    /**
+     * The wait between two long pauses. This is twice the 15 s after which a Kubernetes controller that lost its lease
+     * is replaced.
+     */
     private static final Duration RECOVERY = Duration.ofSeconds(30);
 
-    /** Fields of the step. */
+    /** The parameters of the {@code defragment} step. */
     public record Parameters(
             @Doc("Which members: a condition in CEL over db_size, db_in_use and quota, in bytes at the time of the"
                     + " plan.")
@@ -66,7 +69,7 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
             @Doc("Codes of problems to accept. member-away skips members that are down, as long as a quorum serves.")
             List<String> allow) {
         public Parameters {
-            condition(rule);
+            parseRule(rule);
         }
     }
 
@@ -78,11 +81,11 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
                         + " answers no request meanwhile; a leader that would pause for 7 s or more hands over first.");
     }
 
-    private static Condition condition(String rule) {
-        return Condition.of(rule, values(1, 1, 1));
+    private static CelCondition parseRule(String rule) {
+        return CelCondition.of(rule, ruleVariables(1, 1, 1));
     }
 
-    private static Map<String, Object> values(long size, long inUse, double quota) {
+    private static Map<String, Object> ruleVariables(long size, long inUse, double quota) {
         return Map.of(
                 Metric.DB_SIZE.label(),
                 (double) size,
@@ -93,7 +96,7 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
     }
 
     @Override
-    public boolean inTurn() {
+    public boolean isRolling() {
         return true;
     }
 
@@ -103,7 +106,7 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
             try {
                 return plan(parameters, serving, isSelected(parameters, serving), isLast(parameters, serving));
             } catch (CelEvaluationException e) {
-                return StepPlan.Refused.because(Problem.on(
+                return StepPlan.Refused.because(Problem.onHost(
                         context.host(),
                         "bad-rule",
                         "the rule fails for " + describeSizes(serving) + ": " + e.getMessage(),
@@ -121,10 +124,10 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
             var note = "the rule does not hold: " + describeSizes(serving);
             return new StepPlan.Planned(List.of(), Map.of(), List.of(note), List.of(), warnings, false);
         }
-        long inUse = database(serving).inUse();
+        long inUse = databaseSizes(serving).inUse();
         long written = parameters.inUse() > 0 ? Math.min(parameters.inUse(), inUse) : inUse;
         if (data.freeBytes() < written) {
-            var noSpace = Problem.on(
+            var noSpace = Problem.onHost(
                     host,
                     "no-space",
                     "the defragmentation writes a new database of up to " + Metric.format((double) written) + ", and "
@@ -136,14 +139,14 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
                                             + " is history"));
             return StepPlan.Refused.because(TemporaryDatabases.explain(noSpace, host, data));
         }
-        long seconds = Math.ceilDiv(written, RATE);
+        long seconds = Math.ceilDiv(written, DISK_BYTES_PER_SECOND);
         boolean longPause = parameters.slowDisk() || seconds >= LONG_PAUSE.toSeconds();
         var pause = parameters.slowDisk()
                 ? "the member may pause for more than " + LONG_PAUSE.toSeconds() + " s on its slow disk"
                 : "the member pauses for " + (parameters.compacted() ? "up to " : "about ") + seconds
                         + " s if its disk writes 100 MB/s";
         if (longPause) {
-            warnings.add(Problem.on(
+            warnings.add(Problem.onHost(
                             host,
                             "long-pause",
                             pause + ", and etcd fails a waiting write with `request timed out` after "
@@ -152,8 +155,8 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
                                     + " it avoids an API server whose member pauses")
                     .asWarning());
         }
-        return serving.withEtcdctl(through -> new StepPlan.Planned(
-                buildActions(parameters, serving, through, longPause, last),
+        return serving.withEtcdctl(endpoint -> new StepPlan.Planned(
+                buildActions(parameters, serving, endpoint, longPause, last),
                 Map.of(),
                 List.of(pause + ": " + describeSizes(serving)),
                 List.of(),
@@ -162,20 +165,20 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
     }
 
     private static List<Action> buildActions(
-            Parameters parameters, ServingMember serving, Through through, boolean longPause, boolean last) {
+            Parameters parameters, ServingMember serving, Through endpoint, boolean longPause, boolean last) {
         var context = serving.context();
         var deadline = context.membersTimeoutOr(Duration.ofMinutes(3)
-                .plusSeconds(parameters.slowDisk() ? database(serving).inUse() / SLOW_RATE : 0));
-        // Under an alarm no client can write, so the members follow each other without delay.
-        boolean protectsClients = !last && serving.answer().alarms().isEmpty();
-        var actions = new Actions(context.state());
+                .plusSeconds(parameters.slowDisk() ? databaseSizes(serving).inUse() / SLOW_DISK_BYTES_PER_SECOND : 0));
+        // While an alarm is active no client can write, so there is no need to wait between members.
+        boolean protectsClients = !last && serving.status().alarms().isEmpty();
+        var actions = new ActionListBuilder(context.state());
         serving.awaitServing(actions, deadline);
         serving.tryWrite(parameters.slowestWrite()).ifPresent(actions::add);
-        // A leadership transfer drops the writes in flight (findings/etcd-move-leader-drops-writes.sh). A leader that
-        // pauses briefly still commits the writes of the other members, but renews no leases.
-        serving.handOver().filter(_ -> longPause).ifPresent(actions::add);
+        // A leadership transfer drops in-flight writes (findings/etcd-move-leader-drops-writes.sh). A leader that
+        // pauses only briefly still commits the writes of the other members, although it renews no leases.
+        serving.transferLeadership().filter(_ -> longPause).ifPresent(actions::add);
         actions.add(new MaintenanceAction.Defragment(
-                through, deadline, Optional.of(LONG_PAUSE).filter(_ -> protectsClients && !longPause)));
+                endpoint, deadline, Optional.of(LONG_PAUSE).filter(_ -> protectsClients && !longPause)));
         serving.awaitServing(actions, deadline);
         serving.tryWrite(parameters.slowestWrite()).ifPresent(actions::add);
         if (protectsClients && longPause) {
@@ -188,36 +191,40 @@ public final class Defragment extends NamedStepType<Defragment.Parameters> {
         return actions.list();
     }
 
-    private static LiveMember.Database database(ServingMember serving) {
+    private static LiveMember.Database databaseSizes(ServingMember serving) {
         long fileSize = serving.member().data().databaseBytes();
-        return serving.answer().database().orElse(new LiveMember.Database(fileSize, fileSize));
+        return serving.status().database().orElse(new LiveMember.Database(fileSize, fileSize));
     }
 
     private static String describeSizes(ServingMember serving) {
-        var database = database(serving);
+        var database = databaseSizes(serving);
         return Metric.format((double) database.inUse()) + " of " + Metric.format((double) database.size())
                 + " in use, quota " + Metric.format(serving.quota());
     }
 
     private static boolean isSelected(Parameters parameters, ServingMember serving) throws CelEvaluationException {
-        var database = database(serving);
-        return condition(parameters.rule())
-                .holds(values(database.size(), parameters.compacted() ? 0 : database.inUse(), serving.quota()));
+        var database = databaseSizes(serving);
+        return parseRule(parameters.rule())
+                .evaluate(
+                        ruleVariables(database.size(), parameters.compacted() ? 0 : database.inUse(), serving.quota()));
     }
 
-    /** Returns whether no member is defragmented after this one. The plan takes the hosts in order, and the leader last. */
+    /**
+     * Returns whether this is the last member to be defragmented. The plan processes the hosts in order, with the
+     * leader last.
+     */
     private static boolean isLast(Parameters parameters, ServingMember serving) throws CelEvaluationException {
         var context = serving.context();
         var later = context.stepHosts().stream()
                 .map(context.cluster()::of)
                 .filter(serving.cluster().serving()::containsValue)
-                .sorted(Comparator.comparing(HostFacts::leads))
+                .sorted(Comparator.comparing(HostFacts::isLeader))
                 .dropWhile(host -> !host.host().equals(context.host()))
                 .skip(1)
                 .toList();
         for (var host : later) {
             var other = new ServingMember(
-                    context, host.member().orElseThrow(), host.answer().orElseThrow(), serving.cluster());
+                    context, host.member().orElseThrow(), host.memberStatus().orElseThrow(), serving.cluster());
             if (isSelected(parameters, other)) {
                 return false;
             }

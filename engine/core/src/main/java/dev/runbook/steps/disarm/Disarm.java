@@ -12,14 +12,14 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.rolling.ServingMember;
 import java.time.Duration;
 import java.util.List;
 
-/** Lets a cluster take writes again that has raised the alarm NOSPACE. */
+/** Clears the NOSPACE alarm so that the cluster accepts writes again. */
 public final class Disarm extends NamedStepType<Disarm.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code disarm} step. */
     public record Parameters(
             @Doc("Codes of problems to accept. member-away skips members that are down, as long as a quorum serves.")
             List<String> allow) {}
@@ -34,8 +34,8 @@ public final class Disarm extends NamedStepType<Disarm.Parameters> {
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Effects.Nature.CHANGES)
-                .clearing(Effect.ALARMS_ACCEPTED)
-                .setting(Effect.WRITES_VERIFIED);
+                .withClearedEffects(Effect.ALARMS_ACCEPTED)
+                .withSetEffects(Effect.WRITES_VERIFIED);
     }
 
     @Override
@@ -43,25 +43,26 @@ public final class Disarm extends NamedStepType<Disarm.Parameters> {
         var first = context.stepHosts().stream()
                 .filter(host -> context.cluster()
                         .of(host)
-                        .answer()
+                        .memberStatus()
                         .flatMap(LiveMember.Answers::leaderId)
                         .isPresent())
                 .findFirst()
                 .orElse(context.host());
         if (!first.equals(context.host())) {
-            return StepPlan.Planned.nothing("done once, on " + first);
+            return StepPlan.Planned.noOp("done once, on " + first);
         }
         return ServingMember.planMaintenance(
                 context,
                 parameters.allow(),
-                serving -> serving.withEtcdctl(own -> {
-                    var actions = new Actions(context.state());
+                serving -> serving.withEtcdctl(localEndpoint -> {
+                    var actions = new ActionListBuilder(context.state());
                     if (serving.isFull()) {
-                        actions.add(new MaintenanceAction.DisarmNoSpace(own));
+                        actions.add(new MaintenanceAction.DisarmNoSpace(localEndpoint));
                     }
-                    // Each member checks a write against the size of its own database.
+                    // Test a write on every member, because each member checks writes against the size of its own
+                    // database.
                     for (var member : serving.cluster()
-                            .through(serving.member(), own.etcdctl())
+                            .connectionFrom(serving.member(), localEndpoint.etcdctl())
                             .members()) {
                         actions.add(new Await(
                                 new Probe.AcceptsWrites(member, List.of()),

@@ -13,16 +13,19 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.ScratchPlace;
+import dev.runbook.steps.shared.ScratchResources;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Rehearses a restore in a throw-away cluster on one host. */
+/** Runs a restore drill, which restores a snapshot into a temporary cluster on one host. */
 public final class Drill extends NamedStepType<Drill.Parameters> {
-    /** A rehearsal shows no more with more members, and each takes disk and memory. */
-    static final int MOST_MEMBERS = 5;
+    /**
+     * The maximum size of the temporary cluster. More members would test nothing new, and each member uses disk space
+     * and memory.
+     */
+    static final int MAX_MEMBERS = 5;
 
-    /** Fields of the step. */
+    /** The parameters of the {@code drill} step. */
     public record Parameters(
             @Doc("The snapshot file, on this machine.") Path snapshot,
 
@@ -41,10 +44,10 @@ public final class Drill extends NamedStepType<Drill.Parameters> {
             @Doc("Accept a copied member/snap/db, which has no SHA-256 of its own.") @Default("false")
             boolean skipHashCheck) {
         public Parameters {
-            if (members < 0 || members > MOST_MEMBERS) {
-                throw new IllegalArgumentException("members is 1 to " + MOST_MEMBERS + ", or 0, not " + members);
+            if (members < 0 || members > MAX_MEMBERS) {
+                throw new IllegalArgumentException("members is 1 to " + MAX_MEMBERS + ", or 0, not " + members);
             }
-            ScratchPlace.check(folder);
+            ScratchResources.checkDirectory(folder);
         }
     }
 
@@ -74,14 +77,14 @@ public final class Drill extends NamedStepType<Drill.Parameters> {
         return Effects.of(Nature.OBSERVES);
     }
 
-    /** One host is enough. */
+    /** Returns true because a restore drill needs only one host. */
     @Override
     public boolean toleratesAbsentHosts(WrittenParameter parameters) {
         return true;
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return snapshots.read(parameters.snapshot()) instanceof Snapshots.Read.Bad(Problem problem)
                 ? List.of(problem)
                 : List.of();
@@ -91,7 +94,7 @@ public final class Drill extends NamedStepType<Drill.Parameters> {
     public StepPlan plan(Parameters parameters, StepContext context) {
         return switch (context.snapshots().read(parameters.snapshot())) {
             case Snapshots.Read.Bad(Problem problem) -> StepPlan.Refused.because(problem);
-            case Snapshots.Read.Good(var snapshot) -> new DrillPlanning(parameters, context, snapshot).plan();
+            case Snapshots.Read.Good(var snapshot) -> new DrillPlanner(parameters, context, snapshot).plan();
         };
     }
 }

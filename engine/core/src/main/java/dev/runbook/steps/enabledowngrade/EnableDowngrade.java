@@ -9,20 +9,20 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.steps.shared.EtcdVersion;
-import dev.runbook.steps.shared.rolling.NextRelease;
 import dev.runbook.steps.shared.rolling.ServingMember;
+import dev.runbook.steps.shared.rolling.TargetEtcdVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Begins etcd's own downgrade. */
+/** Starts etcd's built-in downgrade procedure. */
 public final class EnableDowngrade extends NamedStepType<EnableDowngrade.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code enable-downgrade} step. */
     public record Parameters(
             @Doc("The release, as in the step stage-etcd before.")
             String version) {
         public Parameters {
-            NextRelease.of(version, Optional.empty(), Optional.empty());
+            TargetEtcdVersion.of(version, Optional.empty(), Optional.empty());
         }
     }
 
@@ -36,24 +36,24 @@ public final class EnableDowngrade extends NamedStepType<EnableDowngrade.Paramet
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var wanted = EtcdVersion.find(parameters.version()).orElseThrow();
+        var targetVersion = EtcdVersion.find(parameters.version()).orElseThrow();
         if (context.cluster()
-                .answers()
+                .memberStatuses()
                 .flatMap(answer -> EtcdVersion.find(answer.version()).stream())
-                .anyMatch(wanted::sameMinor)) {
-            return StepPlan.Planned.nothing("the cluster's version is " + wanted.ofCluster() + " already");
+                .anyMatch(targetVersion::hasSameMinorVersion)) {
+            return StepPlan.Planned.noOp("the cluster's version is " + targetVersion.toClusterVersion() + " already");
         }
         return ServingMember.planOnce(
                 context,
-                serving -> serving.withEtcdctl(own -> {
-                    var asBefore = new Probe.MemberRuns(
+                serving -> serving.withEtcdctl(localEndpoint -> {
+                    var originalVersionProbe = new Probe.MemberRuns(
                             serving.member().access(),
-                            serving.answer().version(),
-                            Optional.of(serving.version().ofCluster()));
-                    var all = serving.cluster().through(serving.member(), own.etcdctl());
+                            serving.status().version(),
+                            Optional.of(serving.version().toClusterVersion()));
+                    var all = serving.cluster().connectionFrom(serving.member(), localEndpoint.etcdctl());
                     return StepPlan.Planned.of(List.of(
-                            new Await(asBefore, Duration.ofMinutes(2), Direction.BACKWARD),
-                            new MaintenanceAction.EnableDowngrade(all, wanted.ofCluster())));
+                            new Await(originalVersionProbe, Duration.ofMinutes(2), Direction.BACKWARD),
+                            new MaintenanceAction.EnableDowngrade(all, targetVersion.toClusterVersion())));
                 }));
     }
 }

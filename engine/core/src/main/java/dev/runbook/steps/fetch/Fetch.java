@@ -5,8 +5,8 @@ import dev.runbook.model.action.TransferAction;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
+import dev.runbook.step.FactLevel;
 import dev.runbook.step.NamedStepType;
-import dev.runbook.step.NeededFacts;
 import dev.runbook.step.Output;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Copies a file from each host to this machine. */
+/** Copies a file from each host to the controller. */
 public final class Fetch extends NamedStepType<Fetch.Parameters> {
-    private static final Duration USUAL = Duration.ofMinutes(10);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
 
-    /** Fields of the step. */
+    /** The parameters of the {@code fetch} step. */
     public record Parameters(
             @Doc("Absolute path of the file on the host.") String src,
 
@@ -61,8 +61,8 @@ public final class Fetch extends NamedStepType<Fetch.Parameters> {
     }
 
     @Override
-    public NeededFacts facts(WrittenParameter parameters) {
-        return NeededFacts.LOGIN;
+    public FactLevel requiredFacts(WrittenParameter parameters) {
+        return FactLevel.LOGIN;
     }
 
     @Override
@@ -73,7 +73,7 @@ public final class Fetch extends NamedStepType<Fetch.Parameters> {
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         if (context.files().read(parameters.dest()).isPresent()) {
-            return StepPlan.Refused.because(Problem.ofCall(
+            return StepPlan.Refused.because(Problem.onCommandLine(
                     "dest-is-file",
                     parameters.dest() + " is a file, but dest of the step fetch must be a folder",
                     "give dest a folder"));
@@ -84,7 +84,7 @@ public final class Fetch extends NamedStepType<Fetch.Parameters> {
                 .resolve(parameters.src().substring(1))
                 .normalize();
         return new StepPlan.Planned(
-                List.of(new TransferAction.FetchFile(parameters.src(), target, context.timeoutOr(USUAL))),
+                List.of(new TransferAction.FetchFile(parameters.src(), target, context.timeoutOr(DEFAULT_TIMEOUT))),
                 Map.of("path", target.toString()),
                 List.of(),
                 List.of(),

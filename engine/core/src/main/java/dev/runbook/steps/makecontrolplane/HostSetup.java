@@ -9,10 +9,10 @@ import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ServiceAction;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.step.StepContext;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ManifestParking;
-import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.RunDirectories;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,101 +20,120 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The way of a new host's files: sent and issued in the run's folder, then renamed to their places. A rollback leaves no key there. */
+/**
+ * Plans the installation of a new host's files. The files are uploaded or generated in the run's directory and then
+ * renamed to their final paths. A rollback leaves no private key on the host.
+ */
 final class HostSetup {
-    private static final Duration ISSUING = Duration.ofMinutes(3);
-    private static final String OF_KUBELET = "/var/lib/kubelet/pki";
+    private static final Duration ISSUE_TIMEOUT = Duration.ofMinutes(3);
+    private static final String KUBELET_PKI_DIRECTORY = "/var/lib/kubelet/pki";
 
     private final StepContext context;
     private final NewHost host;
-    private final Actions actions;
-    private final String runFolder;
+    private final ActionListBuilder actions;
+    private final String runDirectory;
 
     HostSetup(StepContext context, NewHost host) {
         this.context = context;
         this.host = host;
-        this.actions = new Actions(context.state());
-        this.runFolder = context.run().folderIn(KubeadmFiles.FOLDER);
+        this.actions = new ActionListBuilder(context.state());
+        this.runDirectory = context.run().directoryIn(KubeadmFiles.DIRECTORY);
     }
 
-    List<Action> actions() {
-        if (context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
+    List<Action> buildActions() {
+        if (context.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
             actions.add(new ServiceAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
         }
-        for (var folder : host.folders()) {
-            // Any other one may be all that protected its files on the old host.
-            boolean ofKubeadm = KubeadmFiles.NEEDED.stream().anyMatch(path -> path.startsWith(folder + "/"));
-            RunFolder.ensure(actions, folder, ofKubeadm ? RunFolder.PUBLIC : Attributes.PRIVATE_FOLDER);
+        for (var directory : host.folders()) {
+            // Keep directories other than kubeadm's private, because their permissions may have been the only
+            // protection for their files on the old host.
+            boolean isKubeadmDirectory =
+                    KubeadmFiles.REQUIRED_FILES.stream().anyMatch(path -> path.startsWith(directory + "/"));
+            RunDirectories.ensureExists(
+                    actions, directory, isKubeadmDirectory ? RunDirectories.PUBLIC : Attributes.PRIVATE_DIRECTORY);
         }
-        RunFolder.ensure(actions, runFolder);
-        RunFolder.ensure(actions, runFolder + "/pki");
-        host.files().forEach(file -> send(file, staged(file.path())));
-        host.staticPods().forEach(pod -> send(pod.manifest(), pod.stagedIn(runFolder)));
-        var issued = new ArrayList<>(KubeadmFiles.ISSUED);
+        RunDirectories.ensureExists(actions, runDirectory);
+        RunDirectories.ensureExists(actions, runDirectory + "/pki");
+        host.files().forEach(file -> send(file, stagingPath(file.path())));
+        host.staticPods().forEach(pod -> send(pod.manifest(), pod.stagingPath(runDirectory)));
+        var issued = new ArrayList<>(KubeadmFiles.PER_HOST_CREDENTIALS);
         if (host.certificates().minor() >= 29) {
             issued.add(KubeadmFiles.SUPER_ADMIN);
         }
-        var configuration = runFolder + "/kubeadm.yaml";
-        write(configuration, configuration());
-        // A kubelet that reaches the API before a rollback gets a key of its own.
+        var configuration = runDirectory + "/kubeadm.yaml";
+        write(configuration, renderKubeadmConfig());
+        // A kubelet that reaches the API before a rollback obtains its own key, which the rollback must delete.
         actions.add(new RunProgram(
-                List.of("mkdir", "-p", OF_KUBELET),
+                List.of("mkdir", "-p", KUBELET_PKI_DIRECTORY),
                 Optional.empty(),
-                context.timeoutOr(ISSUING),
-                new RunProgram.ProgramEffect.Undone(
-                        List.of("find", OF_KUBELET, "-name", "kubelet-client-*", "-newer", configuration, "-delete"))));
-        issue(issued.stream().filter(path -> !path.endsWith(".conf")), "certs", "all", "--config", configuration);
-        issue(
+                context.timeoutOr(ISSUE_TIMEOUT),
+                new RunProgram.ProgramEffect.Undone(List.of(
+                        "find",
+                        KUBELET_PKI_DIRECTORY,
+                        "-name",
+                        "kubelet-client-*",
+                        "-newer",
+                        configuration,
+                        "-delete"))));
+        issueWithKubeadm(
+                issued.stream().filter(path -> !path.endsWith(".conf")), "certs", "all", "--config", configuration);
+        issueWithKubeadm(
                 issued.stream().filter(path -> path.endsWith(".conf")),
                 "kubeconfig",
                 "all",
                 "--config",
                 configuration,
                 "--kubeconfig-dir",
-                runFolder);
-        Stream.concat(host.files().stream().map(NewHost.Copied::path), issued.stream())
-                .forEach(path -> actions.add(new FileAction.PlaceFile(staged(path), path, staged(path) + ".before")));
+                runDirectory);
+        Stream.concat(host.files().stream().map(NewHost.FileCopy::path), issued.stream())
+                .forEach(path ->
+                        actions.add(new FileAction.PlaceFile(stagingPath(path), path, stagingPath(path) + ".before")));
         var manifests = host.predicted().manifests().orElseThrow();
         var parking = new ManifestParking(context, manifests, Duration.ZERO);
-        manifests.byComponent().forEach((pod, file) -> write(parking.parked(pod), file.text()));
+        manifests.byComponent().forEach((pod, file) -> write(parking.parkedPath(pod), file.text()));
         return actions.list();
     }
 
-    private void send(NewHost.Copied file, String staged) {
+    private void send(NewHost.FileCopy file, String staged) {
         var local = context.files().read(file.source()).orElseThrow();
-        RunFolder.ensure(actions, RunFolder.parent(staged));
+        RunDirectories.ensureExists(actions, RunDirectories.parent(staged));
         actions.add(
                 new TransferAction.SendFile(file.source(), staged, local.size(), local.sha256(), file.attributes()));
     }
 
-    private void issue(Stream<String> files, String... phase) {
+    private void issueWithKubeadm(Stream<String> files, String... phase) {
         var argv = Stream.concat(Stream.of("kubeadm", "init", "phase"), Stream.of(phase))
                 .toList();
-        var undo = Stream.concat(Stream.of("rm", "-f"), files.map(this::staged)).toList();
+        var undo = Stream.concat(Stream.of("rm", "-f"), files.map(this::stagingPath))
+                .toList();
         actions.add(new RunProgram(
-                argv, Optional.empty(), context.timeoutOr(ISSUING), new RunProgram.ProgramEffect.Undone(undo)));
+                argv, Optional.empty(), context.timeoutOr(ISSUE_TIMEOUT), new RunProgram.ProgramEffect.Undone(undo)));
     }
 
     private void write(String path, String text) {
-        RunFolder.ensure(actions, RunFolder.parent(path));
+        RunDirectories.ensureExists(actions, RunDirectories.parent(path));
         actions.add(new FileAction.CreateFile(path, text, Attributes.PRIVATE_FILE, path + ".undone"));
     }
 
-    /** On the file system of its place; kubeadm's own files in kubeadm's order. */
-    private String staged(String path) {
-        var folder = RunFolder.parent(path);
-        return List.of(KubeadmFiles.FOLDER, KubeadmFiles.PKI, KubeadmFiles.PKI + "/etcd")
-                        .contains(folder)
-                ? runFolder + path.substring(KubeadmFiles.FOLDER.length())
-                : folder + "/.runbook-" + context.run().id() + "/" + RunFolder.name(path);
+    /**
+     * Returns the staging path of a file, which is on the same file system as its destination. kubeadm's own files keep
+     * kubeadm's directory layout.
+     */
+    private String stagingPath(String path) {
+        var directory = RunDirectories.parent(path);
+        return List.of(KubeadmFiles.DIRECTORY, KubeadmFiles.PKI, KubeadmFiles.PKI + "/etcd")
+                        .contains(directory)
+                ? runDirectory + path.substring(KubeadmFiles.DIRECTORY.length())
+                : directory + "/.runbook-" + context.run().id() + "/" + RunDirectories.fileName(path);
     }
 
     /**
-     * It has no controlPlaneEndpoint, so that every kubeconfig names the host's own API server: the endpoint may not lead here yet. Version and
-     * socket are in no certificate; without them kubeadm would ask the internet and the runtime.
+     * Renders the kubeadm configuration. It omits controlPlaneEndpoint so that every kubeconfig points to the host's
+     * own API server, because the endpoint may not route to this host yet. The version and CRI socket appear in no
+     * certificate, but without them kubeadm would query the internet and the container runtime.
      */
-    private String configuration() {
-        var wanted = host.certificates();
+    private String renderKubeadmConfig() {
+        var certificates = host.certificates();
         return """
             apiVersion: kubeadm.k8s.io/%1$s
             kind: InitConfiguration
@@ -129,19 +148,19 @@ final class HostSetup {
             apiServer: {certSANs: %8$s}
             etcd: {local: {serverCertSANs: %9$s}}
             """.formatted(
-                        wanted.minor() >= 31 ? "v1beta4" : wanted.minor() >= 22 ? "v1beta3" : "v1beta2",
+                        certificates.minor() >= 31 ? "v1beta4" : certificates.minor() >= 22 ? "v1beta3" : "v1beta2",
                         host.address(),
-                        wanted.port(),
+                        certificates.port(),
                         host.name(),
-                        wanted.minor(),
-                        runFolder,
-                        wanted.serviceSubnet(),
-                        quoted(wanted.apiNames()),
-                        quoted(wanted.etcdNames()),
+                        certificates.minor(),
+                        runDirectory,
+                        certificates.serviceSubnet(),
+                        formatYamlList(certificates.apiNames()),
+                        formatYamlList(certificates.etcdNames()),
                         host.tainted() ? "" : ", taints: []");
     }
 
-    private static String quoted(List<String> names) {
+    private static String formatYamlList(List<String> names) {
         return names.stream().map(name -> '"' + name + '"').collect(Collectors.joining(", ", "[", "]"));
     }
 }

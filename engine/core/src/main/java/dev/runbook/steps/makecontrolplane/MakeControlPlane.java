@@ -6,11 +6,11 @@ import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.NamedStepType;
+import dev.runbook.step.NewHostSpec;
 import dev.runbook.step.Output;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
-import dev.runbook.step.WantedHost;
 import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.HostFileReview;
 import java.nio.file.Path;
@@ -22,13 +22,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Gives a host that has a container runtime, kubelet and kubeadm the files of a stacked control plane. */
+/**
+ * Installs the files of a stacked control plane on a host that already has a container runtime, kubelet and kubeadm.
+ */
 public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Parameters> {
-    /** With any other problem the run could only fail. */
+    /** The problem codes that the operator may accept. Any other problem would certainly make the run fail. */
     private static final Set<String> ACCEPTABLE =
             Set.of("old-site-answers", "other-kubernetes", "endpoint-leaves", "static-pod-not-copied");
 
-    /** Fields of the step. */
+    /** The parameters of the {@code make-control-plane} step. */
     public record Parameters(
             @Doc("Backup in a store, with the files of hosts. Default: the files of a host that serves; then a host"
                     + " that has a member is left as it is.")
@@ -76,22 +78,25 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        var effects = Effects.of(Effects.Nature.CHANGES).needing(Effects.Need.not(Effect.COMMITTED));
-        // With a backup every host is new: nothing runs, and there is no data to be saved.
+        var effects = Effects.of(Effects.Nature.CHANGES).withPreconditions(Effects.Precondition.not(Effect.COMMITTED));
+        // With a backup, every host is new, so nothing is running and there is no data to save.
         return parameters.field("backup") instanceof WrittenParameter.Absent
                 ? effects
-                : effects.setting(Effect.API_STOPPED, Effect.MEMBER_STOPPED, Effect.SNAPSHOT_KEPT);
+                : effects.withSetEffects(Effect.API_STOPPED, Effect.MEMBER_STOPPED, Effect.SNAPSHOT_KEPT);
     }
 
-    /** The step accepts only new hosts, so whatever it leaves stopped has never served. */
+    /**
+     * Returns true because the step accepts only new hosts, so any service that it leaves stopped has never served
+     * requests.
+     */
     @Override
     public boolean declaresOutage() {
         return true;
     }
 
     @Override
-    public Optional<WantedHost> wantedHost(Parameters parameters) {
-        return Optional.of(new WantedHost(
+    public Optional<NewHostSpec> newHostSpec(Parameters parameters) {
+        return Optional.of(new NewHostSpec(
                 parameters.backup(), parameters.address(), parameters.endpoint(), parameters.replaces()));
     }
 
@@ -112,8 +117,8 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
         var host = context.site().host(context.host());
         if (host.isEmpty()) {
             return parameters.backup().isEmpty() && parameters.replaces().isEmpty()
-                    ? StepPlan.Planned.nothing("it has a member, or no member that serves is a static pod")
-                    : StepPlan.Refused.because(Problem.on(
+                    ? StepPlan.Planned.noOp("it has a member, or no member that serves is a static pod")
+                    : StepPlan.Refused.because(Problem.onHost(
                             context.host(),
                             "host-not-new",
                             "it has a member, or no member that serves is a static pod",
@@ -123,32 +128,32 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
                 .groups()
                 .getOrDefault("kube_control_plane", List.of())
                 .contains(context.host())) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "api-server-not-in-inventory",
                     "it would get an API server, and is not in the group kube_control_plane",
                     "add it to that group, so that restores stop its API server too"));
         }
-        var made = host.get();
+        var newHost = host.get();
         var manifests = new TreeMap<String, String>();
         if (parameters.backup().isPresent()) {
-            made.predicted()
+            newHost.predicted()
                     .manifests()
                     .orElseThrow()
                     .manifests()
                     .forEach(file -> manifests.put(file.path(), file.text()));
         }
-        made.staticPods().forEach(pod -> manifests.put(pod.manifest().path(), pod.text()));
+        newHost.staticPods().forEach(pod -> manifests.put(pod.manifest().path(), pod.text()));
         var notes = new ArrayList<>(List.of(
-                "node " + made.name() + " at " + made.address() + ", with the files of " + made.origin(),
+                "node " + newHost.name() + " at " + newHost.address() + ", with the files of " + newHost.origin(),
                 "its API server's certificate is also for "
-                        + String.join(", ", made.certificates().apiNames())));
+                        + String.join(", ", newHost.certificates().apiNames())));
         notes.addAll(HostFileReview.summarize(manifests));
         return new StepPlan.Planned(
-                new HostSetup(context, made).actions(),
-                Map.of("endpoint", made.endpoint()),
+                new HostSetup(context, newHost).buildActions(),
+                Map.of("endpoint", newHost.endpoint()),
                 notes,
-                HostFileReview.showInFull(manifests),
+                HostFileReview.toMaskedDiffs(manifests),
                 problems,
                 false);
     }
@@ -158,7 +163,7 @@ public final class MakeControlPlane extends NamedStepType<MakeControlPlane.Param
         if (parameters.backup().isEmpty() || host.isEmpty()) {
             return List.of();
         }
-        var paths = host.get().files().stream().map(NewHost.Copied::path).toList();
+        var paths = host.get().files().stream().map(NewHost.FileCopy::path).toList();
         return Stream.concat(
                         HostFileReview.checkSignature(
                                 context.files(), parameters.backup().get(), parameters.allow())

@@ -1,4 +1,4 @@
-/** The step type {@code make-control-plane}. */
+/** The {@code make-control-plane} step type. */
 @NullMarked
 package dev.runbook.steps.makecontrolplane;
 

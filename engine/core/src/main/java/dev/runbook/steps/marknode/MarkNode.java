@@ -24,9 +24,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What kubeadm does for a host of a control plane once the API answers. */
+/** Performs the tasks that kubeadm runs for a control-plane host once the API is available. */
 public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
-    private static final String RENEWED = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+    private static final String ROTATED_KUBELET_CERTIFICATE = "/var/lib/kubelet/pki/kubelet-client-current.pem";
 
     /** The object that kubeadm creates in AllowAPIServerToAccessKubeletAPI. */
     private static final String BINDING = """
@@ -38,7 +38,7 @@ public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
         - {apiGroup: rbac.authorization.k8s.io, kind: User, name: kube-apiserver-kubelet-client}
         """.formatted(KubeadmFiles.KUBELET_CLIENT_BINDING);
 
-    /** No fields. */
+    /** The {@code mark-node} step has no parameters. */
     public record Parameters() {}
 
     public MarkNode() {
@@ -52,40 +52,43 @@ public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Effects.Nature.IRREVERSIBLE).needing(Effects.Need.of(Effect.COMMITTED));
+        return Effects.of(Effects.Nature.IRREVERSIBLE).withPreconditions(Effects.Precondition.of(Effect.COMMITTED));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var host = context.site().host(context.host());
         if (host.isEmpty()) {
-            return StepPlan.Planned.nothing("this host is not new");
+            return StepPlan.Planned.noOp("this host is not new");
         }
         var deadline = context.timeoutOr(Duration.ofMinutes(5));
         var actions = new ArrayList<Action>();
         if (host.get().registers()) {
-            actions.add(kubeadm(context, deadline, "mark-control-plane"));
+            actions.add(runKubeadmPhase(context, deadline, "mark-control-plane"));
         }
         if (host.get().bindsKubeletClient()) {
             actions.addAll(bindKubeletClient(context, deadline));
         }
         if (host.get().registers() && host.get().rotates()) {
-            actions.add(new Await(new Probe.PathPresent(RENEWED), deadline, Direction.FORWARD));
-            actions.add(kubeadm(context, deadline, "kubelet-finalize", "all"));
+            actions.add(new Await(new Probe.PathPresent(ROTATED_KUBELET_CERTIFICATE), deadline, Direction.FORWARD));
+            actions.add(runKubeadmPhase(context, deadline, "kubelet-finalize", "all"));
         }
-        host.get().staticPods().forEach(pod -> actions.addAll(start(pod, context, deadline)));
+        host.get().staticPods().forEach(pod -> actions.addAll(startStaticPod(pod, context, deadline)));
         var warnings = host.get().certificates().minor() >= 34 || !host.get().registers()
                 ? List.<Problem>of()
-                : List.of(NewSite.left(
+                : List.of(NewSite.followUpWarning(
                         "before 1.34 `kubeadm upgrade` reads the runtime's socket from the Node",
                         "for each new one: `kubectl annotate node NAME"
                                 + " kubeadm.alpha.kubernetes.io/cri-socket=SOCKET`"));
         return new StepPlan.Planned(actions, Map.of(), List.of(), List.of(), warnings, false);
     }
 
-    /** Server-side apply succeeds if the binding exists, also when several new hosts apply it at the same time. */
+    /**
+     * Returns the actions that apply the ClusterRoleBinding. Server-side apply succeeds if the binding already exists,
+     * even if several new hosts apply it at the same time.
+     */
     private static List<Action> bindKubeletClient(StepContext context, Duration deadline) {
-        var file = context.run().folderIn(KubeadmFiles.FOLDER) + "/kubelet-client-binding.yaml";
+        var file = context.run().directoryIn(KubeadmFiles.DIRECTORY) + "/kubelet-client-binding.yaml";
         return List.of(
                 new FileAction.CreateFile(file, BINDING, Attributes.PRIVATE_FILE, file + ".undone"),
                 new RunProgram(
@@ -95,23 +98,26 @@ public final class MarkNode extends NamedStepType<MarkNode.Parameters> {
                         new RunProgram.ProgramEffect.Irreversible()));
     }
 
-    /** The pod starts only now, so that a virtual IP address never leads to a host without an API server. */
-    private static List<Action> start(NewHost.StaticPodCopy pod, StepContext context, Duration deadline) {
-        var staged = pod.stagedIn(context.run().folderIn(KubeadmFiles.FOLDER));
+    /**
+     * Returns the actions that start an additional static pod. The pod starts only at this point so that a virtual IP
+     * address never routes to a host without an API server.
+     */
+    private static List<Action> startStaticPod(NewHost.StaticPodCopy pod, StepContext context, Duration deadline) {
+        var staged = pod.stagingPath(context.run().directoryIn(KubeadmFiles.DIRECTORY));
         var actions = new ArrayList<Action>();
         actions.add(new FileAction.PlaceFile(staged, pod.manifest().path(), staged + ".before"));
         StaticPod.read(pod.text()).stream()
-                .flatMap(found -> found.programs().keySet().stream())
+                .flatMap(found -> found.executables().keySet().stream())
                 .sorted()
                 .forEach(container ->
                         actions.add(new Await(new Probe.ContainerRunning(container), deadline, Direction.FORWARD)));
         return actions;
     }
 
-    private static Action kubeadm(StepContext context, Duration deadline, String... phase) {
+    private static Action runKubeadmPhase(StepContext context, Duration deadline, String... phase) {
         var argv = new ArrayList<>(List.of("kubeadm", "init", "phase"));
         argv.addAll(List.of(phase));
-        argv.addAll(List.of("--config", context.run().folderIn(KubeadmFiles.FOLDER) + "/kubeadm.yaml"));
+        argv.addAll(List.of("--config", context.run().directoryIn(KubeadmFiles.DIRECTORY) + "/kubeadm.yaml"));
         return new RunProgram(argv, Optional.empty(), deadline, new RunProgram.ProgramEffect.Irreversible());
     }
 }

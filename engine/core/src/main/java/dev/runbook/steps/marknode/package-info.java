@@ -1,4 +1,4 @@
-/** The step type {@code mark-node}. */
+/** The {@code mark-node} step type. */
 @NullMarked
 package dev.runbook.steps.marknode;
 

@@ -13,9 +13,9 @@ import dev.runbook.steps.shared.Etcdctl;
 import dev.runbook.steps.shared.ServingCluster;
 import java.util.List;
 
-/** Moves the leadership away from a host's member, before that member stops. */
+/** Transfers leadership away from a host's member before that member stops. */
 public final class MoveLeader extends NamedStepType<MoveLeader.Parameters> {
-    /** No fields. */
+    /** The {@code move-leader} step has no parameters. */
     public record Parameters() {}
 
     public MoveLeader() {
@@ -33,27 +33,28 @@ public final class MoveLeader extends NamedStepType<MoveLeader.Parameters> {
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var answer = context.facts().answer().filter(live -> live.leaderId().isPresent());
-        if (answer.isEmpty()) {
-            return StepPlan.Planned.nothing("no member that could lead runs here");
+        var response =
+                context.facts().memberStatus().filter(live -> live.leaderId().isPresent());
+        if (response.isEmpty()) {
+            return StepPlan.Planned.noOp("no member that could lead runs here");
         }
         var member = context.facts().member().orElseThrow();
-        return switch (ServingCluster.without(context, "")) {
-            case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
-            case ServingCluster.Found.Serves(ServingCluster cluster) -> {
+        return switch (ServingCluster.findExcluding(context, "")) {
+            case ServingCluster.LookupResult.Refused(Problem problem) -> StepPlan.Refused.because(problem);
+            case ServingCluster.LookupResult.Available(ServingCluster cluster) -> {
                 var next = cluster.members().stream()
-                        .filter(peer -> !peer.id().equals(answer.get().memberId()))
-                        .filter(peer -> !peer.learner() && cluster.serves(peer))
+                        .filter(peer -> !peer.id().equals(response.get().memberId()))
+                        .filter(peer -> !peer.learner() && cluster.isServing(peer))
                         .findFirst()
                         .map(Peer::id);
                 var etcdctl = Etcdctl.find(context.facts(), member);
-                // Without it, a member that stops hands over by itself.
+                // Skipping the transfer is acceptable because a leader also transfers leadership when it stops.
                 yield next.isEmpty() || etcdctl.isEmpty()
-                        ? StepPlan.Planned.nothing(
+                        ? StepPlan.Planned.noOp(
                                 next.isEmpty() ? "no other member could lead" : "no etcdctl is on this host")
                         : StepPlan.Planned.of(List.of(new MembershipAction.MoveLeader(
                                 new MembershipAction.Through(etcdctl.get(), List.of(member.access())),
-                                answer.get().memberId(),
+                                response.get().memberId(),
                                 next.get())));
             }
         };

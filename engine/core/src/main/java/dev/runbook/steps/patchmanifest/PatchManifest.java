@@ -1,6 +1,6 @@
 package dev.runbook.steps.patchmanifest;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
@@ -9,17 +9,20 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
-import dev.runbook.steps.shared.ConfigEdit;
+import dev.runbook.steps.shared.ActionListBuilder;
+import dev.runbook.steps.shared.ConfigEditor;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Changes flags of a control plane component where they are configured, and leaves every other byte as it is. */
+/**
+ * Changes the flags of a control-plane component in the file that configures them, and preserves the rest of the file
+ * exactly.
+ */
 public final class PatchManifest extends NamedStepType<PatchManifest.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code patch-manifest} step. */
     public record Parameters(
             @Doc("Component: etcd, kube-apiserver, kube-controller-manager or kube-scheduler.") @Default("etcd")
             String part,
@@ -57,48 +60,50 @@ public final class PatchManifest extends NamedStepType<PatchManifest.Parameters>
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Effects.Nature.CHANGES)
-                .claiming(
-                        parameters.field("part").is(ControlPlaneComponent.ETCD)
-                                ? Claims.of(parameters)
+                .withClaims(
+                        parameters.field("part").hasValue(ControlPlaneComponent.ETCD)
+                                ? PatchManifestClaims.of(parameters)
                                 : List.<Effects.Claim>of());
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var actions = new Actions(context.state());
-        var edit = new ConfigEdit(context, actions);
+        var actions = new ActionListBuilder(context.state());
+        var edit = new ConfigEditor(context, actions);
         var pod = context.facts().manifest(parameters.part()).isPresent();
         var member = context.facts().member();
         if (pod && parameters.unitsOnly()) {
-            return StepPlan.Planned.nothing("a static pod, which this change would restart");
+            return StepPlan.Planned.noOp("a static pod, which this change would restart");
         }
         try {
             if (pod && parameters.part().equals(ControlPlaneComponent.ETCD)) {
-                edit.etcdManifest(
+                edit.editEtcdManifest(
                         context.facts().manifests().orElseThrow(),
-                        text -> edited(text, parameters),
+                        text -> applyEdits(text, parameters),
                         parameters.flags());
             } else if (pod) {
-                edit.manifest(
-                        context.facts().manifests().orElseThrow(), parameters.part(), text -> edited(text, parameters));
+                edit.editManifest(
+                        context.facts().manifests().orElseThrow(),
+                        parameters.part(),
+                        text -> applyEdits(text, parameters));
             } else if (parameters.part().equals(ControlPlaneComponent.ETCD) && member.isPresent()) {
                 if (!parameters.hostPaths().isEmpty() || parameters.dataDir().isPresent()) {
-                    throw new ConfigProblem(
+                    throw new MemberConfigException(
                             "host_paths and data_dir are for static pods; this member is a systemd unit, so use flags");
                 }
-                edit.member(member.get().source(), parameters.flags());
+                edit.editMemberFlags(member.get().source(), parameters.flags());
             } else {
-                return StepPlan.Planned.nothing("no " + parameters.part() + " is configured on this host");
+                return StepPlan.Planned.noOp("no " + parameters.part() + " is configured on this host");
             }
-        } catch (ConfigProblem e) {
-            return StepPlan.Refused.because(Problem.on(
+        } catch (MemberConfigException e) {
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "cannot-edit",
                     "the configuration of " + parameters.part() + " cannot be changed safely: " + e.getMessage(),
-                    e.next().orElse("edit it by hand before the run, and remove this step")));
+                    e.hint().orElse("edit it by hand before the run, and remove this step")));
         }
         return actions.isEmpty()
-                ? StepPlan.Planned.nothing("the configuration has these values already")
+                ? StepPlan.Planned.noOp("the configuration has these values already")
                 : new StepPlan.Planned(
                         RollingRestart.guard(context, actions.list()),
                         Map.of(),
@@ -108,8 +113,8 @@ public final class PatchManifest extends NamedStepType<PatchManifest.Parameters>
                         false);
     }
 
-    private static String edited(String text, Parameters parameters) throws ConfigProblem {
-        var manifest = ConfigEdit.manifestWithFlags(text, parameters.flags());
+    private static String applyEdits(String text, Parameters parameters) throws MemberConfigException {
+        var manifest = ConfigEditor.manifestWithFlags(text, parameters.flags());
         for (var volume : parameters.hostPaths().entrySet()) {
             manifest = manifest.withHostPath(volume.getKey(), volume.getValue());
         }

@@ -5,34 +5,37 @@ import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
 import dev.runbook.model.Problem;
 import dev.runbook.step.StepContext;
-import dev.runbook.steps.shared.NoMember;
+import dev.runbook.steps.shared.MissingMemberProblems;
 import java.util.List;
 import java.util.Optional;
 
-/** An API server that no step stops would serve stale caches over restored data. */
+/**
+ * Checks that the run stops every API server. An API server that keeps running would serve stale cached data after the
+ * restore.
+ */
 final class ApiServerChecks {
     private static final String GROUP = "kube_control_plane";
 
     private ApiServerChecks() {}
 
-    /** Leases in etcd of API servers that no host of the inventory runs. */
-    static List<Problem> elsewhere(StepContext context, LiveMember.Answers answers) {
+    /** Reports API servers that hold a lease in etcd but do not run on any inventory host. */
+    static List<Problem> findServersOutsideInventory(StepContext context, LiveMember.Answers response) {
         var servers = context.cluster().hosts().values().stream()
                 .flatMap(host -> ApiServerFacts.of(host).stream())
                 .toList();
-        var unknown = answers.apiServers().stream()
-                .filter(address -> servers.stream().noneMatch(server -> server.isAt(address)))
+        var unknown = response.apiServers().stream()
+                .filter(address -> servers.stream().noneMatch(server -> server.hasAddress(address)))
                 .toList();
-        // Facts of an earlier version lack the hosts' addresses. The lease of a dead API server lasts for 15 s, and for
-        // ever
-        // where the members have no quorum.
-        var unplaced =
+        // Facts recorded by an earlier version lack the hosts' addresses. The lease of a dead API server lasts 15 s, or
+        // indefinitely if etcd has no quorum.
+        var withoutAddress =
                 servers.stream().filter(server -> server.addresses().isEmpty()).count();
-        if (unknown.size() <= unplaced + context.cluster().unreachableIn(GROUP).size()) {
+        if (unknown.size()
+                <= withoutAddress + context.cluster().unreachableIn(GROUP).size()) {
             return List.of();
         }
         return unknown.stream()
-                .map(address -> Problem.on(
+                .map(address -> Problem.onHost(
                         context.host(),
                         "api-server-not-in-inventory",
                         "an API server at " + address
@@ -42,23 +45,23 @@ final class ApiServerChecks {
                 .toList();
     }
 
-    /** An API server of this host that is started by what runs leave alone, such as K3s with an external etcd. */
-    static Optional<Problem> notStopped(StepContext context) {
+    /** Reports an API server on this host that no step can stop, such as K3s with an external etcd. */
+    static Optional<Problem> findUnstoppableServer(StepContext context) {
         var host = context.facts();
         if (!context.cluster().groups().getOrDefault(GROUP, List.of()).contains(context.host())
-                || (isMember(context) && hasOwnTool(host))) {
+                || (mayHostEtcd(context) && hasDistributionRestoreTool(host))) {
             return Optional.empty();
         }
         return ApiServerFacts.of(host)
-                .filter(server -> !server.isStoppedByRuns())
-                .filter(server -> !server.starter().endsWith(".service") || host.unitActive(server.starter()))
+                .filter(server -> !server.canBeStoppedByRun())
+                .filter(server -> !server.starter().endsWith(".service") || host.isUnitActive(server.starter()))
                 .map(server -> server.starter().endsWith(".service")
-                        ? problem(
+                        ? notStoppedProblem(
                                 host,
                                 server.starter() + " runs the API server here, and no step stops or starts that unit",
                                 "stop it on each of its hosts (`systemctl stop " + server.starter()
                                         + "`), plan again, and start it after the restore")
-                        : problem(
+                        : notStoppedProblem(
                                 host,
                                 "an API server runs here in the " + server.starter()
                                         + ", and neither a manifest that was read nor a unit starts it, so no step"
@@ -67,16 +70,20 @@ final class ApiServerChecks {
                                         + " with the program that started it, and start it after the restore"));
     }
 
-    private static Problem problem(HostFacts host, String summary, String next) {
-        return Problem.on(host.host(), "api-server-not-stopped", summary, next);
+    private static Problem notStoppedProblem(HostFacts host, String summary, String hint) {
+        return Problem.onHost(host.host(), "api-server-not-stopped", summary, hint);
     }
 
-    private static boolean hasOwnTool(HostFacts host) {
-        return host.problems().stream().anyMatch(problem -> problem.code().equals(NoMember.OTHER_DISTRIBUTION));
+    private static boolean hasDistributionRestoreTool(HostFacts host) {
+        return host.problems().stream()
+                .anyMatch(problem -> problem.code().equals(MissingMemberProblems.OTHER_DISTRIBUTION));
     }
 
-    /** Whether the etcd to be restored may be that of this host: none is known elsewhere. */
-    static boolean isMember(StepContext context) {
+    /**
+     * Returns whether this host may run the etcd that is being restored, either because the host is in the etcd group
+     * or because no members are known.
+     */
+    static boolean mayHostEtcd(StepContext context) {
         return context.cluster().members().isEmpty()
                 || context.cluster().groups().getOrDefault("etcd", List.of()).contains(context.host());
     }

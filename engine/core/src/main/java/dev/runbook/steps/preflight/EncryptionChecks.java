@@ -7,25 +7,29 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether a host's API server could read what another configuration encrypted: a key that was rotated since is missing. */
+/**
+ * Checks that a host's API server can decrypt the objects in the snapshot. Decryption fails if an encryption key has
+ * been rotated out since the snapshot was taken.
+ */
 final class EncryptionChecks {
     private EncryptionChecks() {}
 
     static Optional<Problem> check(StepContext context, Path snapshot) {
         var facts = context.facts();
-        if (facts.manifest("kube-apiserver").isEmpty() && !facts.unitActive("kube-apiserver.service")) {
+        if (facts.manifest("kube-apiserver").isEmpty() && !facts.isUnitActive("kube-apiserver.service")) {
             return Optional.empty();
         }
         var text = facts.encryption().flatMap(EncryptionAtRest::text);
         if (facts.encryption().isPresent() && text.isEmpty()) {
-            // Recorded facts have no secrets; a file that is not there is reported with what the API server needs.
+            // Recorded facts contain no secrets. A missing file is reported by the check of the files that the API
+            // server needs.
             return Optional.empty();
         }
         List<String> missing;
         try {
-            missing = context.snapshots().keysMissing(snapshot, text);
+            missing = context.snapshots().findMissingEncryptionKeys(snapshot, text);
         } catch (IllegalArgumentException unreadable) {
-            return Optional.of(Problem.on(
+            return Optional.of(Problem.onHost(
                     context.host(),
                     "bad-encryption-config",
                     facts.encryption().map(EncryptionAtRest::path).orElse("") + " " + unreadable.getMessage(),
@@ -33,7 +37,7 @@ final class EncryptionChecks {
         }
         return missing.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Problem.on(
+                : Optional.of(Problem.onHost(
                         context.host(),
                         "encryption-key-missing",
                         "its API server cannot decrypt objects of the snapshot: "

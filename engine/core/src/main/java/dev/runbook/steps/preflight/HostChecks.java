@@ -1,8 +1,8 @@
 package dev.runbook.steps.preflight;
 
 import dev.runbook.facts.HostFacts;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Problem;
+import dev.runbook.model.QueryResult;
 import dev.runbook.step.Effect;
 import dev.runbook.step.StepContext;
 import dev.runbook.steps.shared.ControlPlaneComponent;
@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Checks of a host that are independent of its role. */
+/** Checks that apply to every host, regardless of its role. */
 final class HostChecks {
-    private static final List<String> NEEDED = List.of("sha256sum", "flock", "setsid", "timeout", "dd", "mv");
+    private static final List<String> REQUIRED_TOOLS = List.of("sha256sum", "flock", "setsid", "timeout", "dd", "mv");
 
     private HostChecks() {}
 
@@ -22,55 +22,56 @@ final class HostChecks {
         var facts = context.facts();
         var problems = new ArrayList<Problem>();
         if (facts.identity().uid() != 0) {
-            problems.add(Problem.on(
+            problems.add(Problem.onHost(
                     facts.host(),
                     "not-root",
                     "runbook is logged in as " + facts.identity().user()
                             + ", but changes to a control plane require root",
                     "set ansible_become: true for this host, or log in as root"));
         }
-        NEEDED.stream()
+        REQUIRED_TOOLS.stream()
                 .filter(tool -> !facts.tools().containsKey(tool))
-                .forEach(tool -> problems.add(Problem.on(
+                .forEach(tool -> problems.add(Problem.onHost(
                         facts.host(),
                         "no-tool",
                         tool + " is not installed on the host",
                         "install coreutils and util-linux")));
         if (facts.clockSkew().abs().compareTo(parameters.maxClockSkew()) > 0) {
-            problems.add(Problem.on(
+            problems.add(Problem.onHost(
                     facts.host(),
                     "clock-skew",
                     "its clock differs by " + facts.clockSkew().toSeconds() + " s from this machine's",
                     "correct the clock that is wrong (chronyc tracking, timedatectl), because certificates and"
                             + " leases depend on it"));
         }
-        // A step that renews them has its own checks.
+        // A step that renews certificates has its own expiry checks.
         if (context.cluster().forSteps().certificates().isEmpty()) {
-            problems.addAll(certificates(facts, context.run().planned(), parameters.minCertificateLife()));
+            problems.addAll(checkCertificateExpiry(facts, context.run().planned(), parameters.minCertificateLife()));
         }
-        problems.addAll(kubelet(context));
-        problems.addAll(namesakes(facts));
-        ApiServerChecks.notStopped(context).ifPresent(problems::add);
+        problems.addAll(checkKubelet(context));
+        problems.addAll(checkContainerNameClashes(facts));
+        ApiServerChecks.findUnstoppableServer(context).ifPresent(problems::add);
         return problems;
     }
 
     /**
-     * Containers are found by the name that they have in their pod: an application's own etcd, or the control plane of a hosted cluster,
-     * would be stopped with this one's.
+     * Reports other containers that have the name of a control-plane component. Containers are selected by their name
+     * in the pod, so an application's own etcd or a hosted cluster's control plane would be stopped too.
      */
-    private static List<Problem> namesakes(HostFacts facts) {
-        return Stream.concat(Stream.of(ControlPlaneComponent.ETCD), ControlPlaneComponent.API_PARTS.stream())
+    private static List<Problem> checkContainerNameClashes(HostFacts facts) {
+        return Stream.concat(
+                        Stream.of(ControlPlaneComponent.ETCD), ControlPlaneComponent.KUBERNETES_COMPONENTS.stream())
                 .filter(name -> facts.manifest(name).isPresent())
                 .flatMap(name -> {
                     var pods = facts.containers().stream()
                             .filter(container -> container.name().equals(name))
-                            .map(Answer.Container::pod)
+                            .map(QueryResult.Container::pod)
                             .distinct()
                             .sorted()
                             .toList();
                     return pods.size() < 2
                             ? Stream.<Problem>empty()
-                            : Stream.of(Problem.on(
+                            : Stream.of(Problem.onHost(
                                     facts.host(),
                                     "container-of-the-same-name",
                                     "containers named " + name + " run in the pods " + String.join(", ", pods)
@@ -82,10 +83,10 @@ final class HostChecks {
                 .toList();
     }
 
-    private static List<Problem> certificates(HostFacts facts, Instant now, Duration life) {
+    private static List<Problem> checkCertificateExpiry(HostFacts facts, Instant now, Duration minValidity) {
         return facts.certificates().stream()
-                .filter(certificate -> certificate.notAfter().isBefore(now.plus(life)))
-                .map(certificate -> Problem.on(
+                .filter(certificate -> certificate.notAfter().isBefore(now.plus(minValidity)))
+                .map(certificate -> Problem.onHost(
                         facts.host(),
                         "certificate-expired",
                         certificate.path()
@@ -96,13 +97,13 @@ final class HostChecks {
                 .toList();
     }
 
-    private static List<Problem> kubelet(StepContext context) {
+    private static List<Problem> checkKubelet(StepContext context) {
         var facts = context.facts();
         return facts.manifests().stream()
-                .filter(folder -> !folder.manifests().isEmpty()
-                        && !facts.unitActive(ControlPlaneComponent.KUBELET_UNIT)
-                        && !isStartedByTheRun(context))
-                .map(folder -> Problem.on(
+                .filter(directory -> !directory.manifests().isEmpty()
+                        && !facts.isUnitActive(ControlPlaneComponent.KUBELET_UNIT)
+                        && !isKubeletStartedByRun(context))
+                .map(directory -> Problem.onHost(
                         facts.host(),
                         "kubelet-down",
                         "the kubelet does not run, and only the kubelet starts static pods",
@@ -112,9 +113,12 @@ final class HostChecks {
                 .toList();
     }
 
-    /** A kubelet that was stopped, and did not fail, starts together with the host's member. */
-    private static boolean isStartedByTheRun(StepContext context) {
+    /**
+     * Returns whether the run will start the kubelet together with the host's member. This applies to a kubelet that
+     * was stopped rather than failed.
+     */
+    private static boolean isKubeletStartedByRun(StepContext context) {
         var unit = context.facts().units().get(ControlPlaneComponent.KUBELET_UNIT);
-        return unit != null && unit.stopped() && context.later(Effect.MEMBER_STOPPED);
+        return unit != null && unit.isStopped() && context.hasLaterEffect(Effect.MEMBER_STOPPED);
     }
 }

@@ -9,63 +9,66 @@ import dev.runbook.model.Problem;
 import dev.runbook.step.Effect;
 import dev.runbook.step.StepContext;
 import dev.runbook.steps.shared.MembershipWarnings;
-import dev.runbook.steps.shared.NoMember;
+import dev.runbook.steps.shared.MissingMemberProblems;
 import dev.runbook.steps.shared.TemporaryDatabases;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks of the member that a host runs, and of the cluster as the members report it. */
+/** Checks the etcd member on a host, and the cluster as the members report it. */
 final class MemberChecks {
     private MemberChecks() {}
 
     static List<Problem> check(StepContext context) {
         var problems = new ArrayList<Problem>();
-        boolean ofEtcdGroup =
+        boolean inEtcdGroup =
                 context.cluster().groups().getOrDefault("etcd", List.of()).contains(context.host());
         var member = context.facts().member();
-        if (ofEtcdGroup && member.isEmpty()) {
-            problems.addAll(NoMember.on(
+        if (inEtcdGroup && member.isEmpty()) {
+            problems.addAll(MissingMemberProblems.forHost(
                     context,
                     "the inventory's group etcd has this host, but no member is configured on it",
                     "look for etcd.yaml in the manifest folder or for etcd.service; an earlier run may have"
                             + " parked the manifest in /etc/kubernetes/runbook-RUN/manifests"));
         }
         if (context.host().equals(context.stepHosts().getFirst())) {
-            problems.addAll(leftOut(context));
+            problems.addAll(checkExcludedMembers(context));
             problems.addAll(MembershipWarnings.of(context.cluster()));
         }
         member.ifPresent(found -> {
-            problems.addAll(MemberLeftovers.check(context.facts(), found));
+            problems.addAll(MemberConfigChecks.check(context.facts(), found));
             TemporaryDatabases.warning(context.host(), found.data()).ifPresent(problems::add);
-            problems.addAll(PeerCertificate.check(context.facts(), found));
-            if (found.live() instanceof LiveMember.Answers answers) {
-                problems.addAll(alarms(context, answers));
-                problems.addAll(membership(context, found, answers));
-                problems.addAll(ApiServerChecks.elsewhere(context, answers));
+            problems.addAll(PeerCertificateCheck.check(context.facts(), found));
+            if (found.live() instanceof LiveMember.Answers response) {
+                problems.addAll(checkAlarms(context, response));
+                problems.addAll(checkMembership(context, found, response));
+                problems.addAll(ApiServerChecks.findServersOutsideInventory(context, response));
             }
         });
         return problems;
     }
 
-    /** Members outside the play, by --limit or by hosts narrower than the group, would keep serving the old data. */
-    private static List<Problem> leftOut(StepContext context) {
+    /**
+     * Reports members that are excluded from the run by {@code --limit} or by a narrower host pattern. Such members
+     * would keep serving the old data.
+     */
+    private static List<Problem> checkExcludedMembers(StepContext context) {
         return context.cluster().groups().getOrDefault("etcd", List.of()).stream()
                 .filter(host -> !context.cluster().hosts().containsKey(host))
                 .filter(host -> !context.cluster().unreachable().contains(host))
-                .map(host -> Problem.ofCall(
+                .map(host -> Problem.onCommandLine(
                         "member-left-out",
                         "the inventory's group etcd has " + host + ", but no step of this play runs on it",
                         "run without --limit; remove a host that is gone for good from the inventory"))
                 .toList();
     }
 
-    private static List<Problem> alarms(StepContext context, LiveMember.Answers answers) {
-        return answers.alarms().stream()
-                .map(alarm -> Problem.on(
+    private static List<Problem> checkAlarms(StepContext context, LiveMember.Answers response) {
+        return response.alarms().stream()
+                .map(alarm -> Problem.onHost(
                                 context.host(),
                                 "alarm",
                                 "alarm " + alarm + " is raised",
-                                context.later(Effect.NEW_DATA)
+                                context.hasLaterEffect(Effect.NEW_DATA)
                                         ? "a restored cluster has no alarm unless the snapshot has it too"
                                         : "etcd rejects writes until the alarm is cleared; after this run, "
                                                 + Alarms.remedy(List.of(alarm)))
@@ -73,22 +76,23 @@ final class MemberChecks {
                 .toList();
     }
 
-    /** The hosts' own configuration is authoritative; the member list that a member reports is compared with it. */
-    private static List<Problem> membership(StepContext context, MemberFacts self, LiveMember.Answers answers) {
+    /** Compares the member list that a member reports with the hosts' configuration, which is authoritative. */
+    private static List<Problem> checkMembership(StepContext context, MemberFacts self, LiveMember.Answers response) {
         var problems = new ArrayList<Problem>();
-        if (answers.members().isEmpty()) {
-            // A member without a member list is no evidence against the inventory.
+        if (response.members().isEmpty()) {
+            // A missing member list is not evidence that the inventory is wrong.
             return problems;
         }
         var unread = context.cluster().hosts().values().stream()
-                .filter(NoMember::unread)
+                .filter(MissingMemberProblems::hasUnreadableMember)
                 .map(HostFacts::host)
                 .toList();
-        var elsewhere = areOfUnreachableHosts(context)
+        var unknownMembers = areUnknownMembersOnUnreachableHosts(context)
                 ? List.<LiveMember.Peer>of()
-                : context.cluster().membersElsewhere();
-        for (var peer : answers.members().stream().filter(elsewhere::contains).toList()) {
-            problems.add(Problem.on(
+                : context.cluster().membersOnOtherHosts();
+        for (var peer :
+                response.members().stream().filter(unknownMembers::contains).toList()) {
+            problems.add(Problem.onHost(
                     context.host(),
                     "member-not-in-inventory",
                     "its member list has " + String.join(", ", peer.peerUrls())
@@ -99,21 +103,21 @@ final class MemberChecks {
                             : "first correct " + String.join(", ", unread)
                                     + ", whose member's configuration is not known; it may be that one"));
         }
-        if (self.entryIn(answers.members()).isEmpty()) {
-            problems.add(Problem.on(
+        if (self.findEntryIn(response.members()).isEmpty()) {
+            problems.add(Problem.onHost(
                     context.host(),
                     "member-not-in-list",
                     "its configuration has the peer URL "
-                            + String.join(", ", PeerUrls.normalized(self.peerUrls()))
+                            + String.join(", ", PeerUrls.normalize(self.peerUrls()))
                             + ", but its member list does not",
                     "compare `etcdctl member list` with its --initial-advertise-peer-urls"));
         }
-        if (context.cluster().clusters().getFirst().id().equals(answers.clusterId())) {
-            PeerUrls.differ(context.host(), self, answers.members()).ifPresent(problems::add);
+        if (context.cluster().clusters().getFirst().id().equals(response.clusterId())) {
+            PeerUrls.findMismatch(context.host(), self, response.members()).ifPresent(problems::add);
         }
-        answers.members().stream()
-                .filter(peer -> peer.learner() && !peer.neverStarted())
-                .forEach(peer -> problems.add(Problem.on(
+        response.members().stream()
+                .filter(peer -> peer.learner() && !peer.isUnstarted())
+                .forEach(peer -> problems.add(Problem.onHost(
                                 context.host(),
                                 "learner",
                                 "member " + peer.name() + " is a learner",
@@ -122,9 +126,11 @@ final class MemberChecks {
         return problems;
     }
 
-    /** Whether there are as many unreachable hosts as members that are listed and run on no other host. */
-    private static boolean areOfUnreachableHosts(StepContext context) {
-        return context.cluster().membersElsewhere().size()
+    /**
+     * Returns whether there are enough unreachable hosts to account for all listed members that run on no known host.
+     */
+    private static boolean areUnknownMembersOnUnreachableHosts(StepContext context) {
+        return context.cluster().membersOnOtherHosts().size()
                 <= context.cluster().unreachableIn("etcd").size();
     }
 }

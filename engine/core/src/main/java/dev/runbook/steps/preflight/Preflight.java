@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Pre-flight checks of every host before any change; refuses a run that would fail halfway. */
+/** Checks every host before any change is made, and rejects a run that would fail partway through. */
 public final class Preflight extends NamedStepType<Preflight.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code preflight} step. */
     public record Parameters(
             @Doc("The snapshot to be restored; without it, only the hosts are checked.")
             Optional<Path> snapshot,
@@ -54,11 +54,11 @@ public final class Preflight extends NamedStepType<Preflight.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Nature.OBSERVES).setting(Effect.CHECKED, Effect.ALARMS_ACCEPTED);
+        return Effects.of(Nature.OBSERVES).withSetEffects(Effect.CHECKED, Effect.ALARMS_ACCEPTED);
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return parameters
                 .snapshot()
                 .filter(path -> !parameters.allow().contains("snapshot-hash-mismatch"))
@@ -72,11 +72,11 @@ public final class Preflight extends NamedStepType<Preflight.Parameters> {
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var found = new ArrayList<Problem>();
-        found.addAll(OwnTool.problems(context, parameters.snapshot()));
+        found.addAll(DistributionRestoreHints.collectProblems(context, parameters.snapshot()));
         found.addAll(HostChecks.check(context, parameters));
         found.addAll(StartChecks.check(context.facts()));
         found.addAll(MemberChecks.check(context));
-        found.addAll(AnswerChecks.check(context));
+        found.addAll(ReachabilityChecks.check(context));
         parameters.snapshot().ifPresent(path -> {
             switch (context.snapshots().read(path)) {
                 case Snapshots.Read.Bad(Problem problem) -> {

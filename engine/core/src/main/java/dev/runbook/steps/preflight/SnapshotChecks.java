@@ -19,85 +19,93 @@ import java.util.TreeSet;
 final class SnapshotChecks {
     private SnapshotChecks() {}
 
-    static List<Problem> check(StepContext context, SnapshotFacts snapshot, boolean otherRelease) {
+    static List<Problem> check(StepContext context, SnapshotFacts snapshot, boolean otherVersion) {
         var problems = new ArrayList<Problem>();
         var facts = context.facts();
         var member = facts.member();
         if (member.isEmpty()) {
             return problems;
         }
-        // First the file with its compressed copy for other hosts, then the file with the data that is made of it.
+        // Space is needed first for the snapshot and its compressed copy for other hosts, and then for the snapshot and
+        // the data restored from it.
         long needed = Math.max(2 * snapshot.size(), 2 * member.get().data().databaseBytes())
                 + member.get().data().walBytes();
         if (member.get().data().freeBytes() < needed) {
-            var noSpace = Problem.on(
+            var noSpace = Problem.onHost(
                     context.host(),
                     "no-space",
                     member.get().data().path() + " is on a file system with "
-                            + mebibytes(member.get().data().freeBytes())
+                            + formatMebibytes(member.get().data().freeBytes())
                             + " free; twice the database and the WAL is "
-                            + mebibytes(needed),
+                            + formatMebibytes(needed),
                     "free space there (`runbook runs clean` removes what finished runs retain, and asks first), or"
                             + " grow the file system");
             problems.add(TemporaryDatabases.explain(
                     noSpace, context.host(), member.get().data()));
         }
-        if (!otherRelease) {
+        if (!otherVersion) {
             RestoreTool.find(facts, member.get())
-                    .map(tool -> RestoreProblems.otherVersion(context.host(), snapshot, tool.version()))
-                    .orElseGet(() -> Optional.of(RestoreProblems.noTool(context.host())))
+                    .map(tool -> RestoreProblems.checkVersion(context.host(), snapshot, tool.version()))
+                    .orElseGet(() -> Optional.of(RestoreProblems.missingToolProblem(context.host())))
                     .ifPresent(problems::add);
         }
-        SnapshotLeftovers.quota(context, member.get(), snapshot).ifPresent(problems::add);
+        SnapshotStateChecks.checkQuota(context, member.get(), snapshot).ifPresent(problems::add);
         if (context.host().equals(context.stepHosts().getFirst())) {
-            problems.addAll(ofTheFile(context, snapshot));
+            problems.addAll(checkFile(context, snapshot));
         }
         return problems;
     }
 
-    /** Problems of the file, which are the same for every host, so reported once. */
-    private static List<Problem> ofTheFile(StepContext context, SnapshotFacts snapshot) {
+    /** Checks the snapshot file itself. The result is the same for every host, so it is reported only once. */
+    private static List<Problem> checkFile(StepContext context, SnapshotFacts snapshot) {
         var problems = new ArrayList<Problem>();
-        RestoreProblems.alarms(context, snapshot).ifPresent(problems::add);
-        problems.addAll(SnapshotLeftovers.ofTheFile(context, snapshot));
+        RestoreProblems.checkAlarms(context, snapshot).ifPresent(problems::add);
+        problems.addAll(SnapshotStateChecks.checkFile(context, snapshot));
         var configured = new TreeSet<String>();
-        context.cluster().members().forEach(member -> configured.addAll(PeerUrls.normalized(member.peerUrls())));
-        var inSnapshot = new TreeSet<>(PeerUrls.normalized(snapshot.peerUrls()));
-        context.cluster().members().forEach(member -> asConfigured(member, inSnapshot));
-        // A salvaged snapshot is of one member: the others were taken out of its cluster.
+        context.cluster().members().forEach(member -> configured.addAll(PeerUrls.normalize(member.peerUrls())));
+        var inSnapshot = new TreeSet<>(PeerUrls.normalize(snapshot.peerUrls()));
+        context.cluster().members().forEach(member -> substituteConfiguredUrls(member, inSnapshot));
+        // A salvaged snapshot lists only one member because the other members were removed from its cluster.
         boolean salvaged = inSnapshot.size() == 1 && configured.containsAll(inSnapshot);
         if (!inSnapshot.isEmpty()
                 && !inSnapshot.equals(configured)
                 && !salvaged
                 && context.site().hosts().isEmpty()) {
-            otherMembers(context, inSnapshot, configured).ifPresent(problems::add);
+            checkMemberMismatch(context, inSnapshot, configured).ifPresent(problems::add);
         }
         return problems;
     }
 
-    /** The snapshot has the URLs of the member list, which may be others than those of the configuration. */
-    private static void asConfigured(MemberFacts member, Set<String> inSnapshot) {
-        if (member.live() instanceof LiveMember.Answers answers) {
-            member.entryIn(answers.members())
-                    .map(entry -> PeerUrls.normalized(entry.peerUrls()))
+    /**
+     * Replaces a member's peer URLs from the snapshot with its configured URLs. The snapshot has the URLs from the
+     * member list, which may differ from the configuration.
+     */
+    private static void substituteConfiguredUrls(MemberFacts member, Set<String> inSnapshot) {
+        if (member.live() instanceof LiveMember.Answers response) {
+            member.findEntryIn(response.members())
+                    .map(entry -> PeerUrls.normalize(entry.peerUrls()))
                     .filter(inSnapshot::containsAll)
                     .ifPresent(listed -> {
                         inSnapshot.removeAll(listed);
-                        inSnapshot.addAll(PeerUrls.normalized(member.peerUrls()));
+                        inSnapshot.addAll(PeerUrls.normalize(member.peerUrls()));
                     });
         }
     }
 
-    /** A member in common tells the same cluster with more or fewer members than now. */
-    private static Optional<Problem> otherMembers(StepContext context, Set<String> inSnapshot, Set<String> configured) {
+    /**
+     * Reports that the snapshot has different members. If at least one member matches, the snapshot is from the same
+     * cluster at a different size, so the problem is only a warning.
+     */
+    private static Optional<Problem> checkMemberMismatch(
+            StepContext context, Set<String> inSnapshot, Set<String> configured) {
         var common = new TreeSet<>(inSnapshot);
         common.retainAll(configured);
-        int gone = inSnapshot.size() - common.size();
+        int missingCount = inSnapshot.size() - common.size();
         if (common.equals(configured)
-                && gone <= context.cluster().unreachableIn("etcd").size()) {
+                && missingCount <= context.cluster().unreachableIn("etcd").size()) {
             return Optional.empty();
         }
-        var problem = Problem.ofCall(
+        var problem = Problem.onCommandLine(
                 "snapshot-of-other-members",
                 "the snapshot is of members " + inSnapshot + ", but the inventory's members are " + configured,
                 common.isEmpty()
@@ -108,7 +116,7 @@ final class SnapshotChecks {
         return Optional.of(common.isEmpty() ? problem : problem.asWarning());
     }
 
-    private static String mebibytes(long bytes) {
+    private static String formatMebibytes(long bytes) {
         return (bytes + (1 << 20) - 1) / (1 << 20) + " MiB";
     }
 }

@@ -1,15 +1,15 @@
 package dev.runbook.steps.preflight;
 
 import dev.runbook.facts.HostFacts;
-import dev.runbook.facts.StartNeed;
-import dev.runbook.model.Need;
+import dev.runbook.facts.StartupPrerequisite;
 import dev.runbook.model.Problem;
+import dev.runbook.model.StartupRequirement;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks that what a run stops can start again, with the new data as in a rollback: a process keeps what it read at its
- * start, so one that runs proves nothing.
+ * Checks that every service that a run stops can start again, both with the new data and in a rollback. A running
+ * process keeps what it read at startup, so the fact that it is running does not show that it can restart.
  */
 final class StartChecks {
     private StartChecks() {}
@@ -18,9 +18,10 @@ final class StartChecks {
         var problems = new ArrayList<Problem>();
         for (var found : facts.start().orElse(List.of())) {
             if (found.lacking().isPresent()) {
-                problems.add(lacking(facts.host(), found, found.lacking().get()));
-            } else if (found.need() instanceof Need.Image image && image.alwaysPulled()) {
-                problems.add(Problem.on(
+                problems.add(cannotRestartProblem(
+                        facts.host(), found, found.lacking().get()));
+            } else if (found.need() instanceof StartupRequirement.Image image && image.alwaysPulled()) {
+                problems.add(Problem.onHost(
                                 facts.host(),
                                 "image-pulled-at-start",
                                 image.component() + " pulls " + image.name()
@@ -34,17 +35,17 @@ final class StartChecks {
         return problems;
     }
 
-    private static Problem lacking(String host, StartNeed found, String why) {
-        return Problem.on(
+    private static Problem cannotRestartProblem(String host, StartupPrerequisite found, String reason) {
+        return Problem.onHost(
                 host,
                 "cannot-start-again",
                 found.need().component() + " could not start again once it is stopped: it needs "
-                        + found.need().describe() + ", and " + why,
+                        + found.need().describe() + ", and " + reason,
                 switch (found.need()) {
-                    case Need.AtPath _ ->
+                    case StartupRequirement.AtPath _ ->
                         "put it back as it was, and do not restart "
                                 + found.need().component() + " before";
-                    case Need.Image _ -> "pull it on this host (`crictl pull`)";
+                    case StartupRequirement.Image _ -> "pull it on this host (`crictl pull`)";
                 });
     }
 }

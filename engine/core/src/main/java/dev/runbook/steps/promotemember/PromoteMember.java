@@ -5,7 +5,7 @@ import dev.runbook.model.action.MembershipAction;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
-import dev.runbook.step.Effects.Need;
+import dev.runbook.step.Effects.Precondition;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
@@ -15,9 +15,9 @@ import dev.runbook.steps.shared.ServingCluster;
 import java.time.Duration;
 import java.util.List;
 
-/** Gives a learner its vote once it has all data. */
+/** Promotes a learner to a voting member once it has caught up with the leader. */
 public final class PromoteMember extends NamedStepType<PromoteMember.Parameters> {
-    /** No fields. */
+    /** The {@code promote-member} step has no parameters. */
     public record Parameters() {}
 
     public PromoteMember() {
@@ -31,29 +31,29 @@ public final class PromoteMember extends NamedStepType<PromoteMember.Parameters>
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Nature.CHANGES)
-                .needing(Need.not(Effect.MEMBER_STOPPED))
-                .clearing(Effect.VERIFIED);
+                .withPreconditions(Precondition.not(Effect.MEMBER_STOPPED))
+                .withClearedEffects(Effect.VERIFIED);
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var member = context.facts().member();
         if (member.isEmpty()) {
-            return StepPlan.Planned.nothing("no etcd member is configured here");
+            return StepPlan.Planned.noOp("no etcd member is configured here");
         }
         var etcdctl = Etcdctl.find(context.facts(), member.get());
         if (etcdctl.isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "no-etcdctl",
                     "no etcdctl on the host and no ctr to run the image's, so the member list cannot be changed",
                     "install etcdctl there (Debian: etcd-client)"));
         }
-        return switch (ServingCluster.without(context, context.host())) {
-            case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
-            case ServingCluster.Found.Serves(ServingCluster cluster) ->
+        return switch (ServingCluster.findExcluding(context, context.host())) {
+            case ServingCluster.LookupResult.Refused(Problem problem) -> StepPlan.Refused.because(problem);
+            case ServingCluster.LookupResult.Available(ServingCluster cluster) ->
                 StepPlan.Planned.of(List.of(new MembershipAction.PromoteLearner(
-                        cluster.through(member.get(), etcdctl.get()),
+                        cluster.connectionFrom(member.get(), etcdctl.get()),
                         member.get().name(),
                         member.get().peerUrls(),
                         context.membersTimeoutOr(Duration.ofMinutes(10)))));

@@ -12,9 +12,9 @@ import dev.runbook.step.ValueType;
 import dev.runbook.step.WrittenParameter;
 import java.util.List;
 
-/** Removes a member that has stopped from the member list, through one that serves. */
+/** Removes a stopped member from the member list by sending the request to a healthy member. */
 public final class RemoveMember extends NamedStepType<RemoveMember.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code remove-member} step. */
     public record Parameters(
             @Doc("Host whose member is removed; for a host that is gone, the member's name or ID as `etcdctl member"
                     + " list` prints it.")
@@ -43,12 +43,12 @@ public final class RemoveMember extends NamedStepType<RemoveMember.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        // Who is no member any more is no stopped member either.
-        return Effects.of(Nature.CHANGES).clearing(Effect.MEMBER_STOPPED);
+        // A removed member no longer counts as a stopped member.
+        return Effects.of(Nature.CHANGES).withClearedEffects(Effect.MEMBER_STOPPED);
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return new RemovePlanning(parameters.member(), context).plan();
+        return new RemoveMemberPlanner(parameters.member(), context).plan();
     }
 }

@@ -18,8 +18,8 @@ import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
-import dev.runbook.steps.shared.Actions;
-import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.ActionListBuilder;
+import dev.runbook.steps.shared.RunDirectories;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Replaces certificates by the same ones for a later time. It asks no member and no API server, so it works when all have expired. */
+/**
+ * Replaces certificates with equivalent certificates that expire later. The step does not query any member or API
+ * server, so it works even if all certificates have expired.
+ */
 public final class RenewCertificates extends NamedStepType<RenewCertificates.Parameters> {
     /** A certificate that expires within this period may have expired by the time of a rollback. */
     private static final Duration ROLLBACK_MARGIN = Duration.ofDays(1);
@@ -38,7 +41,7 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
     private static final Set<Role> KUBELET_ROLES =
             Set.of(Role.KUBELET_CLIENT, Role.KUBELET_SERVING, Role.KUBELET_SELF_SIGNED);
 
-    /** Fields of the step. */
+    /** The parameters of the {@code renew-certificates} step. */
     public record Parameters(
             @Doc("Days that a renewed certificate is valid, 1 to 36500.") @Default("365")
             int days,
@@ -101,10 +104,10 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return parameters.authorityKeys().stream()
                 .filter(key -> files.read(key).isEmpty())
-                .map(key -> Problem.ofCall(
+                .map(key -> Problem.onCommandLine(
                         "no-such-file", key + " does not exist or cannot be read", "correct authority_keys"))
                 .toList();
     }
@@ -114,7 +117,7 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         var unknown = new ArrayList<>(parameters.except());
         context.cluster().forSteps().certificates().forEach(file -> unknown.remove(file.path()));
         if (!unknown.isEmpty()) {
-            return StepPlan.Refused.because(Problem.ofCall(
+            return StepPlan.Refused.because(Problem.onCommandLine(
                     "no-such-file",
                     "no host has a certificate in " + String.join(", ", unknown),
                     "name it as `runbook inventory certificates` does, which follows symbolic links"));
@@ -123,14 +126,15 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         var all = context.cluster().forSteps().certificates().stream()
                 .filter(file -> !parameters.except().contains(file.path()))
                 .toList();
-        var own =
+        var hostCertificates =
                 all.stream().filter(file -> file.host().equals(context.host())).toList();
         var problems = new ArrayList<Problem>();
-        own.forEach(file -> problem(file, own, parameters.renewal(), now).ifPresent(problems::add));
+        hostCertificates.forEach(file -> checkCertificate(file, hostCertificates, parameters.renewal(), now)
+                .ifPresent(problems::add));
         if (!parameters.sans().isEmpty()
                 && ApiServerFacts.of(context.facts()).isPresent()
-                && own.stream().noneMatch(CertificateFile::isApiServerCertificate)) {
-            problems.add(Problem.on(
+                && hostCertificates.stream().noneMatch(CertificateFile::isApiServerCertificate)) {
+            problems.add(Problem.onHost(
                     context.host(),
                     "no-such-file",
                     "SANs cannot be added, because the API server's certificate was not found or is listed in except",
@@ -139,12 +143,14 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         if (problems.stream().anyMatch(Problem::isError)) {
             return new StepPlan.Refused(problems);
         }
-        var renewed = own.stream().filter(file -> file.renewal().isPresent()).toList();
-        problems.addAll(notRenewed(own, renewed, parameters.renewal(), now));
-        boolean outage = context.cluster().forSteps().renewsExpired(now)
+        var renewed = hostCertificates.stream()
+                .filter(file -> file.renewal().isPresent())
+                .toList();
+        problems.addAll(warnAboutUnrenewed(hostCertificates, renewed, parameters.renewal(), now));
+        boolean outage = context.cluster().forSteps().renewsExpiredCertificates(now)
                 && context.cluster()
-                                .answers()
-                                .filter(answer -> answer.leaderId().isPresent())
+                                .memberStatuses()
+                                .filter(response -> response.leaderId().isPresent())
                                 .count()
                         < context.cluster().members().size();
         boolean expired = all.stream()
@@ -154,9 +160,9 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
         var notes = new ArrayList<String>();
         notes.add(
                 renewed.isEmpty()
-                        ? "none of " + own.size() + " certificates is due"
-                        : "renews " + renewed.size() + " of " + own.size() + " certificates, valid until "
-                                + now.plus(parameters.renewal().life()).truncatedTo(ChronoUnit.SECONDS));
+                        ? "none of " + hostCertificates.size() + " certificates is due"
+                        : "renews " + renewed.size() + " of " + hostCertificates.size() + " certificates, valid until "
+                                + now.plus(parameters.renewal().validity()).truncatedTo(ChronoUnit.SECONDS));
         for (var file : renewed) {
             var added = parameters.renewal().missingSans(file);
             if (!added.isEmpty()) {
@@ -164,7 +170,7 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
             }
         }
         return new StepPlan.Planned(
-                replace(renewed, context),
+                buildReplaceActions(renewed, context),
                 Map.of(
                         "renewed",
                         roles.contains(Role.CONTROL_PLANE),
@@ -180,35 +186,35 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
                 false);
     }
 
-    private static List<Action> replace(List<CertificateFile> renewed, StepContext context) {
+    private static List<Action> buildReplaceActions(List<CertificateFile> renewed, StepContext context) {
         var expiring = renewed.stream()
                 .filter(file -> file.notAfter().isBefore(context.run().planned().plus(ROLLBACK_MARGIN)))
                 .map(CertificateFile::path)
                 .toList();
-        var actions = new Actions(context.state());
+        var actions = new ActionListBuilder(context.state());
         for (int number = 0; number < renewed.size(); number++) {
             var file = renewed.get(number);
-            var folder =
-                    RunFolder.parent(file.path()) + "/.runbook-" + context.run().id();
-            // A kubeconfig may hold several certificates.
-            var copy = folder + "/" + RunFolder.name(file.path())
-                    + (actions.state().present(file.path()) ? "." + number : "");
-            RunFolder.ensure(actions, folder);
+            var stagingDirectory = RunDirectories.parent(file.path()) + "/.runbook-"
+                    + context.run().id();
+            // A kubeconfig may contain several certificates, so the same file can be replaced more than once.
+            var copy = stagingDirectory + "/" + RunDirectories.fileName(file.path())
+                    + (actions.state().exists(file.path()) ? "." + number : "");
+            RunDirectories.ensureExists(actions, stagingDirectory);
             actions.add(new FileAction.CopyReplacing(
                     file.path(), copy, file.written(), file.renewal().orElseThrow()));
-            var place = new FileAction.PlaceFile(copy, file.path(), copy + ".before");
-            actions.add(expiring.contains(file.path()) ? new FileAction.ReplaceExpiredCertificate(place) : place);
+            var install = new FileAction.PlaceFile(copy, file.path(), copy + ".before");
+            actions.add(expiring.contains(file.path()) ? new FileAction.ReplaceExpiredCertificate(install) : install);
         }
         return actions.list();
     }
 
-    /** Names the credentials that the operator has to replace. */
-    private static List<Problem> notRenewed(
-            List<CertificateFile> own, List<CertificateFile> renewed, Renewal wanted, Instant now) {
+    /** Returns warnings about the credentials that the operator must replace manually. */
+    private static List<Problem> warnAboutUnrenewed(
+            List<CertificateFile> hostCertificates, List<CertificateFile> renewed, Renewal request, Instant now) {
         var warnings = new ArrayList<Problem>();
-        for (var file : own) {
-            if (file.role() == Role.UNMANAGED && wanted.expiresSoon(file, now)) {
-                warnings.add(NewSite.left(
+        for (var file : hostCertificates) {
+            if (file.role() == Role.UNMANAGED && request.expiresSoon(file, now)) {
+                warnings.add(NewSite.followUpWarning(
                         file.host() + ":" + file.path() + " is not renewed: its certificate for " + file.subject()
                                 + (file.notAfter().isBefore(now) ? " expired at " : " expires at ") + file.notAfter()
                                 + ", and is not a copy of a current one",
@@ -218,17 +224,17 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
             }
         }
         if (renewed.stream().anyMatch(file -> file.path().endsWith("/admin.conf"))) {
-            warnings.add(NewSite.left(
+            warnings.add(NewSite.followUpWarning(
                     "copies of admin.conf on other machines keep the old certificate",
                     "copy " + KubeadmFiles.ADMIN + " from a control plane host again"));
         }
         return warnings;
     }
 
-    private static Optional<Problem> problem(
-            CertificateFile file, List<CertificateFile> own, Renewal wanted, Instant now) {
-        if (wanted.isDue(file, now) && file.renewal().isEmpty()) {
-            return Optional.of(Problem.on(
+    private static Optional<Problem> checkCertificate(
+            CertificateFile file, List<CertificateFile> hostCertificates, Renewal request, Instant now) {
+        if (request.isDue(file, now) && file.renewal().isEmpty()) {
+            return Optional.of(Problem.onHost(
                     file.host(),
                     "no-authority-key",
                     "no host has the key of " + file.issuer() + ", which signed " + file.path(),
@@ -236,18 +242,18 @@ public final class RenewCertificates extends NamedStepType<RenewCertificates.Par
                             + " -e except="
                             + file.path()));
         }
-        // A bundle keeps authorities that have been replaced.
+        // A CA bundle may still contain CA certificates that have been replaced.
         boolean inUse = file.authority()
-                && own.stream()
+                && hostCertificates.stream()
                         .anyMatch(other -> !other.authority() && other.issuer().equals(file.subject()))
-                && own.stream()
+                && hostCertificates.stream()
                         .noneMatch(other -> other.subject().equals(file.subject())
                                 && other.notAfter().isAfter(file.notAfter()));
-        return inUse && file.notAfter().isBefore(now.plus(wanted.life()))
+        return inUse && file.notAfter().isBefore(now.plus(request.validity()))
                 ? Optional.of(
                         file.notAfter().isBefore(now)
-                                ? file.endOfAuthority()
-                                : file.endOfAuthority().asWarning())
+                                ? file.caExpiryProblem()
+                                : file.caExpiryProblem().asWarning())
                 : Optional.empty();
     }
 }

@@ -11,17 +11,20 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.PodRestart;
-import dev.runbook.steps.shared.StartAgain;
+import dev.runbook.steps.shared.RestartPrerequisites;
 import dev.runbook.steps.shared.rolling.RollingRestart;
 import java.time.Duration;
 
-/** Restarts the API side of one host after the other, whether it serves or not. */
+/**
+ * Restarts the API server, controller manager, scheduler and kubelet on one host at a time, whether or not they are
+ * healthy.
+ */
 public final class RestartApiserver extends NamedStepType<RestartApiserver.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code restart-apiserver} step. */
     public record Parameters(
             @Doc("Static pods: time for requests under way, before they are killed.") @Default("10s")
             Duration grace) {}
@@ -35,42 +38,46 @@ public final class RestartApiserver extends NamedStepType<RestartApiserver.Param
     }
 
     @Override
-    public boolean inTurn() {
+    public boolean isRolling() {
         return true;
     }
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Effects.Nature.CHANGES).needing(Effects.Need.not(Effect.API_STOPPED));
+        return Effects.of(Effects.Nature.CHANGES).withPreconditions(Effects.Precondition.not(Effect.API_STOPPED));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var api = ApiServerAddress.of(context.facts());
         if (api.isEmpty()) {
-            return StepPlan.Planned.nothing("no API server is configured here");
+            return StepPlan.Planned.noOp("no API server is configured here");
         }
         var deadline = context.membersTimeoutOr(Duration.ofMinutes(5));
-        var actions = new Actions(context.state());
-        StartAgain.check(context, actions);
-        // One that has an expired certificate may never have been ready.
-        if (!context.cluster().forSteps().renewsExpired(context.run().planned())
+        var actions = new ActionListBuilder(context.state());
+        RestartPrerequisites.addCheck(context, actions);
+        // An API server with an expired certificate may never have been ready, so a rollback must not wait for it.
+        if (!context.cluster()
+                        .forSteps()
+                        .renewsExpiredCertificates(context.run().planned())
                 && context.facts().runsContainer(ControlPlaneComponent.API_SERVER)) {
-            actions.add(new Await(api.get().ready(), deadline, Direction.BACKWARD));
+            actions.add(new Await(api.get().readinessProbe(), deadline, Direction.BACKWARD));
         }
-        // After certificates have expired, the other API servers may become ready only through their own restart.
-        if (!context.cluster().forSteps().renewsExpired(context.run().planned())) {
+        // If certificates have expired, the other API servers may not become ready until they are restarted too.
+        if (!context.cluster()
+                .forSteps()
+                .renewsExpiredCertificates(context.run().planned())) {
             RollingRestart.awaitOtherApiServer(context).ifPresent(actions::add);
         }
         var pods = ControlPlaneComponent.podsOf(context.facts());
         if (!pods.isEmpty()) {
-            new PodRestart(context, pods, parameters.grace(), deadline).around(actions, () -> {});
-        } else if (context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
+            new PodRestart(context, pods, parameters.grace(), deadline).restartWith(actions, () -> {});
+        } else if (context.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
             actions.add(new ServiceAction.RestartUnit(ControlPlaneComponent.KUBELET_UNIT));
         }
         ControlPlaneComponent.unitsOf(context.facts())
-                .forEach(part -> actions.add(new ServiceAction.RestartUnit(ControlPlaneComponent.unit(part))));
-        api.get().recovery().forEach(probe -> actions.add(new Await(probe, deadline, Direction.FORWARD)));
+                .forEach(part -> actions.add(new ServiceAction.RestartUnit(ControlPlaneComponent.unitName(part))));
+        api.get().startupProbes().forEach(probe -> actions.add(new Await(probe, deadline, Direction.FORWARD)));
         return StepPlan.Planned.of(actions.list());
     }
 }

@@ -14,9 +14,9 @@ import dev.runbook.steps.shared.rolling.ServingMember;
 import java.util.Map;
 import java.util.Optional;
 
-/** Restarts one member after the other, with other flags if any are given. */
+/** Restarts the etcd members one at a time, optionally with changed flags. */
 public final class RestartEtcd extends NamedStepType<RestartEtcd.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code restart-etcd} step. */
     public record Parameters(
             @Doc("Flags without dashes, and their values. A member that has them already is not restarted.")
             Map<String, String> flags) {}
@@ -30,13 +30,13 @@ public final class RestartEtcd extends NamedStepType<RestartEtcd.Parameters> {
     }
 
     @Override
-    public boolean inTurn() {
+    public boolean isRolling() {
         return true;
     }
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Effects.Nature.CHANGES).needing(Effects.Need.not(Effect.MEMBER_STOPPED));
+        return Effects.of(Effects.Nature.CHANGES).withPreconditions(Effects.Precondition.not(Effect.MEMBER_STOPPED));
     }
 
     @Override
@@ -46,9 +46,9 @@ public final class RestartEtcd extends NamedStepType<RestartEtcd.Parameters> {
                 context,
                 serving -> !flags.isEmpty()
                                 && serving.member().flags().entrySet().containsAll(flags.entrySet())
-                        ? StepPlan.Planned.nothing("the configuration has these values already")
+                        ? StepPlan.Planned.noOp("the configuration has these values already")
                         : new MemberRestart(serving)
-                                .around(new MemberChange(
-                                        context, serving.member(), FlagChanges.setting(flags), Optional.empty())));
+                                .planRestart(new MemberChange(
+                                        context, serving.member(), FlagChanges.toSet(flags), Optional.empty())));
     }
 }

@@ -11,9 +11,9 @@ import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.time.Duration;
 import java.util.List;
 
-/** Restarts the kubelet, which holds the state of the cluster before a restore. */
+/** Restarts the kubelet so that it discards the cluster state that it cached before a restore. */
 public final class RestartKubelet extends NamedStepType<RestartKubelet.Parameters> {
-    /** No fields. */
+    /** The {@code restart-kubelet} step has no parameters. */
     public record Parameters() {}
 
     public RestartKubelet() {
@@ -27,7 +27,7 @@ public final class RestartKubelet extends NamedStepType<RestartKubelet.Parameter
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         if (!context.facts().units().containsKey(ControlPlaneComponent.KUBELET_UNIT)) {
-            return StepPlan.Planned.nothing("no kubelet on this host");
+            return StepPlan.Planned.noOp("no kubelet on this host");
         }
         return StepPlan.Planned.of(List.of(
                 new ServiceAction.RestartUnit(ControlPlaneComponent.KUBELET_UNIT),

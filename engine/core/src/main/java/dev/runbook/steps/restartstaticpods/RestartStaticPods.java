@@ -1,9 +1,9 @@
 package dev.runbook.steps.restartstaticpods;
 
 import dev.runbook.facts.NewSite;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
+import dev.runbook.model.QueryResult;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.ContainerAction;
@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Restarts additional static pods, such as kube-vip, that mount a renewed file. A container keeps seeing the old file after a rename,
- * because a bind mount refers to the inode.
+ * Restarts additional static pods, such as kube-vip, that mount a renewed file. A container keeps seeing the old file
+ * after a rename, because a bind mount refers to the inode.
  */
 public final class RestartStaticPods extends NamedStepType<RestartStaticPods.Parameters> {
     private static final String KUBELET = ControlPlaneComponent.KUBELET_UNIT;
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    /** No fields. */
+    /** The {@code restart-static-pods} step has no parameters. */
     public record Parameters() {}
 
     public RestartStaticPods() {
@@ -38,7 +38,7 @@ public final class RestartStaticPods extends NamedStepType<RestartStaticPods.Par
     }
 
     @Override
-    public boolean inTurn() {
+    public boolean isRolling() {
         return true;
     }
 
@@ -47,7 +47,7 @@ public final class RestartStaticPods extends NamedStepType<RestartStaticPods.Par
         var affected = context.cluster().forSteps().certificates().stream()
                 .filter(file -> file.host().equals(context.host())
                         && file.renewal().isPresent()
-                        && context.state().present(file.path()))
+                        && context.state().exists(file.path()))
                 .flatMap(file -> file.mountedBy().stream())
                 .distinct()
                 .toList();
@@ -57,11 +57,11 @@ public final class RestartStaticPods extends NamedStepType<RestartStaticPods.Par
             // Containers are stopped by name, so the name must be unique on the host.
             var pods = context.facts().containers().stream()
                     .filter(running -> running.name().equals(container))
-                    .map(Answer.Container::pod)
+                    .map(QueryResult.Container::pod)
                     .distinct()
                     .toList();
             if (pods.size() > 1) {
-                warnings.add(NewSite.left(
+                warnings.add(NewSite.followUpWarning(
                         "the static pod with the container " + container + " on " + context.host()
                                 + " still has the old certificate, because several pods have a container of that name",
                         "find it with `crictl ps`, and restart it with `crictl stop ID`"));
@@ -71,7 +71,7 @@ public final class RestartStaticPods extends NamedStepType<RestartStaticPods.Par
         }
         var actions = new ArrayList<Action>();
         // Without a running kubelet nothing would start the containers again.
-        if (!containers.isEmpty() && context.state().unitRuns(KUBELET)) {
+        if (!containers.isEmpty() && context.state().isUnitRunning(KUBELET)) {
             actions.add(new ServiceAction.StopUnit(KUBELET));
             actions.add(new ContainerAction.StopContainers(KUBELET, containers, GRACE, Direction.FORWARD));
             actions.add(new ServiceAction.StartUnit(KUBELET));
@@ -82,7 +82,7 @@ public final class RestartStaticPods extends NamedStepType<RestartStaticPods.Par
                             context.timeoutOr(Duration.ofMinutes(2)),
                             Direction.FORWARD)));
         } else if (!containers.isEmpty()) {
-            warnings.add(NewSite.left(
+            warnings.add(NewSite.followUpWarning(
                     "the containers " + String.join(", ", containers) + " on " + context.host()
                             + " were not restarted, because the kubelet is not running",
                     "start the kubelet, then restart each container that still runs with `crictl stop ID`"));

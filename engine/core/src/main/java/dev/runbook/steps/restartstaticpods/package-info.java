@@ -1,4 +1,4 @@
-/** The step {@code restart-static-pods}. */
+/** The {@code restart-static-pods} step type. */
 @NullMarked
 package dev.runbook.steps.restartstaticpods;
 

@@ -6,7 +6,7 @@ import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
-import dev.runbook.step.Effects.Need;
+import dev.runbook.step.Effects.Precondition;
 import dev.runbook.step.LocalFiles;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.Output;
@@ -15,15 +15,15 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Bump;
-import dev.runbook.steps.shared.rolling.NextRelease;
+import dev.runbook.steps.shared.RevisionBump;
+import dev.runbook.steps.shared.rolling.TargetEtcdVersion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Prepares every member's new data beside the old data, while the old cluster may still serve. */
+/** Prepares each member's new data next to its old data, while the old cluster may still be serving requests. */
 public final class Restore extends NamedStepType<Restore.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the {@code restore} step. */
     public record Parameters(
             @Doc("The snapshot file, on this machine.") Path snapshot,
 
@@ -51,9 +51,9 @@ public final class Restore extends NamedStepType<Restore.Parameters> {
             @Doc("Static pods: the image of that release, as in that step.")
             Optional<String> image) {
         public Parameters {
-            Bump.parse(bump);
+            RevisionBump.parse(bump);
             version = version.filter(text -> !text.isEmpty());
-            version.ifPresent(text -> NextRelease.of(text, image, Optional.empty()));
+            version.ifPresent(text -> TargetEtcdVersion.of(text, image, Optional.empty()));
         }
     }
 
@@ -67,7 +67,7 @@ public final class Restore extends NamedStepType<Restore.Parameters> {
     }
 
     @Override
-    public boolean preparesOnly() {
+    public boolean isPreparationOnly() {
         return true;
     }
 
@@ -88,11 +88,13 @@ public final class Restore extends NamedStepType<Restore.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Nature.CHANGES).needing(Need.not(Effect.COMMITTED)).setting(Effect.NEW_DATA);
+        return Effects.of(Nature.CHANGES)
+                .withPreconditions(Precondition.not(Effect.COMMITTED))
+                .withSetEffects(Effect.NEW_DATA);
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return snapshots.read(parameters.snapshot()) instanceof Snapshots.Read.Bad(Problem problem)
                 ? List.of(problem)
                 : List.of();
@@ -102,7 +104,7 @@ public final class Restore extends NamedStepType<Restore.Parameters> {
     public StepPlan plan(Parameters parameters, StepContext context) {
         return switch (context.snapshots().read(parameters.snapshot())) {
             case Snapshots.Read.Bad(Problem problem) -> StepPlan.Refused.because(problem);
-            case Snapshots.Read.Good(var snapshot) -> new RestorePlanning(parameters, context, snapshot).plan();
+            case Snapshots.Read.Good(var snapshot) -> new RestorePlanner(parameters, context, snapshot).plan();
         };
     }
 }

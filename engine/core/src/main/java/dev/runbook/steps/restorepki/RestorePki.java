@@ -16,17 +16,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Places the files of a backup on a host that lost them. */
+/** Restores the files from a backup on a host that has lost them. */
 public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
-    /** Where static pods' manifests go. */
+    /** Specifies where the static pod manifests are installed. */
     public enum Manifests {
-        /** Into the kubelet's folder, after all other files. */
+        /** Installs the manifests in the kubelet's manifest directory after all other files. */
         PLACE,
-        /** Into the run's folder, where steps of the same run that start static pods look for them. */
+        /** Installs the manifests in the run's directory, where later steps that start static pods look for them. */
         PARK
     }
 
-    /** Fields of the step. */
+    /** The parameters of the {@code restore-pki} step. */
     public record Parameters(
             @Doc("Decrypted files of a backup on this machine: the tar archive of the host, or a folder with HOST.tar"
                     + " for each host.")
@@ -49,8 +49,8 @@ public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
-        return files.exists(parameters.from()) ? List.of() : List.of(missing(parameters.from()));
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+        return files.exists(parameters.from()) ? List.of() : List.of(missingArchiveProblem(parameters.from()));
     }
 
     @Override
@@ -61,13 +61,13 @@ public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
                 : parameters.from().resolve(context.host() + ".tar");
         var file = files.read(archive);
         if (file.isEmpty()) {
-            return StepPlan.Refused.because(missing(archive));
+            return StepPlan.Refused.because(missingArchiveProblem(archive));
         }
-        return switch (files.hostFiles(archive)) {
-            case HostFiles.Bad(var why) ->
-                StepPlan.Refused.because(Problem.ofCall(
+        return switch (files.readHostArchive(archive)) {
+            case HostFiles.Bad(var reason) ->
+                StepPlan.Refused.because(Problem.onCommandLine(
                         "bad-archive",
-                        archive + " cannot be restored: " + why,
+                        archive + " cannot be restored: " + reason,
                         "fetch the backup again, or use another one; nothing was changed"));
             case HostFiles.Good content -> plan(parameters, context, archive, file.get(), content);
         };
@@ -82,12 +82,12 @@ public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
         var paths = content.paths().stream().map(ArchivedPath::path).toList();
         var warnings = Stream.concat(signature.stream(), HostFileReview.checkPaths(paths).stream())
                 .toList();
-        var placement = new Placement(context, parameters.manifests(), content.paths());
-        var running = placement.running();
+        var placement = new ArchiveInstallPlanner(context, parameters.manifests(), content.paths());
+        var running = placement.findConflictingUnits();
         return running.isEmpty()
                 ? placement.plan(archive, file, content.manifests(), warnings)
                 : new StepPlan.Refused(running.stream()
-                        .map(unit -> Problem.on(
+                        .map(unit -> Problem.onHost(
                                 context.host(),
                                 "service-runs",
                                 unit + " runs or restarts again and again here, and would start on files that are only"
@@ -100,8 +100,8 @@ public final class RestorePki extends NamedStepType<RestorePki.Parameters> {
                         .toList());
     }
 
-    private static Problem missing(Path path) {
-        return Problem.ofCall(
+    private static Problem missingArchiveProblem(Path path) {
+        return Problem.onCommandLine(
                 "no-such-file",
                 path + " does not exist or cannot be read",
                 "correct `from` of the step restore-pki: it is an archive, or a folder with HOST.tar for each host");

@@ -13,18 +13,18 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.ScratchPlace;
+import dev.runbook.steps.shared.ScratchResources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Makes a snapshot of what the members of a cluster without quorum left. */
+/** Creates a snapshot from the surviving member data of a cluster that has lost quorum. */
 public final class Salvage extends NamedStepType<Salvage.Parameters> {
-    private static final Pattern PLACE = Pattern.compile("[^:/]+:/.+");
+    private static final Pattern DATA_LOCATION = Pattern.compile("[^:/]+:/.+");
 
-    /** Fields of the step. */
+    /** The parameters of the {@code salvage} step. */
     public record Parameters(
             @Doc("File to write on this machine. Default: in the run's own folder.")
             Optional<String> to,
@@ -45,13 +45,13 @@ public final class Salvage extends NamedStepType<Salvage.Parameters> {
         public Parameters {
             to = to.filter(Predicate.not(String::isBlank));
             survivor = survivor.filter(Predicate.not(String::isBlank));
-            ScratchPlace.check(folder);
+            ScratchResources.checkDirectory(folder);
             data = List.copyOf(data);
             data.stream()
-                    .filter(place -> !PLACE.matcher(place).matches())
+                    .filter(location -> !DATA_LOCATION.matcher(location).matches())
                     .findFirst()
-                    .ifPresent(place -> {
-                        throw new IllegalArgumentException("data is host:/folder, not " + place);
+                    .ifPresent(location -> {
+                        throw new IllegalArgumentException("data is host:/folder, not " + location);
                     });
         }
     }
@@ -82,16 +82,16 @@ public final class Salvage extends NamedStepType<Salvage.Parameters> {
         return Effects.of(Nature.OBSERVES);
     }
 
-    /** What can be reached is all there is to be salvaged. */
+    /** Returns true because only the data on reachable hosts can be salvaged anyway. */
     @Override
     public boolean toleratesAbsentHosts(WrittenParameter parameters) {
         return true;
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return parameters.to().filter(path -> files.exists(Path.of(path))).stream()
-                .map(path -> Problem.ofCall(
+                .map(path -> Problem.onCommandLine(
                         "snapshot-target-exists",
                         path + " is there already, and a snapshot replaces no file",
                         "name a file that does not exist, or move that one away first"))
@@ -99,16 +99,16 @@ public final class Salvage extends NamedStepType<Salvage.Parameters> {
     }
 
     @Override
-    public List<String> memberData(Parameters parameters) {
+    public List<String> requiredMemberData(Parameters parameters) {
         return parameters.data();
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var survivors = Survivors.of(parameters, context);
-        var problems = survivors.problems(parameters);
+        var problems = survivors.findProblems(parameters);
         return problems.isEmpty()
-                ? new SalvagePlanning(parameters, context, survivors).plan()
+                ? new SalvagePlanner(parameters, context, survivors).plan()
                 : new StepPlan.Refused(problems);
     }
 }

@@ -7,47 +7,50 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** How far the data of each host goes, as a table for the plan. */
+/** Renders a table for the plan that shows how up to date each host's data is. */
 record SurvivorTable(List<Survivor> ranked, Survivor best) {
-    private static final List<String> HEAD =
+    private static final List<String> HEADER =
             List.of("host", "last entry", "term", "known as committed", "in the database", "entries lost with it");
 
-    List<String> lines() {
+    List<String> renderLines() {
         var rows = new ArrayList<List<String>>();
-        rows.add(HEAD);
-        ranked.forEach(survivor -> rows.add(row(survivor)));
-        var widths = IntStream.range(0, HEAD.size())
+        rows.add(HEADER);
+        ranked.forEach(survivor -> rows.add(buildRow(survivor)));
+        var widths = IntStream.range(0, HEADER.size())
                 .map(column -> Collections.max(
                         rows.stream().map(row -> row.get(column).length()).toList()))
                 .toArray();
-        return rows.stream().map(row -> line(row, widths)).toList();
+        return rows.stream().map(row -> formatRow(row, widths)).toList();
     }
 
-    private List<String> row(Survivor survivor) {
+    private List<String> buildRow(Survivor survivor) {
         var data = survivor.data();
         return List.of(
                 survivor.name(),
                 Long.toString(data.index()),
                 Long.toString(data.term()),
-                Long.toString(survivor.committed()),
+                Long.toString(survivor.lastCommittedIndex()),
                 Long.toString(data.applied()),
-                lost(survivor) + (survivor.equals(best) ? ", used" : ""));
+                formatLostEntries(survivor) + (survivor.equals(best) ? ", used" : ""));
     }
 
-    /** Compared with the log that ends last; one of a lower term may lack more than the difference tells. */
-    private String lost(Survivor survivor) {
+    /**
+     * Formats the number of entries that a survivor lacks compared with the most up-to-date log. A log from an earlier
+     * term may lack more entries than the difference in indexes suggests.
+     */
+    private String formatLostEntries(Survivor survivor) {
         long last = ranked.stream()
                 .filter(other -> other.data().term() == ranked.getFirst().data().term())
                 .mapToLong(other -> other.data().index())
                 .max()
                 .orElseThrow();
-        long fewer = last - survivor.kept();
+        long fewer = last - survivor.lastRecoverableIndex();
         return survivor.data().term() == ranked.getFirst().data().term()
                 ? Long.toString(fewer)
                 : "at least " + Math.max(1, fewer);
     }
 
-    private static String line(List<String> row, int[] widths) {
+    private static String formatRow(List<String> row, int[] widths) {
         return IntStream.range(0, row.size())
                 .mapToObj(column -> String.format("%-" + widths[column] + "s", row.get(column)))
                 .collect(Collectors.joining("  "))

@@ -12,7 +12,7 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneEffects;
 import dev.runbook.steps.shared.rolling.RollingRestart;
@@ -20,14 +20,14 @@ import java.time.Duration;
 
 /** Starts, stops or restarts a systemd unit. */
 public final class Service extends NamedStepType<Service.Parameters> {
-    /** Requested state of a unit. */
+    /** The desired state of a systemd unit. */
     public enum State {
         STARTED,
         STOPPED,
         RESTARTED
     }
 
-    /** Fields of the step. */
+    /** The parameters of the {@code service} step. */
     public record Parameters(
             @Doc("Unit, such as haproxy.service; without a suffix, .service is added.")
             String name,
@@ -46,16 +46,19 @@ public final class Service extends NamedStepType<Service.Parameters> {
                         + " server or their container runtime is restarted on one host at a time.");
     }
 
-    /** A control plane component that is started or stopped as a unit has the same effects as with its own step type. */
+    /**
+     * Returns the step's effects. Starting or stopping a control-plane component as a unit has the same effects as the
+     * component's dedicated step type.
+     */
     @Override
     public Effects effects(WrittenParameter parameters) {
         var name = parameters.field("name").text().orElse("").replaceFirst("\\.service$", "");
-        boolean stops = parameters.field("state").is(State.STOPPED);
+        boolean stops = parameters.field("state").hasValue(State.STOPPED);
         if (name.equals(ControlPlaneComponent.ETCD)) {
-            return stops ? ControlPlaneEffects.membersStop() : ControlPlaneEffects.membersStart();
+            return stops ? ControlPlaneEffects.forStoppingMembers() : ControlPlaneEffects.forStartingMembers();
         }
         if (name.equals(ControlPlaneComponent.API_SERVER)) {
-            return stops ? ControlPlaneEffects.apiServersStop() : ControlPlaneEffects.apiServersStart();
+            return stops ? ControlPlaneEffects.forStoppingApiServers() : ControlPlaneEffects.forStartingApiServers();
         }
         return Effects.of(Effects.Nature.CHANGES);
     }
@@ -64,11 +67,11 @@ public final class Service extends NamedStepType<Service.Parameters> {
     public StepPlan plan(Parameters parameters, StepContext context) {
         var unit = parameters.unit();
         for (var service : CriticalService.values()) {
-            if (unit.equals(ControlPlaneComponent.unit(service.component()))
+            if (unit.equals(ControlPlaneComponent.unitName(service.component()))
                     && service.manifestPath(context.facts()).isPresent()
                     && !context.facts().units().containsKey(unit)) {
                 var suffix = service == CriticalService.ETCD ? "etcd" : "apiserver";
-                return StepPlan.Refused.because(Problem.on(
+                return StepPlan.Refused.because(Problem.onHost(
                         context.host(),
                         "no-such-unit",
                         unit + " does not exist, because " + service.description() + " runs as a static pod",
@@ -77,13 +80,16 @@ public final class Service extends NamedStepType<Service.Parameters> {
         }
         var deadline = context.timeoutOr(
                 Duration.ofMinutes(2),
-                unit.equals(ControlPlaneComponent.unit(ControlPlaneComponent.ETCD)) ? context.largestData() : 0);
-        var actions = new Actions(context.state());
-        // A unit that is known to be in the state already gets no action: the undo of a stop in doubt would start it.
+                unit.equals(ControlPlaneComponent.unitName(ControlPlaneComponent.ETCD))
+                        ? context.largestDatabaseBytes()
+                        : 0);
+        var actions = new ActionListBuilder(context.state());
+        // Plan no action for a unit that is already in the desired state. Otherwise, undoing a stop that is in doubt
+        // would start the unit.
         if (Boolean.valueOf(parameters.state() == State.STARTED)
                         .equals(context.state().units().get(unit))
                 && parameters.state() != State.RESTARTED) {
-            return StepPlan.Planned.nothing(unit + " is in that state already");
+            return StepPlan.Planned.noOp(unit + " is in that state already");
         }
         switch (parameters.state()) {
             case STARTED -> {

@@ -10,23 +10,27 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Address of a host's own API server, not of the load balancer in front of it.
+ * The address of a host's own API server, as opposed to the load balancer in front of it.
  *
- * @param authorityFile on the host: the certificate authority of its serving certificate
- * @param identity on the host: the API server's own certificate for kubelets, to which kubeadm gives every right
+ * @param caFile the path on the host of the CA certificate that signed the serving certificate
+ * @param identity the paths on the host of the API server's kubelet client certificate and key, to which kubeadm grants
+ *     full permissions
  */
-public record ApiServerAddress(String host, int port, String authorityFile, Optional<EtcdAccess.Identity> identity) {
-    private static final String KUBEADM_AUTHORITY = "/etc/kubernetes/pki/ca.crt";
+public record ApiServerAddress(String host, int port, String caFile, Optional<EtcdAccess.Identity> identity) {
+    private static final String KUBEADM_CA_FILE = "/etc/kubernetes/pki/ca.crt";
     private static final int KUBEADM_PORT = 6443;
 
-    /** That of the API server that runs start here. */
+    /**
+     * Returns the address of the API server on the host, or empty if the host has no API server that runs can stop and
+     * start.
+     */
     public static Optional<ApiServerAddress> of(HostFacts facts) {
         return ApiServerFacts.of(facts)
-                .filter(ApiServerFacts::isStoppedByRuns)
+                .filter(ApiServerFacts::canBeStoppedByRun)
                 .map(server -> new ApiServerAddress(
                         server.addresses().size() == 1 ? server.addresses().getFirst() : "127.0.0.1",
                         server.flag("secure-port").map(Integer::parseInt).orElse(KUBEADM_PORT),
-                        server.flag("client-ca-file").orElse(KUBEADM_AUTHORITY),
+                        server.flag("client-ca-file").orElse(KUBEADM_CA_FILE),
                         server.flag("kubelet-client-certificate")
                                 .flatMap(certificate -> server.flag("kubelet-client-key")
                                         .map(key -> new EtcdAccess.Identity(certificate, key)))));
@@ -36,13 +40,18 @@ public record ApiServerAddress(String host, int port, String authorityFile, Opti
         return "https://" + UrlHost.of(host) + ":" + port;
     }
 
-    public Probe.HttpsOk ready() {
-        return new Probe.HttpsOk(host, port, "/readyz", Optional.of(authorityFile));
+    public Probe.HttpsOk readinessProbe() {
+        return new Probe.HttpsOk(host, port, "/readyz", Optional.of(caFile));
     }
 
-    /** What an API server does after its start, in order; its outage ends with the first. */
-    public List<Probe> recovery() {
-        return Stream.<Probe>concat(identity.stream().map(own -> new Probe.ApiServes(ready(), own)), Stream.of(ready()))
+    /**
+     * Returns the probes that an API server passes after it starts, in order. API downtime ends when the first probe
+     * passes.
+     */
+    public List<Probe> startupProbes() {
+        return Stream.<Probe>concat(
+                        identity.stream().map(own -> new Probe.ApiServes(readinessProbe(), own)),
+                        Stream.of(readinessProbe()))
                 .toList();
     }
 }

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The name of a run's backup: every step of a run that writes to one store gives its part the same. */
+/** Computes the base name of a run's backup. All steps of a run that write to the same store use the same base name. */
 public final class BackupStem {
     private static final Pattern RECIPIENT = Pattern.compile("age1[02-9ac-hj-np-z]{58}");
 
     private BackupStem() {}
 
     /**
-     * The name without endings.
+     * Returns the backup's name without file extensions.
      *
-     * @param store URL or folder of the store; its last segment names the cluster
-     * @param own the name that the step was given, if any
+     * @param store the URL or directory of the store, whose last segment is the cluster name
+     * @param explicitName the name that the runbook specifies for the step, if any
      */
-    public static String of(StepContext context, String store, Optional<String> own) {
-        return own.orElseGet(() -> BackupName.in(
+    public static String of(StepContext context, String store, Optional<String> explicitName) {
+        return explicitName.orElseGet(() -> BackupName.forStore(
                         store,
                         context.run().planned(),
                         context.cluster().highestRevision().orElse(0))
@@ -27,27 +27,28 @@ public final class BackupStem {
     }
 
     /**
-     * Checks both fields when a runbook is loaded.
+     * Validates the store and the backup name when a runbook is loaded.
      *
-     * @throws IllegalArgumentException when one of them cannot name a backup; the message says why
+     * @throws IllegalArgumentException if either value is invalid, with a message that gives the reason
      */
-    public static void check(String store, Optional<String> own) {
+    public static void check(String store, Optional<String> explicitName) {
         BackupName.checkStore(store);
-        if (own.isPresent() && BackupName.parse(own.get()).isEmpty()) {
+        if (explicitName.isPresent() && BackupName.parse(explicitName.get()).isEmpty()) {
             throw new IllegalArgumentException(
-                    "stem is CLUSTER-TIME-rREVISION, such as prod-20261218T145500Z-r12345, not " + own.get());
+                    "stem is CLUSTER-TIME-rREVISION, such as prod-20261218T145500Z-r12345, not " + explicitName.get());
         }
     }
 
-    /** Whether a place is a store's URL, and no file. */
-    public static boolean isStore(String place) {
-        return place.contains("://");
+    /** Returns whether a location is the URL of a store rather than a file path. */
+    public static boolean isStore(String location) {
+        return location.contains("://");
     }
 
     /**
-     * Checks the public keys that a backup is encrypted to.
+     * Validates the public keys for which a backup is encrypted.
      *
-     * @throws IllegalArgumentException for one that is none; its text is not repeated, because it may be a secret key
+     * @throws IllegalArgumentException if a value is not an age public key. The message omits the value because it
+     *     might be a secret key.
      */
     public static void checkRecipients(List<String> recipients) {
         for (var recipient : recipients) {

@@ -3,30 +3,31 @@ package dev.runbook.steps.shared;
 import dev.runbook.facts.HostFacts;
 import java.util.List;
 
-/** The components of a control plane, in the order in which they start. */
+/** The names of the control-plane components, in startup order. */
 public final class ControlPlaneComponent {
     public static final String ETCD = "etcd";
     public static final String API_SERVER = "kube-apiserver";
-    public static final List<String> API_PARTS = List.of(API_SERVER, "kube-controller-manager", "kube-scheduler");
+    public static final List<String> KUBERNETES_COMPONENTS =
+            List.of(API_SERVER, "kube-controller-manager", "kube-scheduler");
     public static final String KUBELET_UNIT = "kubelet.service";
 
     private ControlPlaneComponent() {}
 
-    public static String unit(String part) {
-        return part + ".service";
+    public static String unitName(String component) {
+        return component + ".service";
     }
 
-    /** The components that a host runs as static pods. */
+    /** Returns the Kubernetes control-plane components that a host runs as static pods. */
     public static List<String> podsOf(HostFacts facts) {
-        return API_PARTS.stream()
-                .filter(part -> facts.manifest(part).isPresent())
+        return KUBERNETES_COMPONENTS.stream()
+                .filter(component -> facts.manifest(component).isPresent())
                 .toList();
     }
 
-    /** The components that a host has as systemd units. */
+    /** Returns the Kubernetes control-plane components that a host has as systemd units. */
     public static List<String> unitsOf(HostFacts facts) {
-        return API_PARTS.stream()
-                .filter(part -> facts.units().containsKey(unit(part)))
+        return KUBERNETES_COMPONENTS.stream()
+                .filter(component -> facts.units().containsKey(unitName(component)))
                 .toList();
     }
 }

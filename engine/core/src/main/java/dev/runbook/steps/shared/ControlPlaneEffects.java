@@ -3,34 +3,46 @@ package dev.runbook.steps.shared;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
-import dev.runbook.step.Effects.Need;
+import dev.runbook.step.Effects.Precondition;
 
 /** Effects of stopping and starting control plane components, shared by all step types that do so. */
 public final class ControlPlaneEffects {
     private ControlPlaneEffects() {}
 
-    public static Effects apiServersStop() {
-        return Effects.of(Nature.CHANGES).needing(Need.not(Effect.COMMITTED)).setting(Effect.API_STOPPED);
+    public static Effects forStoppingApiServers() {
+        return Effects.of(Nature.CHANGES)
+                .withPreconditions(Precondition.not(Effect.COMMITTED))
+                .withSetEffects(Effect.API_STOPPED);
     }
 
-    /** Clients write as soon as an API server is back, so restored data must be verified and committed before. */
-    public static Effects apiServersStart() {
+    /**
+     * Returns the effects of starting the API servers. Clients write as soon as an API server is available, so restored
+     * data must be verified and committed first.
+     */
+    public static Effects forStartingApiServers() {
         return Effects.of(Nature.CHANGES)
-                .needing(Need.once(Effect.SWITCHED, Effect.VERIFIED), Need.once(Effect.SWITCHED, Effect.COMMITTED))
-                .clearing(Effect.API_STOPPED);
+                .withPreconditions(
+                        Precondition.onlyAfter(Effect.SWITCHED, Effect.VERIFIED),
+                        Precondition.onlyAfter(Effect.SWITCHED, Effect.COMMITTED))
+                .withClearedEffects(Effect.API_STOPPED);
     }
 
-    public static Effects membersStop() {
+    public static Effects forStoppingMembers() {
         return Effects.of(Nature.CHANGES)
-                .needing(Need.not(Effect.COMMITTED))
-                .setting(Effect.MEMBER_STOPPED)
-                .clearing(Effect.VERIFIED);
+                .withPreconditions(Precondition.not(Effect.COMMITTED))
+                .withSetEffects(Effect.MEMBER_STOPPED)
+                .withClearedEffects(Effect.VERIFIED);
     }
 
-    /** A member that still runs on the old data must not meet a member that runs on the new data. */
-    public static Effects membersStart() {
+    /**
+     * Returns the effects of starting the members. A member with the old data must never run at the same time as a
+     * member with the new data.
+     */
+    public static Effects forStartingMembers() {
         return Effects.of(Nature.CHANGES)
-                .needing(Need.once(Effect.NEW_DATA, Effect.MEMBER_STOPPED), Need.once(Effect.NEW_DATA, Effect.SWITCHED))
-                .clearing(Effect.MEMBER_STOPPED, Effect.VERIFIED);
+                .withPreconditions(
+                        Precondition.onlyAfter(Effect.NEW_DATA, Effect.MEMBER_STOPPED),
+                        Precondition.onlyAfter(Effect.NEW_DATA, Effect.SWITCHED))
+                .withClearedEffects(Effect.MEMBER_STOPPED, Effect.VERIFIED);
     }
 }

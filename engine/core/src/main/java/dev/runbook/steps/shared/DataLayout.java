@@ -12,134 +12,149 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Paths of a member's new data, and the renames that switch to it. All are on the file system of the live data, so that
- * a switch consists of renames, which need no space.
+ * The paths of a member's new data and the renames that switch to it. All paths are on the file system of the live
+ * data, so that the switch needs only renames and no additional space.
  *
- * @param workFolder the run's own folder beside the data folder; inside it, where that is a mount point
- * @param prepared the new data folder
- * @param preparedWal the new WAL folder, for a member that keeps it apart
+ * @param workDirectory the run's directory, which is next to the data directory, or inside it if the data directory is
+ *     a mount point
+ * @param newDataDirectory the new data directory
+ * @param newWalDirectory the new WAL directory, if the member has a separate WAL directory
  */
 public record DataLayout(
         MemberFacts member,
-        String workFolder,
-        String prepared,
-        Optional<String> walWorkFolder,
-        Optional<String> preparedWal) {
+        String workDirectory,
+        String newDataDirectory,
+        Optional<String> walWorkDirectory,
+        Optional<String> newWalDirectory) {
 
     public static DataLayout of(MemberFacts member, RunIdentity run) {
-        var work = workFolder(member.data(), run);
+        var work = workDirectory(member.data(), run);
         var walWork = member.walDir()
                 .filter(wal ->
                         wal.mountPoint() || !wal.path().startsWith(member.data().path() + "/"))
-                .map(wal -> workFolder(wal, run));
+                .map(wal -> workDirectory(wal, run));
         return new DataLayout(
                 member,
                 work,
                 work + "/new",
                 walWork,
-                member.walDir().map(_ -> walWork.map(folder -> folder + "/new").orElse(work + "/new-wal")));
+                member.walDir()
+                        .map(_ -> walWork.map(directory -> directory + "/new").orElse(work + "/new-wal")));
     }
 
-    private static String workFolder(DataFacts data, RunIdentity run) {
+    private static String workDirectory(DataFacts data, RunIdentity run) {
         return data.mountPoint() ? data.path() + "/.runbook-" + run.id() : data.path() + ".runbook-" + run.id();
     }
 
-    /** Folders that the renames need, in order. */
-    public List<String> folders() {
-        var folders = new ArrayList<String>();
-        folders.add(workFolder);
-        walWorkFolder.ifPresent(folders::add);
-        return folders;
+    /** Returns the directories that must exist for the renames, in creation order. */
+    public List<String> requiredDirectories() {
+        var directories = new ArrayList<String>();
+        directories.add(workDirectory);
+        walWorkDirectory.ifPresent(directories::add);
+        return directories;
     }
 
-    /** Path of the snapshot on the node until the new data is restored from it. */
-    public String uploaded() {
-        return workFolder + "/snapshot.db";
+    /** Returns the path of the uploaded snapshot on the node, where it stays until the new data has been restored. */
+    public String uploadedSnapshotPath() {
+        return workDirectory + "/snapshot.db";
     }
 
-    /** Whether renames can switch to the new data: a file system that is mounted on the WAL folder stays where it is. */
+    /**
+     * Returns whether the switch to the new data is possible with renames. A WAL directory that is a mount point cannot
+     * be renamed.
+     */
     public boolean canRename() {
         return member.walDir().filter(DataFacts::mountPoint).isEmpty();
     }
 
-    /** Moves the old data to the run's folder and the new data to its place; undone in reverse order. */
-    public List<Action> renames() {
+    /**
+     * Returns the actions that move the old data to the run's directory and the new data into place. A rollback undoes
+     * them in reverse order.
+     */
+    public List<Action> buildSwitchActions() {
         var renames = new ArrayList<Action>();
-        walInside().ifPresent(place -> renames.add(new FileAction.MovePath(preparedWal.orElseThrow(), place)));
-        renames.addAll(exchanges());
+        nestedWalPath()
+                .ifPresent(destination ->
+                        renames.add(new FileAction.MovePath(newWalDirectory.orElseThrow(), destination)));
+        renames.addAll(buildSwapActions());
         return renames;
     }
 
-    /** The new log's place in the new data, where the old one is in what is renamed and moves along. */
-    private Optional<String> walInside() {
+    /**
+     * Returns the path of the new WAL within the new data, if the old WAL is inside the renamed directory and moves
+     * with it.
+     */
+    private Optional<String> nestedWalPath() {
         var inside = member.data().mountPoint() ? "/member" : "";
         var renamed = member.data().path() + inside;
         return member.walDir()
                 .map(DataFacts::path)
                 .filter(path -> path.startsWith(renamed + "/"))
-                .map(path -> prepared + inside + path.substring(renamed.length()));
+                .map(path -> newDataDirectory + inside + path.substring(renamed.length()));
     }
 
-    private List<Action> exchanges() {
+    private List<Action> buildSwapActions() {
         if (!canRename()) {
             throw new IllegalArgumentException("a file system is mounted on the WAL folder, which cannot be renamed");
         }
         var renames = new ArrayList<Action>();
         var data = member.data();
         if (data.mountPoint()) {
-            exchange(
+            addSwap(
                     renames,
                     data.memberPresent(),
                     data.path() + "/member",
-                    workFolder + "/old-member",
-                    prepared + "/member");
+                    workDirectory + "/old-member",
+                    newDataDirectory + "/member");
         } else {
-            exchange(renames, data.present(), data.path(), workFolder + "/old", prepared);
+            addSwap(renames, data.present(), data.path(), workDirectory + "/old", newDataDirectory);
         }
-        if (walInside().isEmpty()) {
+        if (nestedWalPath().isEmpty()) {
             member.walDir()
-                    .ifPresent(wal -> exchange(
+                    .ifPresent(wal -> addSwap(
                             renames,
                             wal.present(),
                             wal.path(),
-                            walWorkFolder.map(folder -> folder + "/old").orElse(workFolder + "/old-wal"),
-                            preparedWal.orElseThrow()));
+                            walWorkDirectory
+                                    .map(directory -> directory + "/old")
+                                    .orElse(workDirectory + "/old-wal"),
+                            newWalDirectory.orElseThrow()));
         }
         return renames;
     }
 
-    private static void exchange(List<Action> renames, boolean present, String path, String old, String fresh) {
+    private static void addSwap(List<Action> renames, boolean present, String path, String old, String fresh) {
         if (present) {
             renames.add(new FileAction.MovePath(path, old));
         }
         renames.add(new FileAction.MovePath(fresh, path));
     }
 
-    /** Gives the member an empty data folder; what was there is moved to the run's folder. */
-    public void empty(Actions actions) {
-        folders()
-                .forEach(folder ->
-                        RunFolder.ensure(actions, folder, member.data().attributes()));
-        make(actions, member.data(), prepared);
+    /** Adds actions that give the member an empty data directory and move the existing data to the run's directory. */
+    public void switchToEmptyDirectory(ActionListBuilder actions) {
+        requiredDirectories()
+                .forEach(directory -> RunDirectories.ensureExists(
+                        actions, directory, member.data().attributes()));
+        createDirectoryLike(actions, member.data(), newDataDirectory);
         if (member.data().mountPoint()) {
-            make(actions, member.data(), prepared + "/member");
+            createDirectoryLike(actions, member.data(), newDataDirectory + "/member");
         }
-        if (walInside().isEmpty()) {
-            member.walDir().ifPresent(wal -> make(actions, wal, preparedWal.orElseThrow()));
+        if (nestedWalPath().isEmpty()) {
+            member.walDir().ifPresent(wal -> createDirectoryLike(actions, wal, newWalDirectory.orElseThrow()));
         }
-        exchanges().forEach(actions::add);
+        buildSwapActions().forEach(actions::add);
     }
 
-    /** Whether the new folder was moved to its place, as an earlier step of the plan does it. */
+    /** Returns whether an earlier step of the plan has moved the new data directory into place. */
     public boolean isSwitched(NodeState state) {
-        return state.at(member.data().mountPoint() ? prepared + "/member" : prepared)
+        return state.stateOf(member.data().mountPoint() ? newDataDirectory + "/member" : newDataDirectory)
                 .filter(PathState.Absent.class::isInstance)
                 .isPresent();
     }
 
-    private static void make(Actions actions, DataFacts like, String folder) {
-        actions.add(new FileAction.MakeFolder(folder, like.attributes()));
+    private static void createDirectoryLike(ActionListBuilder actions, DataFacts template, String directory) {
+        actions.add(new FileAction.MakeFolder(directory, template.attributes()));
         actions.add(new FileAction.MatchAttributes(
-                folder, like.attributes(), like.label().map(_ -> like.path())));
+                directory, template.attributes(), template.label().map(_ -> template.path())));
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.steps.shared;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.facts.UnitFacts;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -9,50 +9,51 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Names of drop-ins that take effect after all others of a unit. systemd reads the drop-ins of all folders in the order of
- * their file names, and the last setting of a kind wins (systemd: man systemd.unit).
+ * Chooses drop-in names that take precedence over all other drop-ins of a unit. systemd reads the drop-ins from all
+ * directories in file name order, and the last value of a setting wins (see man systemd.unit).
  */
 final class DropInName {
-    private static final List<String> LAST = List.of("zz-", "zzz-");
-    private static final Comparator<String> BY_NAME = Comparator.comparing(RunFolder::name);
+    private static final List<String> LATE_PREFIXES = List.of("zz-", "zzz-");
+    private static final Comparator<String> BY_NAME = Comparator.comparing(RunDirectories::fileName);
 
     private DropInName() {}
 
     /**
-     * The path of a drop-in that the unit does not have yet.
+     * Chooses the path for a new drop-in of a unit.
      *
-     * @param usual prefix of its name where that takes effect, such as {@code 80-}
-     * @param name the rest of its name
-     * @throws ConfigProblem when another drop-in would override it under every name
+     * @param preferredPrefix the preferred name prefix, such as {@code 80-}, which is used if the resulting name sorts
+     *     last
+     * @param name the rest of the file name
+     * @throws MemberConfigException if another drop-in would override the new drop-in with every candidate prefix
      */
-    static String path(UnitFacts unit, String usual, String name) throws ConfigProblem {
-        var others = others(unit, name);
+    static String choosePath(UnitFacts unit, String preferredPrefix, String name) throws MemberConfigException {
+        var others = otherDropIns(unit, name);
         var last = others.stream().max(BY_NAME);
-        for (var prefix : List.of(usual, LAST.getFirst(), LAST.getLast())) {
-            var path = unit.dropInFolder() + "/" + prefix + name;
+        for (var prefix : List.of(preferredPrefix, LATE_PREFIXES.getFirst(), LATE_PREFIXES.getLast())) {
+            var path = unit.dropInDirectory() + "/" + prefix + name;
             if (last.isEmpty() || BY_NAME.compare(path, last.get()) > 0) {
                 return path;
             }
         }
-        throw new ConfigProblem(
+        throw new MemberConfigException(
                 last.orElseThrow() + " would override every drop-in of this run, because systemd reads it after them",
                 "rename it, so that its name begins with a digit, run `systemctl daemon-reload` there, and plan"
                         + " again");
     }
 
-    /** Drop-ins of this name that the unit has. */
-    static List<String> named(UnitFacts unit, String name) {
-        return all(unit).filter(path -> path.endsWith(name)).toList();
+    /** Returns the unit's drop-ins whose paths end with the given name. */
+    static List<String> findByName(UnitFacts unit, String name) {
+        return allDropIns(unit).filter(path -> path.endsWith(name)).toList();
     }
 
-    /** Drop-ins that systemd has read, but for one of this very name. */
-    private static List<String> others(UnitFacts unit, String name) {
-        return all(unit)
+    /** Returns the drop-ins that systemd has loaded, except those with the given name. */
+    private static List<String> otherDropIns(UnitFacts unit, String name) {
+        return allDropIns(unit)
                 .filter(path -> path.endsWith(".conf") && !path.endsWith(name))
                 .toList();
     }
 
-    private static Stream<String> all(UnitFacts unit) {
+    private static Stream<String> allDropIns(UnitFacts unit) {
         return Arrays.stream(Optional.ofNullable(unit.properties().get("DropInPaths"))
                 .orElse("")
                 .split("\\s+"));

@@ -8,12 +8,15 @@ import dev.runbook.step.SnapshotFacts;
 import dev.runbook.step.StepContext;
 import java.util.Optional;
 
-/** Advice for etcd with authentication enabled. The engine authenticates with a client certificate, never a password. */
+/**
+ * Checks and hints for etcd clusters that have authentication enabled. The engine authenticates with a client
+ * certificate, never a password.
+ */
 public final class EtcdAuth {
-    /** The remedy where only a password would be accepted. */
-    public static final String DISABLE = "runbook cannot log in with a password. Run `etcdctl --user root auth disable`"
-            + " before the run and `etcdctl auth enable` after it. In between, every client that reaches etcd can read"
-            + " and write all keys";
+    /** The hint for members that accept only password authentication. */
+    public static final String DISABLE_AUTH_HINT =
+            "runbook cannot log in with a password. Run `etcdctl --user root auth disable` before the run and `etcdctl"
+                    + " auth enable` after it. In between, every client that reaches etcd can read and write all keys";
 
     private EtcdAuth() {}
 
@@ -23,17 +26,20 @@ public final class EtcdAuth {
      */
     public static boolean canAuthenticate(MemberFacts member) {
         return member.access().tls().flatMap(EtcdAccess.TlsFiles::identity).isPresent()
-                && EtcdFlags.bool(member.flags().getOrDefault("client-cert-auth", "false"))
+                && EtcdFlags.normalizeBoolean(member.flags().getOrDefault("client-cert-auth", "false"))
                         .equals(Optional.of("true"));
     }
 
-    /** Returns the problem of a snapshot with authentication enabled, if the restored members could not be verified. */
+    /**
+     * Returns a problem if the snapshot has authentication enabled and the restored members could therefore not be
+     * verified.
+     */
     public static Optional<Problem> checkSnapshot(StepContext context, SnapshotFacts snapshot) {
         if (!snapshot.leftovers().authEnabled()
                 || context.cluster().members().stream().allMatch(EtcdAuth::canAuthenticate)) {
             return Optional.empty();
         }
-        return Optional.of(Problem.ofCall(
+        return Optional.of(Problem.onCommandLine(
                 "snapshot-has-auth",
                 "authentication is enabled in the snapshot, and the members do not authenticate clients by certificate,"
                         + " so the restored cluster could not be verified",

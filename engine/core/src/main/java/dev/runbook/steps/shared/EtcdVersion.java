@@ -1,15 +1,15 @@
 package dev.runbook.steps.shared;
 
-import dev.runbook.etcd.config.start.EtcdRelease;
+import dev.runbook.etcd.config.start.EtcdServerVersion;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A version of etcd. Patch is -1 where a text has only MAJOR.MINOR. */
+/** An etcd version. The patch number is -1 if only the major and minor versions are known. */
 public record EtcdVersion(int major, int minor, int patch) {
     private static final Pattern NUMBERS = Pattern.compile("(\\d+)\\.(\\d+)(?:\\.(\\d+))?");
 
-    /** The first version in a text, such as {@code etcdutl version: 3.5.16} or {@code etcd:3.5.16-0}. */
+    /** Returns the first version in a string such as {@code etcdutl version: 3.5.16} or {@code etcd:3.5.16-0}. */
     public static Optional<EtcdVersion> find(String text) {
         var matcher = NUMBERS.matcher(text);
         if (!matcher.find()) {
@@ -22,24 +22,27 @@ public record EtcdVersion(int major, int minor, int patch) {
                 patch == null ? -1 : Integer.parseInt(patch)));
     }
 
-    /** Returns the version in an image's tag; empty if the tag is missing or has no patch number. */
+    /** Returns the version in an image's tag, or empty if the tag is missing or has no patch number. */
     public static Optional<EtcdVersion> ofImage(String image) {
-        return EtcdRelease.ofImage(image)
+        return EtcdServerVersion.fromImage(image)
                 .filter(release -> release.patch() >= 0)
                 .map(release -> new EtcdVersion(3, release.minor(), release.patch()));
     }
 
-    public boolean sameMinor(EtcdVersion other) {
+    public boolean hasSameMinorVersion(EtcdVersion other) {
         return major == other.major && minor == other.minor;
     }
 
-    /** Whether an upgrade leads from this release to the other one: etcd goes one MINOR at a time. */
-    public boolean isMinorBefore(EtcdVersion other) {
+    /**
+     * Returns whether the other version is the next minor version. etcd supports upgrades of only one minor version at
+     * a time.
+     */
+    public boolean isOneMinorVersionBefore(EtcdVersion other) {
         return major == other.major && minor + 1 == other.minor;
     }
 
-    /** MAJOR.MINOR, as the version of a cluster. */
-    public String ofCluster() {
+    /** Returns the major and minor version, which is the format of a cluster version. */
+    public String toClusterVersion() {
         return major + "." + minor;
     }
 
@@ -51,8 +54,11 @@ public record EtcdVersion(int major, int minor, int patch) {
                 < 0;
     }
 
-    /** Whether a restore can add to the revision: from 3.4.27 and 3.5.10 on (etcd's changelogs). */
-    public boolean canBump() {
+    /**
+     * Returns whether a restore can bump the revision, which is supported since 3.4.27 and 3.5.10 according to etcd's
+     * changelogs.
+     */
+    public boolean canBumpRevision() {
         return switch (minor) {
             case 4 -> patch >= 27;
             case 5 -> patch >= 10;
@@ -60,13 +66,13 @@ public record EtcdVersion(int major, int minor, int patch) {
         };
     }
 
-    /** Whether a member can be told not to sync its files: from 3.4.10 on. */
+    /** Returns whether a member can be configured to skip fsync, which is supported since 3.4.10. */
     public boolean canSkipSync() {
         return major > 3 || minor > 4 || (minor == 4 && patch >= 10);
     }
 
-    /** The program that restores: etcdutl came with 3.5, before it etcdctl did both. */
-    public String restoreProgram() {
+    /** Returns the name of the binary that restores snapshots: etcdutl since 3.5, and etcdctl in earlier versions. */
+    public String restoreBinary() {
         return major == 3 && minor <= 4 ? "etcdctl" : "etcdutl";
     }
 

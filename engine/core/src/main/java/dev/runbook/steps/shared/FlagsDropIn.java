@@ -2,8 +2,8 @@ package dev.runbook.steps.shared;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.runbook.etcd.config.ConfigProblem;
 import dev.runbook.etcd.config.EnvironmentFile;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.SystemdUnit;
 import dev.runbook.facts.UnitFacts;
 import dev.runbook.model.NodeState;
@@ -18,42 +18,43 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A drop-in that changes how systemd starts a member. Its name contains the run's id, which begins with the date, so that it
- * is kept beside the drop-in of an earlier run, and comes after every other one, see {@link DropInName}.
+ * A systemd drop-in that changes how a member is started. Its name contains the run ID, which starts with the date, so
+ * it coexists with the drop-ins of earlier runs and sorts after all other drop-ins. See {@link DropInName}.
  */
 final class FlagsDropIn {
     private static final String COMMAND = "ExecStart=";
     private static final String ENVIRONMENT_FILE = "EnvironmentFile=";
-    /** Characters that need no escape between quotes in a unit file. */
+    /** Matches values that need no escaping between quotes in a unit file. */
     private static final Pattern PLAIN = Pattern.compile("[\\w./:,=@\\[\\] +-]*");
 
     private final String unit;
     private final Optional<String> path;
-    private final Optional<ConfigProblem> overridden;
-    private final SystemdUnit shown;
+    private final Optional<MemberConfigException> overrideConflict;
+    private final SystemdUnit originalUnit;
     private final Map<String, String> variables = new LinkedHashMap<>();
     private SystemdUnit service;
     private String command;
     private boolean changed;
     private boolean readsEnvironmentFile;
 
-    FlagsDropIn(UnitFacts unit, RunIdentity run, NodeState state) throws ConfigProblem {
+    FlagsDropIn(UnitFacts unit, RunIdentity run, NodeState state) throws MemberConfigException {
         this.unit = unit.unit();
         Optional<String> usable;
-        Optional<ConfigProblem> unusable;
+        Optional<MemberConfigException> unusable;
         try {
-            usable = Optional.of(DropInName.path(unit, "80-", "runbook-" + run.id() + ".conf"));
+            usable = Optional.of(DropInName.choosePath(unit, "80-", "runbook-" + run.id() + ".conf"));
             unusable = Optional.empty();
-        } catch (ConfigProblem e) {
+        } catch (MemberConfigException e) {
             usable = Optional.empty();
             unusable = Optional.of(e);
         }
         this.path = usable;
-        this.overridden = unusable;
-        this.shown = SystemdUnit.parseShow(unit.shown());
-        // An earlier step of this plan may have written it already.
-        var before = path.flatMap(state::text).map(PathState.TextFile::text).orElse("");
-        this.service = shown.withDropIn(before);
+        this.overrideConflict = unusable;
+        this.originalUnit = SystemdUnit.parseShow(unit.formatProperties());
+        // An earlier step of this plan may already have written the drop-in.
+        var before =
+                path.flatMap(state::textFileAt).map(PathState.TextFile::text).orElse("");
+        this.service = originalUnit.withDropIn(before);
         this.readsEnvironmentFile = before.contains(ENVIRONMENT_FILE);
         this.command = before.contains(COMMAND)
                 ? before.substring(before.indexOf(COMMAND))
@@ -63,16 +64,21 @@ final class FlagsDropIn {
                         .collect(joining())
                 : "";
         service.environment().forEach((name, value) -> {
-            if (!value.equals(shown.environment().get(name))) {
+            if (!value.equals(originalUnit.environment().get(name))) {
                 variables.put(name, value);
             }
         });
     }
 
-    /** @throws ConfigProblem when no drop-in would take effect; one that is not needed does not matter */
-    String path() throws ConfigProblem {
-        if (overridden.isPresent()) {
-            throw overridden.get();
+    /**
+     * Returns the path of the drop-in. A conflict with other drop-ins is reported only here, because it does not matter
+     * unless the drop-in is needed.
+     *
+     * @throws MemberConfigException if another drop-in would override this drop-in
+     */
+    String path() throws MemberConfigException {
+        if (overrideConflict.isPresent()) {
+            throw overrideConflict.get();
         }
         return path.orElseThrow();
     }
@@ -83,16 +89,16 @@ final class FlagsDropIn {
     }
 
     /** Gives the drop-in its own environment file, which overrides the unit's other files, and returns its path. */
-    String addEnvironmentFile() throws ConfigProblem {
-        if (overridden.isPresent()) {
-            throw overridden.get();
+    String addEnvironmentFile() throws MemberConfigException {
+        if (overrideConflict.isPresent()) {
+            throw overrideConflict.get();
         }
         changed |= !readsEnvironmentFile;
         readsEnvironmentFile = true;
         return environmentFile().orElseThrow();
     }
 
-    boolean changed() {
+    boolean hasChanges() {
         return changed;
     }
 
@@ -100,54 +106,60 @@ final class FlagsDropIn {
         return service.environment(files);
     }
 
-    /** The unit as systemd will have it after the drop-in. */
-    SystemdUnit effective() throws ConfigProblem {
-        return shown.withDropIn(text());
+    /** Returns the unit as systemd will see it after loading the drop-in. */
+    SystemdUnit effectiveUnit() throws MemberConfigException {
+        return originalUnit.withDropIn(render());
     }
 
-    /** What {@code systemctl show} must say after the reload, if no other drop-in overrides this one. */
-    List<Probe> expected() throws ConfigProblem {
+    /**
+     * Returns probes for the output of {@code systemctl show} after the reload. The probes fail if another drop-in
+     * overrides this one.
+     */
+    List<Probe> buildVerificationProbes() throws MemberConfigException {
         var expected = new ArrayList<Probe>();
         if (!command.isEmpty()) {
             expected.add(new Probe.UnitShows(
-                    unit, "ExecStart", "argv[]=" + effective().shownCommand().replace("\"", "") + " ;"));
+                    unit,
+                    "ExecStart",
+                    "argv[]=" + effectiveUnit().formatCommand().replace("\"", "") + " ;"));
         }
         variables.forEach((name, value) -> expected.add(new Probe.UnitShows(unit, "Environment", name + "=" + value)));
         environmentFile().ifPresent(file -> expected.add(new Probe.UnitShows(unit, "EnvironmentFiles", file)));
         return expected;
     }
 
-    boolean startsShellLine(Map<String, String> environment) throws ConfigProblem {
-        return service.startsShellLine(environment);
+    boolean startsShellLine(Map<String, String> environment) throws MemberConfigException {
+        return service.usesShellLine(environment);
     }
 
-    Map<String, String> flags(Map<String, String> environment) throws ConfigProblem {
+    Map<String, String> flags(Map<String, String> environment) throws MemberConfigException {
         return service.flags(environment);
     }
 
-    void flag(String name, String value, Map<String, String> environment) throws ConfigProblem {
+    void setFlag(String name, String value, Map<String, String> environment) throws MemberConfigException {
         if (Optional.of(value).equals(Optional.ofNullable(flags(environment).get(name)))) {
             return;
         }
-        replaceCommand(service.dropIn(name, value, environment));
+        replaceCommand(service.renderDropIn(name, value, environment));
     }
 
-    void withoutFlag(String name, Map<String, String> environment) throws ConfigProblem {
+    void removeFlag(String name, Map<String, String> environment) throws MemberConfigException {
         while (flags(environment).containsKey(name)) {
-            replaceCommand(service.dropInWithout(name, environment));
+            replaceCommand(service.renderDropInWithout(name, environment));
         }
     }
 
-    private void replaceCommand(String dropIn) throws ConfigProblem {
+    private void replaceCommand(String dropIn) throws MemberConfigException {
         command = dropIn.substring(dropIn.indexOf(COMMAND));
-        // The next flag is added to the command line that has this one already.
-        service = shown.withDropIn(text());
+        // Update the unit so that the next flag change builds on this command line.
+        service = originalUnit.withDropIn(render());
         changed = true;
     }
 
-    void variable(String name, String value, Map<String, String> environment) throws ConfigProblem {
+    void setVariable(String name, String value, Map<String, String> environment) throws MemberConfigException {
         if (!PLAIN.matcher(value).matches()) {
-            throw new ConfigProblem("the value for " + name + " has characters with a special meaning in a unit file");
+            throw new MemberConfigException(
+                    "the value for " + name + " has characters with a special meaning in a unit file");
         }
         if (!value.equals(environment.get(name))) {
             variables.put(name, value);
@@ -155,15 +167,15 @@ final class FlagsDropIn {
         }
     }
 
-    String text() {
-        var whole = new StringBuilder("[Service]\n").append(command);
-        variables.forEach((name, value) -> whole.append("Environment=\"")
+    String render() {
+        var content = new StringBuilder("[Service]\n").append(command);
+        variables.forEach((name, value) -> content.append("Environment=\"")
                 .append(name)
                 .append('=')
                 .append(value)
                 .append("\"\n"));
         environmentFile()
-                .ifPresent(file -> whole.append(ENVIRONMENT_FILE).append(file).append('\n'));
-        return whole.toString();
+                .ifPresent(file -> content.append(ENVIRONMENT_FILE).append(file).append('\n'));
+        return content.toString();
     }
 }

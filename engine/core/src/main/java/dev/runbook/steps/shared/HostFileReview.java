@@ -16,39 +16,43 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reviews the files that a step takes from a backup to a host. Manifests and units run as root, so anyone who can choose these files
- * controls the host. Encryption does not prevent that, because the public key is no secret.
+ * Reviews the files that a step copies from a backup to a host. Manifests and units run as root, so anyone who can
+ * choose these files controls the host. Encryption does not prevent this, because the public key is not secret.
  */
 public final class HostFileReview {
-    /** The code of the problem that the {@code allow} field of a step can accept. */
+    /** The problem code for unverified host files, which a step's {@code allow} field can accept. */
     public static final String UNSIGNED = "unsigned-host-files";
 
     private static final List<String> USUAL_PATHS = Stream.concat(
-                    Stream.of(KubeadmFiles.FOLDER),
+                    Stream.of(KubeadmFiles.DIRECTORY),
                     Stream.of(HostProfile.values())
-                            .flatMap(profile -> Stream.concat(profile.needed().stream(), profile.optional().stream())))
+                            .flatMap(profile ->
+                                    Stream.concat(profile.requiredPaths().stream(), profile.optionalPaths().stream())))
             .toList();
 
     private static final Pattern USUAL_UNIT = Pattern.compile(
             "(/etc|/lib|/usr/lib|/usr/local/lib)/systemd/system/(kubelet|etcd|k3s|rke2-server)\\.service(\\.d(/[^/]+)?)?");
 
-    /** The value of an environment variable can be a credential, whatever the name of the variable is. */
+    /**
+     * Matches the values of environment variables. Any value may be a credential, regardless of the variable's name.
+     */
     private static final Pattern VARIABLE_VALUE = Pattern.compile("(?m)(\\bvalue\"?:[ \\t]*)\\S.*");
 
     private HostFileReview() {}
 
     /**
-     * Returns an error unless an allowed signer signed the files, or a warning if {@code allow} accepts unchecked files.
+     * Returns an error unless an allowed signer signed the files, or a warning if {@code allow} accepts unchecked
+     * files.
      *
      * @param source the snapshot of a backup in a store, or the archive of one host on the controller
      */
     public static Optional<Problem> checkSignature(LocalFiles files, Path source, List<String> allow) {
-        return switch (files.signatureOf(source)) {
+        return switch (files.checkSignature(source)) {
             case SignatureStatus.Valid() -> Optional.empty();
             case SignatureStatus.Invalid(var reason, var hint) ->
-                Optional.of(Problem.ofCall("bad-signature", reason, hint));
+                Optional.of(Problem.onCommandLine("bad-signature", reason, hint));
             case SignatureStatus.NotChecked() -> {
-                var problem = Problem.ofCall(
+                var problem = Problem.onCommandLine(
                         UNSIGNED,
                         "no signature was checked for the host files of the backup. Anyone who can write to the store"
                                 + " can use these files to run commands as root on the hosts",
@@ -59,7 +63,7 @@ public final class HostFileReview {
         };
     }
 
-    /** Returns a warning that lists the paths that are not in the directories of Kubernetes and etcd. */
+    /** Returns a warning that lists the paths outside the standard Kubernetes and etcd directories. */
     public static Optional<Problem> checkPaths(Collection<String> paths) {
         var unusual = paths.stream()
                 .filter(path -> !isUsual(path) && paths.stream().noneMatch(other -> other.startsWith(path + "/")))
@@ -67,7 +71,7 @@ public final class HostFileReview {
                 .toList();
         return unusual.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Problem.ofCall(
+                : Optional.of(Problem.onCommandLine(
                                 "unusual-host-files",
                                 "the backup writes outside the usual directories of Kubernetes and etcd: "
                                         + String.join(", ", unusual),
@@ -80,16 +84,16 @@ public final class HostFileReview {
                 || USUAL_UNIT.matcher(path).matches();
     }
 
-    /** Returns plan notes that say what each manifest runs and mounts. The manifests are given by path. */
+    /** Returns plan notes that describe what each manifest runs and mounts. The map is keyed by manifest path. */
     public static List<String> summarize(SortedMap<String, String> manifests) {
         return manifests.entrySet().stream()
                 .flatMap(manifest -> PodSummary.describe(manifest.getValue()).stream()
-                        .map(line -> RunFolder.name(manifest.getKey()) + " " + line))
+                        .map(line -> RunDirectories.fileName(manifest.getKey()) + " " + line))
                 .toList();
     }
 
-    /** Returns each manifest as a new file for the plan, without the values of environment variables. */
-    public static List<StepPlan.FileDiff> showInFull(SortedMap<String, String> manifests) {
+    /** Returns a diff that shows each manifest as a new file, with the values of environment variables masked. */
+    public static List<StepPlan.FileDiff> toMaskedDiffs(SortedMap<String, String> manifests) {
         return manifests.entrySet().stream()
                 .map(manifest -> new StepPlan.FileDiff(
                         manifest.getKey(),

@@ -1,6 +1,6 @@
 package dev.runbook.steps.shared;
 
-import dev.runbook.facts.ManifestFolder;
+import dev.runbook.facts.ManifestDirectory;
 import dev.runbook.model.Probe;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.ContainerAction;
@@ -13,142 +13,152 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Parks static pods' manifests and unparks them. A parked manifest is in a folder on the same file system
- * <em>outside</em> the manifest folder, because the kubelet loads every file there, whatever its extension.
+ * Parks and unparks static pod manifests. Parking moves a manifest to a directory on the same file system but
+ * <em>outside</em> the manifest directory, because the kubelet loads every file in that directory regardless of its
+ * extension.
  */
 public final class ManifestParking {
-    /** What kubeadm's manifests leave to Kubernetes' default: terminationGracePeriodSeconds. */
-    private static final Duration GRACE = Duration.ofSeconds(30);
+    /** The Kubernetes default for terminationGracePeriodSeconds, which kubeadm's manifests do not override. */
+    private static final Duration DEFAULT_GRACE_PERIOD = Duration.ofSeconds(30);
 
     /**
-     * How long the kubelet may take to end a container that ends when it is told to: etcd took 7.3 s at most, since a leader
-     * tries to hand over to members that stop too; controller-manager and scheduler under 1 s. An API server closes its
-     * port at once and lives on until its watches end, in practice until the kubelet kills it after its grace.
+     * The time allowed for the kubelet to stop a container that exits when signaled. etcd took at most 7.3 s, because
+     * the leader tries to transfer leadership to members that are also stopping. The controller manager and scheduler
+     * took less than 1 s. An API server closes its port immediately but keeps running until its watches end, which in
+     * practice means until the kubelet kills it after the grace period.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration KUBELET_STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Pattern OWN_GRACE =
+    private static final Pattern GRACE_PERIOD_FIELD =
             Pattern.compile("(?m)^ *\"?terminationGracePeriodSeconds\"? *: *\"?(\\d{1,6})\\b");
 
     private final StepContext context;
-    private final ManifestFolder folder;
+    private final ManifestDirectory directory;
     private final Duration deadline;
     private final Optional<Duration> grace;
 
-    /** For pods that are given their own grace before they are killed. */
-    public ManifestParking(StepContext context, ManifestFolder folder, Duration deadline) {
-        this(context, folder, deadline, Optional.empty());
+    /** Creates an instance that gives each pod its own grace period before the pod is killed. */
+    public ManifestParking(StepContext context, ManifestDirectory directory, Duration deadline) {
+        this(context, directory, deadline, Optional.empty());
     }
 
-    private ManifestParking(StepContext context, ManifestFolder folder, Duration deadline, Optional<Duration> grace) {
+    private ManifestParking(
+            StepContext context, ManifestDirectory directory, Duration deadline, Optional<Duration> grace) {
         this.context = context;
-        this.folder = folder;
+        this.directory = directory;
         this.deadline = deadline;
         this.grace = grace;
     }
 
-    /** The same for pods that hold no state, and so may be killed after another grace than their own. */
+    /** Returns a copy that uses the given grace period instead of each pod's own. Use this only for stateless pods. */
     public ManifestParking withGrace(Duration other) {
-        return new ManifestParking(context, folder, deadline, Optional.of(other));
+        return new ManifestParking(context, directory, deadline, Optional.of(other));
     }
 
-    public String live(String pod) {
-        return folder.path() + "/" + folder.fileName(pod);
+    public String livePath(String pod) {
+        return directory.path() + "/" + directory.fileName(pod);
     }
 
-    public String parked(String pod) {
-        return parkingFolder() + "/" + folder.fileName(pod);
+    public String parkedPath(String pod) {
+        return parkingDirectory() + "/" + directory.fileName(pod);
     }
 
-    /** Where a manifest waits that is to replace the pod's. */
-    public String staged(String pod) {
-        return runFolder() + "/" + folder.fileName(pod) + ".staged";
+    /** Returns the path at which a replacement for the pod's manifest is staged. */
+    public String stagedPath(String pod) {
+        return runDirectory() + "/" + directory.fileName(pod) + ".staged";
     }
 
-    private String runFolder() {
-        return context.run().folderIn(RunFolder.parent(folder.path()));
+    private String runDirectory() {
+        return context.run().directoryIn(RunDirectories.parent(directory.path()));
     }
 
-    private String parkingFolder() {
-        return runFolder() + "/manifests";
+    private String parkingDirectory() {
+        return runDirectory() + "/manifests";
     }
 
     /**
-     * Parks the manifest. A rollback waits until the container runs again where it ran before. Where the kubelet is stopped,
-     * the container starts with the kubelet, and the step that stops the kubelet must call {@link #awaitRestart}.
+     * Parks a manifest. If the container was running before, a rollback waits until it is running again. If the kubelet
+     * is stopped, the container starts only with the kubelet, so the step that stops the kubelet must call
+     * {@link #awaitRestart}.
      */
-    public void park(Actions actions, String pod) {
-        RunFolder.ensure(actions, runFolder());
-        RunFolder.ensure(actions, parkingFolder());
-        if (actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
+    public void park(ActionListBuilder actions, String pod) {
+        RunDirectories.ensureExists(actions, runDirectory());
+        RunDirectories.ensureExists(actions, parkingDirectory());
+        if (actions.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
             awaitRestart(actions, pod);
         }
-        actions.add(new FileAction.MovePath(live(pod), parked(pod)));
+        actions.add(new FileAction.MovePath(livePath(pod), parkedPath(pod)));
     }
 
-    /** Makes a rollback wait here until the container runs, if it ran before. */
-    public void awaitRestart(Actions actions, String pod) {
+    /** Makes a rollback wait at this point until the container is running, if it was running before. */
+    public void awaitRestart(ActionListBuilder actions, String pod) {
         if (context.facts().runsContainer(pod)) {
             actions.add(new Await(new Probe.ContainerRunning(pod), deadline, Direction.BACKWARD));
         }
     }
 
     /**
-     * Waits until the containers of parked pods have ended. Where no kubelet runs the runtime stops them, whether or not they
-     * ran when the host was surveyed: one that crashes again and again may be between two starts.
+     * Waits until the containers of parked pods have exited. If the kubelet is not running, the containers are stopped
+     * through the runtime even if they were not running during fact gathering, because a crash-looping container may
+     * have been between two starts.
      */
-    public void awaitEnd(Actions actions, List<String> pods) {
+    public void awaitTermination(ActionListBuilder actions, List<String> pods) {
         if (pods.isEmpty()) {
             return;
         }
-        if (actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
-            actions.add(end(pods, Direction.FORWARD));
+        if (actions.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
+            actions.add(stopThroughKubelet(pods, Direction.FORWARD));
             return;
         }
-        actions.add(stop(pods, Direction.FORWARD));
+        actions.add(stopThroughRuntime(pods, Direction.FORWARD));
         pods.forEach(pod -> actions.add(new Await(new Probe.ContainerGone(pod), deadline, Direction.FORWARD)));
     }
 
     /**
-     * Unparks the manifests. A rollback parks all of them, and ends their containers: with the kubelet where it runs here, and
-     * without it where it is stopped.
+     * Unparks the manifests. A rollback parks all of them again and stops their containers, through the kubelet if it
+     * is running and through the runtime otherwise.
      */
-    public void unpark(Actions actions, List<String> pods) {
-        if (actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
-            actions.add(end(pods, Direction.BACKWARD));
+    public void unpark(ActionListBuilder actions, List<String> pods) {
+        if (actions.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
+            actions.add(stopThroughKubelet(pods, Direction.BACKWARD));
         } else {
             pods.forEach(pod -> actions.add(new Await(new Probe.ContainerGone(pod), deadline, Direction.BACKWARD)));
-            actions.add(stop(pods, Direction.BACKWARD));
+            actions.add(stopThroughRuntime(pods, Direction.BACKWARD));
         }
-        pods.forEach(pod -> actions.add(new FileAction.MovePath(parked(pod), live(pod))));
+        pods.forEach(pod -> actions.add(new FileAction.MovePath(parkedPath(pod), livePath(pod))));
     }
 
-    private ContainerAction.StopContainers stop(List<String> pods, Direction direction) {
-        return new ContainerAction.StopContainers(ControlPlaneComponent.KUBELET_UNIT, pods, grace(pods), direction);
+    private ContainerAction.StopContainers stopThroughRuntime(List<String> pods, Direction direction) {
+        return new ContainerAction.StopContainers(
+                ControlPlaneComponent.KUBELET_UNIT, pods, gracePeriodFor(pods), direction);
     }
 
-    private ContainerAction.EndContainers end(List<String> pods, Direction direction) {
+    private ContainerAction.EndContainers stopThroughKubelet(List<String> pods, Direction direction) {
         var containers = pods.reversed().stream()
-                .map(pod -> new ContainerAction.EndContainers.Patience(pod, patience(pod)))
+                .map(pod -> new ContainerAction.EndContainers.TerminationTimeout(pod, kubeletStopTimeout(pod)))
                 .toList();
         return new ContainerAction.EndContainers(
-                ControlPlaneComponent.KUBELET_UNIT, containers, grace(pods), direction);
+                ControlPlaneComponent.KUBELET_UNIT, containers, gracePeriodFor(pods), direction);
     }
 
-    /** What holds state is never killed before its own grace is over. */
-    private Duration grace(List<String> pods) {
+    /**
+     * Returns the grace period for the pods. A stateful pod is never killed before its own grace period has expired.
+     */
+    private Duration gracePeriodFor(List<String> pods) {
         return grace.orElseGet(() -> pods.stream()
                 .flatMap(pod -> context.facts().manifest(pod).stream())
-                .flatMap(file -> OWN_GRACE.matcher(file.text()).results())
+                .flatMap(file -> GRACE_PERIOD_FIELD.matcher(file.text()).results())
                 .map(found -> Duration.ofSeconds(Long.parseLong(found.group(1))))
-                .filter(own -> own.compareTo(GRACE) > 0)
+                .filter(own -> own.compareTo(DEFAULT_GRACE_PERIOD) > 0)
                 .max(Duration::compareTo)
-                .orElse(GRACE));
+                .orElse(DEFAULT_GRACE_PERIOD));
     }
 
-    /** A step's own timeout may be shorter: it says how long the kubelet is waited for. */
-    private Duration patience(String pod) {
-        var usual = pod.equals(ControlPlaneComponent.API_SERVER) ? GRACE.plus(PATIENCE) : PATIENCE;
-        return usual.compareTo(deadline) < 0 ? usual : deadline;
+    /** Returns how long to wait for the kubelet to stop a pod, limited by the step's timeout. */
+    private Duration kubeletStopTimeout(String pod) {
+        var defaultTimeout = pod.equals(ControlPlaneComponent.API_SERVER)
+                ? DEFAULT_GRACE_PERIOD.plus(KUBELET_STOP_TIMEOUT)
+                : KUBELET_STOP_TIMEOUT;
+        return defaultTimeout.compareTo(deadline) < 0 ? defaultTimeout : deadline;
     }
 }

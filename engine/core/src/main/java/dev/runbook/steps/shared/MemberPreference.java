@@ -6,34 +6,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** Chooses the one host on which work beside a member disturbs least. */
+/** Chooses the host on which extra work disturbs the etcd cluster the least. */
 public final class MemberPreference {
-    /** Of a member that does not answer. */
+    /** The preference for a host whose member is unreachable. */
     public static final int NONE = 0;
 
-    /** Of a member that answers and has no leader: a kubelet restarts it again and again, and then it does not answer. */
+    /**
+     * The preference for a host whose member responds but has no leader. The kubelet restarts such a member repeatedly,
+     * which makes the member unreachable at times.
+     */
     public static final int LEADERLESS = 1;
 
-    /** Of a follower: the leader is busy with the cluster's writes. */
+    /**
+     * The preference for a follower, which ranks above the leader because the leader is busy with the cluster's writes.
+     */
     public static final int FOLLOWER = 3;
 
     private MemberPreference() {}
 
-    /** The higher, the better; {@link #NONE} where no member answers. */
+    /**
+     * Returns the preference for a host, where higher is better, or {@link #NONE} if the host has no reachable member.
+     */
     public static int of(HostFacts host) {
         return host.member()
                 .map(member -> switch (member.live()) {
                     case LiveMember.Silent _ -> NONE;
-                    case LiveMember.Answers answers ->
-                        answers.leaderId().isEmpty()
+                    case LiveMember.Answers response ->
+                        response.leaderId().isEmpty()
                                 ? LEADERLESS
-                                : answers.leaderId().get().equals(answers.memberId()) ? 2 : FOLLOWER;
+                                : response.leaderId().get().equals(response.memberId()) ? 2 : FOLLOWER;
                 })
                 .orElse(NONE);
     }
 
-    /** The host with the highest preference above none. The earlier one wins a tie, so that a plan is the same every time. */
-    public static Optional<String> highest(List<String> hosts, ToIntFunction<String> preference) {
+    /**
+     * Returns the host with the highest positive preference. The earlier host wins a tie so that plans are
+     * deterministic.
+     */
+    public static Optional<String> chooseBest(List<String> hosts, ToIntFunction<String> preference) {
         return hosts.reversed().stream()
                 .filter(host -> preference.applyAsInt(host) > NONE)
                 .reduce((one, other) -> preference.applyAsInt(other) >= preference.applyAsInt(one) ? other : one);

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Restarts a static pod around an edit of its manifest. The kubelet is stopped meanwhile: one that runs would notice the edit after up
- * to 20 s, and leave an API server up to 30 s for its open watches (measured: 31 s instead of 9 s). A rollback does the same around the
- * undone edit.
+ * Restarts a static pod to apply an edit of its manifest. The kubelet is stopped during the edit. A running kubelet
+ * would take up to 20 s to notice the edit, and would give an API server up to 30 s to close its watches (measured: 31
+ * s instead of 9 s). A rollback restarts the pod in the same way.
  *
- * @param stops one after the other
- * @param deadline for its start
+ * @param stops the container groups to stop, in order
+ * @param deadline the maximum time for the pod to start
  */
 public record PodRestart(StepContext context, List<Stop> stops, Duration deadline) {
     /**
-     * Containers that are stopped together.
+     * A group of containers that are stopped together.
      *
-     * @param grace from SIGTERM to SIGKILL
+     * @param grace the time between SIGTERM and SIGKILL
      */
     public record Stop(List<String> components, Duration grace) {}
 
@@ -30,31 +30,35 @@ public record PodRestart(StepContext context, List<Stop> stops, Duration deadlin
         this(context, List.of(new Stop(components, grace)), deadline);
     }
 
-    /** An edit that adds its actions. */
+    /** An edit that adds its own actions to the plan. */
     @FunctionalInterface
     public interface Edit<E extends Exception> {
         void add() throws E;
     }
 
-    /** Whether the pod runs, and a kubelet that would restart it. */
-    public boolean applies(Actions actions) {
+    /** Returns whether both the pod and the kubelet that would restart it are running. */
+    public boolean isApplicable(ActionListBuilder actions) {
         return components().allMatch(context.facts()::runsContainer)
-                && actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT);
+                && actions.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT);
     }
 
-    /** Adds the edit with the restart; whoever calls it adds what is awaited before and after, in either direction. */
-    public <E extends Exception> void around(Actions actions, Edit<E> edit) throws E {
-        running(actions, Direction.BACKWARD);
+    /**
+     * Adds the edit together with the restart. The caller must add any health checks before and after, for both the
+     * forward run and the rollback.
+     */
+    public <E extends Exception> void restartWith(ActionListBuilder actions, Edit<E> edit) throws E {
+        awaitRunning(actions, Direction.BACKWARD);
         actions.add(new ServiceAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
-        // In either direction after the manifest has changed: a kubelet that is started meanwhile runs what it finds.
+        // In both directions, stop the containers after the manifest has changed, because a kubelet that starts in the
+        // meantime runs whichever manifest it finds.
         stop(actions, stops.reversed(), Direction.BACKWARD);
         edit.add();
         stop(actions, stops, Direction.FORWARD);
         actions.add(new ServiceAction.StartUnit(ControlPlaneComponent.KUBELET_UNIT));
-        running(actions, Direction.FORWARD);
+        awaitRunning(actions, Direction.FORWARD);
     }
 
-    private static void stop(Actions actions, List<Stop> stops, Direction direction) {
+    private static void stop(ActionListBuilder actions, List<Stop> stops, Direction direction) {
         stops.forEach(stop -> actions.add(new ContainerAction.StopContainers(
                 ControlPlaneComponent.KUBELET_UNIT, stop.components(), stop.grace(), direction)));
     }
@@ -63,9 +67,10 @@ public record PodRestart(StepContext context, List<Stop> stops, Duration deadlin
         return stops.reversed().stream().flatMap(stop -> stop.components().stream());
     }
 
-    private void running(Actions actions, Direction direction) {
+    private void awaitRunning(ActionListBuilder actions, Direction direction) {
         components()
-                .filter(component -> direction.forward() || context.facts().runsContainer(component))
+                .filter(component ->
+                        direction.includesForward() || context.facts().runsContainer(component))
                 .forEach(component ->
                         actions.add(new Await(new Probe.ContainerRunning(component), deadline, direction)));
     }

@@ -5,17 +5,23 @@ import dev.runbook.step.SnapshotFacts;
 import dev.runbook.step.StepContext;
 import java.util.Optional;
 
-/** Problems that preflight and restore both check for, with equal texts, so that they are reported once. */
+/**
+ * Problems that both the preflight step and the restore step check for. The messages are identical, so each problem is
+ * reported once.
+ */
 public final class RestoreProblems {
     private RestoreProblems() {}
 
-    /** Alarms survive a restore. The same for every host, so reported for the first. */
-    public static Optional<Problem> alarms(StepContext context, SnapshotFacts snapshot) {
+    /**
+     * Returns a problem if the snapshot has alarms, which survive a restore. The problem applies to all hosts, so it is
+     * reported only for the first host.
+     */
+    public static Optional<Problem> checkAlarms(StepContext context, SnapshotFacts snapshot) {
         if (snapshot.alarms().isEmpty()
                 || !context.host().equals(context.stepHosts().getFirst())) {
             return Optional.empty();
         }
-        return Optional.of(Problem.ofCall(
+        return Optional.of(Problem.onCommandLine(
                 "snapshot-has-alarms",
                 "the snapshot carries alarms, so they are raised in the restored cluster too, and it refuses"
                         + " writes: "
@@ -25,8 +31,8 @@ public final class RestoreProblems {
                         + " compact and defragment first, or raise --quota-backend-bytes)"));
     }
 
-    public static Problem noTool(String host) {
-        return Problem.on(
+    public static Problem missingToolProblem(String host) {
+        return Problem.onHost(
                 host,
                 "no-restore-tool",
                 "the host has no tool to restore a snapshot: no etcdutl or etcdctl of the member's version, and no ctr,"
@@ -36,17 +42,19 @@ public final class RestoreProblems {
     }
 
     /**
-     * What is to be said when the members run another release than the one that wrote the snapshot. A release restores snapshots
-     * of the MINOR before it (tried: 3.4.23 on 3.5.16 and 3.5.30, 3.5.30 on 3.6.14, 3.6.14 on 3.7.1), so that an upgrade can be undone. The
-     * other way round its tool ends with 0, and the member does not start (3.7.1 on 3.6.14).
+     * Returns a problem if the member runs a different minor version than the one that wrote the snapshot.
+     *
+     * <p>etcd can restore snapshots of the previous minor version, so an upgrade can be reverted (tested: 3.4.23 on
+     * 3.5.16 and 3.5.30, 3.5.30 on 3.6.14, 3.6.14 on 3.7.1). With a snapshot of a newer version, the restore tool exits
+     * with status 0 but the member does not start (3.7.1 on 3.6.14).
      */
-    public static Optional<Problem> otherVersion(String host, SnapshotFacts snapshot, EtcdVersion member) {
+    public static Optional<Problem> checkVersion(String host, SnapshotFacts snapshot, EtcdVersion member) {
         return snapshot.storageVersion()
                 .or(snapshot::clusterVersion)
                 .flatMap(EtcdVersion::find)
-                .filter(written -> !written.sameMinor(member))
-                .map(written -> written.isMinorBefore(member)
-                        ? Problem.on(
+                .filter(written -> !written.hasSameMinorVersion(member))
+                .map(written -> written.isOneMinorVersionBefore(member)
+                        ? Problem.onHost(
                                         host,
                                         "older-version",
                                         "the snapshot is from before an upgrade: it is of etcd " + written
@@ -54,7 +62,7 @@ public final class RestoreProblems {
                                         "nothing to do for etcd; what was written since the snapshot is lost, as"
                                                 + " always")
                                 .asWarning()
-                        : Problem.on(
+                        : Problem.onHost(
                                 host,
                                 "other-version",
                                 "the snapshot is of etcd " + written + " and the member runs " + member

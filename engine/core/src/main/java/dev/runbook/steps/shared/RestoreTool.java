@@ -6,39 +6,46 @@ import dev.runbook.model.EtcdTool;
 import java.util.List;
 import java.util.Optional;
 
-/** The program that restores snapshots on a host, with its version. */
+/** The binary that restores snapshots on a host, and its version. */
 public record RestoreTool(EtcdTool.Plain tool, EtcdVersion version) {
 
-    /** The server's version, from the running member, else its image's tag, else the tools on the host. */
+    /**
+     * Returns the etcd server version. The sources are, in order: the running member, its image tag, and the binaries
+     * on the host.
+     */
     public static Optional<EtcdVersion> serverVersion(HostFacts facts, MemberFacts member) {
         return member.liveVersion()
                 .flatMap(EtcdVersion::find)
-                .or(() -> member.image().flatMap(RestoreTool::ofImage))
-                .or(() -> ofProgram(facts, "etcd"))
-                .or(() -> ofProgram(facts, "etcdutl"))
-                .or(() -> ofProgram(facts, "etcdctl"));
+                .or(() -> member.image().flatMap(RestoreTool::imageVersion))
+                .or(() -> binaryVersion(facts, "etcd"))
+                .or(() -> binaryVersion(facts, "etcdutl"))
+                .or(() -> binaryVersion(facts, "etcdctl"));
     }
 
     /**
-     * A program of the server's own MAJOR.MINOR: on the host, else in the member's own image. Empty when there is none.
+     * Finds a restore tool with the server's minor version, first on the host and then in the member's image. Returns
+     * empty if there is no such tool.
      */
     public static Optional<RestoreTool> find(HostFacts facts, MemberFacts member) {
         return serverVersion(facts, member).flatMap(server -> find(facts, member.image(), server));
     }
 
-    /** The same for a server of any release and image. */
+    /** Finds a restore tool for the given server version and image. */
     public static Optional<RestoreTool> find(HostFacts facts, Optional<String> image, EtcdVersion server) {
-        var client = client(facts);
-        var program = server.restoreProgram();
+        var client = findContainerClient(facts);
+        var binary = server.restoreBinary();
         return client.isEmpty()
-                ? find(facts, image, program, server)
-                : find(facts, Optional.empty(), program, server)
+                ? find(facts, image, binary, server)
+                : find(facts, Optional.empty(), binary, server)
                         .or(() -> image.map(
-                                name -> new RestoreTool(new EtcdTool.ByClient(program, name, client.get()), server)));
+                                name -> new RestoreTool(new EtcdTool.ByClient(binary, name, client.get()), server)));
     }
 
-    /** The program that has the kubelet's images where containerd does not: docker with cri-dockerd, podman with CRI-O. */
-    private static Optional<String> client(HostFacts facts) {
+    /**
+     * Returns the container client that holds the kubelet's images on hosts without containerd: docker for cri-dockerd,
+     * podman for CRI-O.
+     */
+    private static Optional<String> findContainerClient(HostFacts facts) {
         var tools = facts.tools().keySet();
         if (tools.containsAll(List.of("cri-dockerd", "docker"))) {
             return Optional.of("docker");
@@ -47,27 +54,27 @@ public record RestoreTool(EtcdTool.Plain tool, EtcdVersion version) {
     }
 
     /**
-     * Any of etcd's programs: on the host, else in an image that the host has.
+     * Finds an etcd binary, first on the host and then in an image that the host has.
      *
-     * @param server whose MAJOR.MINOR it must have
+     * @param server the version whose major and minor numbers the binary must match
      */
     public static Optional<RestoreTool> find(
-            HostFacts facts, Optional<String> image, String program, EtcdVersion server) {
-        return ofProgram(facts, program)
-                .filter(server::sameMinor)
-                .flatMap(version -> Optional.ofNullable(facts.tools().get(program))
-                        .map(found -> new RestoreTool(new EtcdTool.OnHost(program, found.path()), version)))
+            HostFacts facts, Optional<String> image, String binary, EtcdVersion server) {
+        return binaryVersion(facts, binary)
+                .filter(server::hasSameMinorVersion)
+                .flatMap(version -> Optional.ofNullable(facts.tools().get(binary))
+                        .map(found -> new RestoreTool(new EtcdTool.OnHost(binary, found.path()), version)))
                 .or(() -> image.filter(_ -> facts.tools().containsKey("ctr"))
-                        .map(found -> new RestoreTool(new EtcdTool.InImage(program, found), server)));
+                        .map(found -> new RestoreTool(new EtcdTool.InImage(binary, found), server)));
     }
 
-    /** The version of a program on the host. */
-    public static Optional<EtcdVersion> ofProgram(HostFacts facts, String program) {
-        return Optional.ofNullable(facts.tools().get(program)).flatMap(tool -> EtcdVersion.find(tool.version()));
+    /** Returns the version of a binary on the host. */
+    public static Optional<EtcdVersion> binaryVersion(HostFacts facts, String binary) {
+        return Optional.ofNullable(facts.tools().get(binary)).flatMap(tool -> EtcdVersion.find(tool.version()));
     }
 
-    private static Optional<EtcdVersion> ofImage(String image) {
-        // The registry's name may have a port, so only what follows the last colon counts.
+    private static Optional<EtcdVersion> imageVersion(String image) {
+        // The registry name may include a port, so the tag is the part after the last colon.
         int colon = image.lastIndexOf(':');
         return colon < 0 ? Optional.empty() : EtcdVersion.find(image.substring(colon + 1));
     }

@@ -7,26 +7,26 @@ import dev.runbook.model.PathState;
 import dev.runbook.step.StepContext;
 import java.util.Optional;
 
-/** The member that will start on a host whose data an earlier step of this plan restores. */
+/** Finds the member that will start on a host after an earlier step of the plan has restored the host's data. */
 public final class RestoredMember {
     private RestoredMember() {}
 
-    public static Optional<MemberSpec> on(StepContext context, MemberFacts member) {
+    public static Optional<MemberSpec> find(StepContext context, MemberFacts member) {
         var state = context.state();
-        var prepared = DataLayout.of(member, context.run()).prepared();
-        return at(state, member.data().path() + "/member")
-                .or(() -> at(state, member.data().path()))
-                .or(() -> named(state, prepared) ? at(state, prepared) : Optional.empty());
+        var prepared = DataLayout.of(member, context.run()).newDataDirectory();
+        return findAtPath(state, member.data().path() + "/member")
+                .or(() -> findAtPath(state, member.data().path()))
+                .or(() -> isReferenced(state, prepared) ? findAtPath(state, prepared) : Optional.empty());
     }
 
-    private static Optional<MemberSpec> at(NodeState state, String path) {
-        return state.at(path)
-                .filter(PathState.Folder.class::isInstance)
-                .flatMap(folder -> ((PathState.Folder) folder).member());
+    private static Optional<MemberSpec> findAtPath(NodeState state, String path) {
+        return state.stateOf(path)
+                .filter(PathState.Directory.class::isInstance)
+                .flatMap(directory -> ((PathState.Directory) directory).member());
     }
 
-    /** Whether a file that the plan writes names the prepared folder. */
-    private static boolean named(NodeState state, String prepared) {
+    /** Returns whether a file written by the plan refers to the prepared data directory. */
+    private static boolean isReferenced(NodeState state, String prepared) {
         return state.paths().values().stream()
                 .anyMatch(path ->
                         path instanceof PathState.TextFile file && file.text().contains(prepared));

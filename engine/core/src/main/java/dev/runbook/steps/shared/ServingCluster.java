@@ -21,77 +21,82 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The cluster whose member list a step changes, as members that know a leader see it.
+ * The cluster whose membership a step changes, as reported by the members that have a leader.
  *
- * @param serving hosts of these members, by member ID
+ * @param serving the hosts of those members, by member ID
  */
 public record ServingCluster(String id, Optional<String> leader, List<Peer> members, Map<String, HostFacts> serving) {
-    /** The cluster, or why its member list cannot be changed. */
-    public sealed interface Found {
-        record Serves(ServingCluster cluster) implements Found {}
+    /** The result of a lookup: either the cluster, or the reason why its membership cannot be changed. */
+    public sealed interface LookupResult {
+        record Available(ServingCluster cluster) implements LookupResult {}
 
-        record Refused(Problem problem) implements Found {}
+        record Refused(Problem problem) implements LookupResult {}
     }
 
     /**
-     * Finds it.
+     * Finds the cluster that the healthy members belong to.
      *
-     * @param except a host whose own member does not count
+     * @param excludedHost a host whose member is ignored
      */
-    public static Found without(StepContext context, String except) {
+    public static LookupResult findExcluding(StepContext context, String excludedHost) {
         var serving = new TreeMap<String, HostFacts>();
-        var answers = new ArrayList<Answers>();
+        var statuses = new ArrayList<Answers>();
         context.cluster()
                 .hosts()
-                .forEach((host, facts) -> facts.answer()
-                        .filter(_ -> !host.equals(except))
-                        .filter(answer -> answer.leaderId().isPresent())
-                        .ifPresent(answer -> {
-                            serving.put(answer.memberId(), facts);
-                            answers.add(answer);
+                .forEach((host, facts) -> facts.memberStatus()
+                        .filter(_ -> !host.equals(excludedHost))
+                        .filter(status -> status.leaderId().isPresent())
+                        .ifPresent(status -> {
+                            serving.put(status.memberId(), facts);
+                            statuses.add(status);
                         }));
-        if (answers.isEmpty()) {
-            return new Found.Refused(Problem.ofCall(
+        if (statuses.isEmpty()) {
+            return new LookupResult.Refused(Problem.onCommandLine(
                     "no-quorum",
                     "no other member that answers knows a leader: a cluster without quorum changes no member list",
-                    MemberSilence.START + "; where a majority is lost for good, restore with "
+                    UnreachableMemberDiagnostics.START_MEMBERS_HINT
+                            + "; where a majority is lost for good, restore with "
                             + SuggestedCommands.apply(context.cluster(), "restore-lost-quorum")));
         }
-        var clusters = answers.stream().map(Answers::clusterId).distinct().toList();
+        var clusters = statuses.stream().map(Answers::clusterId).distinct().toList();
         if (clusters.size() > 1) {
-            return new Found.Refused(Problem.ofCall(
+            return new LookupResult.Refused(Problem.onCommandLine(
                     "two-clusters",
                     "the members that serve are of different clusters: " + String.join(", ", clusters),
                     "name the hosts of one cluster only, in the inventory or with --limit"));
         }
-        var first = answers.getFirst();
-        return new Found.Serves(new ServingCluster(first.clusterId(), first.leaderId(), first.members(), serving));
+        var first = statuses.getFirst();
+        return new LookupResult.Available(
+                new ServingCluster(first.clusterId(), first.leaderId(), first.members(), serving));
     }
 
-    /** The entry of a host's member. */
+    /** Returns the member list entry for a host's member. */
     public Optional<Peer> entryOf(MemberFacts member) {
-        return member.entryIn(members);
+        return member.findEntryIn(members);
     }
 
-    /** By name or ID, as {@code etcdctl member list} prints them. */
-    public List<Peer> named(String nameOrId) {
+    /** Returns the members with the given name or ID, as printed by {@code etcdctl member list}. */
+    public List<Peer> findByNameOrId(String nameOrId) {
         return members.stream()
                 .filter(member -> member.id().equals(nameOrId) || member.name().equals(nameOrId))
                 .toList();
     }
 
-    /** The members without some, for {@code --initial-cluster}. One that never started has no name yet, and is left out. */
-    public InitialCluster initialCluster(Collection<Peer> gone) {
+    /**
+     * Returns the value of {@code --initial-cluster} without the given members. A member that never started has no name
+     * yet and is also omitted.
+     */
+    public InitialCluster initialCluster(Collection<Peer> removed) {
         var urls = new TreeMap<String, List<PeerUrl>>();
         members.stream()
-                .filter(member -> !gone.contains(member) && !member.name().isEmpty())
+                .filter(member -> !removed.contains(member) && !member.name().isEmpty())
                 .forEach(member -> urls.put(
                         member.name(),
                         member.peerUrls().stream().map(PeerUrl::new).toList()));
         return new InitialCluster(urls);
     }
 
-    public boolean serves(Peer member) {
+    public boolean isServing(Peer member) {
         return serving.containsKey(member.id());
     }
 
@@ -99,90 +104,97 @@ public record ServingCluster(String id, Optional<String> leader, List<Peer> memb
         return quorumWithout(_ -> false);
     }
 
-    /** Of the voters that remain without some. */
-    public Quorum quorumWithout(Predicate<Peer> gone) {
+    /** Returns the quorum of the voting members that remain after the matching members are removed. */
+    public Quorum quorumWithout(Predicate<Peer> removed) {
         var voters = members.stream()
-                .filter(member -> !member.learner() && !gone.test(member))
+                .filter(member -> !member.learner() && !removed.test(member))
                 .toList();
         return new Quorum(
-                voters.size(), (int) voters.stream().filter(this::serves).count());
+                voters.size(), (int) voters.stream().filter(this::isServing).count());
     }
 
     /**
-     * How a host reaches the members that serve, with its own certificate of the kind that they accept from their own hosts.
+     * Returns the connection settings with which a host reaches the healthy members. The host uses its own certificate
+     * of the same kind that those members accept from their own hosts.
      *
-     * @param own the host's member, running or not
+     * @param own the host's member, which need not be running
      */
-    public Through through(MemberFacts own, EtcdTool.Plain etcdctl) {
+    public Through connectionFrom(MemberFacts own, EtcdTool.Plain etcdctl) {
         var others = serving.values().stream()
                 .flatMap(host -> host.member().stream())
                 .toList();
-        var tls = others.getFirst().access().tls().flatMap(accepted -> alike(accepted, others.getFirst(), own));
+        var tls = others.getFirst()
+                .access()
+                .tls()
+                .flatMap(accepted -> findEquivalentTlsFiles(accepted, others.getFirst(), own));
         return new Through(
                 etcdctl,
                 others.stream()
-                        .map(other -> other.fromOthers())
+                        .map(other -> other.remoteAccess())
                         .map(access -> new EtcdAccess(access.host(), access.port(), tls))
                         .toList());
     }
 
-    /** The files that the host's own configuration names where the other one's names those that were accepted. */
-    private static Optional<EtcdAccess.TlsFiles> alike(
+    /**
+     * Returns this host's equivalent of the TLS files that another member accepted, by looking up the same flags in
+     * this host's configuration.
+     */
+    private static Optional<EtcdAccess.TlsFiles> findEquivalentTlsFiles(
             EtcdAccess.TlsFiles accepted, MemberFacts other, MemberFacts own) {
         var identity = accepted.identity()
                 .map(files -> other.flags().entrySet().stream()
                         .filter(flag -> flag.getValue().equals(files.certificate()))
                         .map(flag -> flag.getKey().replaceFirst("cert-file$", ""))
-                        .filter(whose -> own.flags().containsKey(whose + "cert-file")
-                                && own.flags().containsKey(whose + "key-file"))
+                        .filter(flagPrefix -> own.flags().containsKey(flagPrefix + "cert-file")
+                                && own.flags().containsKey(flagPrefix + "key-file"))
                         .sorted()
                         .findFirst()
-                        .map(whose -> new EtcdAccess.Identity(
-                                own.flags().getOrDefault(whose + "cert-file", ""),
-                                own.flags().getOrDefault(whose + "key-file", "")))
+                        .map(flagPrefix -> new EtcdAccess.Identity(
+                                own.flags().getOrDefault(flagPrefix + "cert-file", ""),
+                                own.flags().getOrDefault(flagPrefix + "key-file", "")))
                         .orElse(files));
         return Optional.of(new EtcdAccess.TlsFiles(
                 own.access().tls().flatMap(EtcdAccess.TlsFiles::authority).or(accepted::authority), identity));
     }
 
-    /** Its name, or where the list has none, as of a member that never started, its peer URLs. */
-    public static String name(Peer member) {
+    /** Returns the member's name, or its peer URLs if the member has no name because it never started. */
+    public static String displayName(Peer member) {
         return member.name().isEmpty() ? String.join(", ", member.peerUrls()) : member.name();
     }
 
-    /** Every member with its ID, for the plan. */
+    /** Returns a description of every member and its ID, for display in the plan. */
     public String describe() {
         return "cluster " + id + ": "
                 + members.stream()
-                        .map(member -> name(member) + " (" + member.id()
+                        .map(member -> displayName(member) + " (" + member.id()
                                 + (member.learner() ? ", a learner" : "")
-                                + (serves(member) ? "" : ", away")
+                                + (isServing(member) ? "" : ", away")
                                 + (leader.filter(member.id()::equals).isPresent() ? ", leads" : "") + ")")
                         .collect(Collectors.joining(", "));
     }
 
     /**
-     * Voters of a cluster.
+     * The voting members of a cluster.
      *
-     * @param serving how many of them serve
+     * @param serving the number of healthy voting members
      */
     public record Quorum(int voters, int serving) {
-        public int needed() {
+        public int required() {
             return voters / 2 + 1;
         }
 
-        public boolean holds() {
-            return serving >= needed();
+        public boolean isMet() {
+            return serving >= required();
         }
 
-        /** With one more that serves. */
-        public Quorum joined() {
+        /** Returns the quorum after one more healthy voting member has joined. */
+        public Quorum withAddedMember() {
             return new Quorum(voters + 1, serving + 1);
         }
 
         @Override
         public String toString() {
-            return serving + " of " + voters + " voters serve, quorum is " + needed();
+            return serving + " of " + voters + " voters serve, quorum is " + required();
         }
     }
 }

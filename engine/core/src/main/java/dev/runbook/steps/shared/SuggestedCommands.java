@@ -11,10 +11,10 @@ public final class SuggestedCommands {
     private SuggestedCommands() {}
 
     /**
-     * Returns the command that applies a shipped runbook, in backticks. Hosts that this run declares unreachable are
+     * Returns the command that applies a built-in runbook, in backticks. Hosts that this run declares unreachable are
      * declared again, because the runbook would refuse to run otherwise.
      *
-     * @param inputs such as {@code member=cp3}
+     * @param inputs the runbook inputs, such as {@code member=cp3}
      */
     public static String apply(ClusterFacts cluster, String runbook, String... inputs) {
         var command = new StringBuilder("`runbook apply " + runbook + " -i INVENTORY");
@@ -27,11 +27,14 @@ public final class SuggestedCommands {
         return command.append('`').toString();
     }
 
-    /** Returns the command that removes a member. It names the member's host if possible, so that the run stops etcd there. */
+    /**
+     * Returns the command that removes a member. The command names the member's host if possible, so that the run stops
+     * etcd on that host.
+     */
     public static String removeMember(ClusterFacts cluster, Peer peer) {
         var name = cluster.hosts().values().stream()
                 .filter(host -> host.member()
-                        .flatMap(member -> member.entryIn(List.of(peer)))
+                        .flatMap(member -> member.findEntryIn(List.of(peer)))
                         .isPresent())
                 .map(HostFacts::host)
                 .findFirst()

@@ -6,7 +6,10 @@ import dev.runbook.model.Problem;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Reports the files {@code db.tmp.*}, which a failed defragmentation leaves next to the database until the member restarts. */
+/**
+ * Reports the files {@code db.tmp.*}, which a failed defragmentation leaves next to the database until the member
+ * restarts.
+ */
 public final class TemporaryDatabases {
     private TemporaryDatabases() {}
 
@@ -16,7 +19,7 @@ public final class TemporaryDatabases {
             var paths = String.join(" ", new TreeSet<>(files.keySet()));
             double bytes =
                     files.values().stream().mapToDouble(Long::doubleValue).sum();
-            return Problem.on(
+            return Problem.onHost(
                             host,
                             "defragmentation-leftover",
                             "a defragmentation has left " + Metric.format(bytes) + " in " + paths,
@@ -27,11 +30,11 @@ public final class TemporaryDatabases {
         });
     }
 
-    /** Returns a problem about disk space, extended by the files that take the space, if there are any. */
+    /** Adds the leftover temporary files, if there are any, to a problem about disk space. */
     public static Problem explain(Problem noSpace, String host, DataFacts data) {
         return warning(host, data)
                 .map(leftover -> noSpace.withSummary(noSpace.summary() + "; " + leftover.summary())
-                        .withNext(leftover.next() + "; if that is not enough, " + noSpace.next()))
+                        .withHint(leftover.next() + "; if that is not enough, " + noSpace.next()))
                 .orElse(noSpace);
     }
 }

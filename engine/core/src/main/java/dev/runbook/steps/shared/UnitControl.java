@@ -1,6 +1,6 @@
 package dev.runbook.steps.shared;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.facts.UnitFacts;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.PathState;
@@ -14,18 +14,24 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Stops, starts and restarts a systemd unit. After a stop it inhibits its start, across reboots too, by a drop-in with the condition that a file of this run is not there,
- * and by that file. The unit itself is not changed, so enabled stays enabled. systemd has to reload its unit files for a drop-in, which takes
- * from half a second to seconds on a busy host; for the file it need not, so that the outage has no reload in it where the drop-in was
- * prepared before.
+ * Stops, starts and restarts a systemd unit.
+ *
+ * <p>A stopped unit is prevented from starting, even across reboots, by a hold file and a drop-in whose condition
+ * requires that file to be absent. The unit file is not changed, so an enabled unit stays enabled.
+ *
+ * <p>A new drop-in requires a systemd reload, which takes from half a second to several seconds on a busy host. The
+ * hold file requires no reload, so installing the drop-in in advance keeps the reload out of the downtime.
  */
 public final class UnitControl {
-    private static final String NAME = "runbook-hold.conf";
+    private static final String DROP_IN_NAME = "runbook-hold.conf";
 
-    /** Bytes that a slow disk reads twice, as etcd does when it starts, within the 90 s after which systemd ends a unit without a limit of its own. */
-    private static final long SOON_READ = 400_000_000;
+    /**
+     * The number of bytes that a slow disk can read twice, as etcd does at startup, within systemd's default start
+     * timeout of 90 s.
+     */
+    private static final long SLOW_START_THRESHOLD_BYTES = 400_000_000;
 
-    private static final String UNLIMITED = """
+    private static final String NO_START_TIMEOUT = """
         [Service]
         TimeoutStartSec=infinity
         """;
@@ -35,9 +41,9 @@ public final class UnitControl {
     private final Duration deadline;
 
     /**
-     * Control of one unit.
+     * Creates a controller for one unit.
      *
-     * @param unit one that the host has
+     * @param unit the name of a unit that exists on the host
      */
     public UnitControl(StepContext context, String unit, Duration deadline) {
         this.context = context;
@@ -45,106 +51,119 @@ public final class UnitControl {
         this.deadline = deadline;
     }
 
-    /** Another drop-in that resets the unit's conditions would release it, so it comes after every other one. */
-    private String dropIn() {
+    /**
+     * Returns a drop-in path that sorts after all other drop-ins, because a later drop-in that resets the unit's
+     * conditions would release the hold.
+     */
+    private String dropInPath() {
         try {
-            return DropInName.path(unit, "90-", NAME);
-        } catch (ConfigProblem overridden) {
-            // No name comes after that one; few drop-ins have conditions, and the wait after the stop shows whether it
-            // holds.
-            return unit.dropInFolder() + "/90-" + NAME;
+            return DropInName.choosePath(unit, "90-", DROP_IN_NAME);
+        } catch (MemberConfigException overridden) {
+            // No name sorts after the existing drop-in. Few drop-ins have conditions, and the check after the stop
+            // shows whether the hold works.
+            return unit.dropInDirectory() + "/90-" + DROP_IN_NAME;
         }
     }
 
     private boolean startsSlowly() {
-        return context.largestData() > SOON_READ;
+        return context.largestDatabaseBytes() > SLOW_START_THRESHOLD_BYTES;
     }
 
-    /** A run may install the drop-in more than once, and each time retains files of its own. */
-    private String retained(Actions actions, String reason) {
-        var stem = context.run().folderIn("/etc") + "/" + unit.unit();
-        while (actions.state().present(stem + ".removed.conf")) {
+    /**
+     * Returns an unused path for a retained file. A run may install the drop-in more than once, and retains separate
+     * files each time.
+     */
+    private String retainedPath(ActionListBuilder actions, String reason) {
+        var stem = context.run().directoryIn("/etc") + "/" + unit.unit();
+        while (actions.state().exists(stem + ".removed.conf")) {
             stem += ".again";
         }
         return stem + "." + reason + ".conf";
     }
 
-    /** While it is there the unit does not start. */
-    private String held() {
-        return context.run().folderIn("/etc") + "/" + unit.unit() + ".held";
+    /** Returns the path of the hold file. The unit does not start while this file exists. */
+    private String holdFilePath() {
+        return context.run().directoryIn("/etc") + "/" + unit.unit() + ".held";
     }
 
-    /** Installs what only the file is missing to, unless an earlier step did. The unit runs on, and would start as ever. */
-    public void prepare(Actions actions) {
-        if (actions.state().present(dropIn())) {
+    /**
+     * Installs the drop-in unless an earlier step has done so. The unit keeps running and can still start until the
+     * hold file is created.
+     */
+    public void prepare(ActionListBuilder actions) {
+        if (actions.state().exists(dropInPath())) {
             return;
         }
-        RunFolder.ensure(actions, context.run().folderIn("/etc"));
+        RunDirectories.ensureExists(actions, context.run().directoryIn("/etc"));
         if (!unit.dropInFolderExists()) {
-            RunFolder.ensure(actions, unit.dropInFolder(), RunFolder.PUBLIC);
+            RunDirectories.ensureExists(actions, unit.dropInDirectory(), RunDirectories.PUBLIC);
         }
         actions.add(new ServiceAction.ReloadUnits(Direction.BACKWARD));
-        // Of a run that removed the member and left it stopped.
-        DropInName.named(unit, NAME).stream()
+        // Move aside any drop-in from an earlier run that removed the member and left it stopped.
+        DropInName.findByName(unit, DROP_IN_NAME).stream()
                 .filter(earlier -> !(actions.state().paths().get(earlier) instanceof PathState.Absent))
-                .forEach(earlier -> actions.add(
-                        new FileAction.MovePath(earlier, retained(actions, RunFolder.name(earlier) + ".earlier"))));
+                .forEach(earlier -> actions.add(new FileAction.MovePath(
+                        earlier, retainedPath(actions, RunDirectories.fileName(earlier) + ".earlier"))));
         actions.add(new FileAction.CreateFile(
-                dropIn(),
+                dropInPath(),
                 """
                 # Written by runbook: this unit is held while the file below is there. `runbook runs` tells of the run.
                 [Unit]
                 ConditionPathExists=!%s
                 %s\
-                """.formatted(held(), startsSlowly() ? UNLIMITED : ""),
+                """.formatted(holdFilePath(), startsSlowly() ? NO_START_TIMEOUT : ""),
                 new Attributes("0644", 0, 0),
-                retained(actions, "unprepared")));
+                retainedPath(actions, "unprepared")));
         actions.add(new ServiceAction.ReloadUnits(Direction.FORWARD));
     }
 
-    /** Stops the unit, then inhibits its start. Undone in reverse: the file is removed, the unit starts. */
-    public void stop(Actions actions) {
+    /** Stops the unit and then prevents it from starting. A rollback removes the hold file and starts the unit. */
+    public void stop(ActionListBuilder actions) {
         prepare(actions);
-        if (actions.state().unitRuns(unit.unit())) {
-            // A member without quorum stays activating, so its former state is not active.
+        if (actions.state().isUnitRunning(unit.unit())) {
+            // The unit of a member without quorum stays in the activating state, so a rollback cannot wait for it to
+            // become active.
             if ("active".equals(unit.properties().get("ActiveState"))) {
                 actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.BACKWARD));
             }
             actions.add(new ServiceAction.StopUnit(unit.unit()));
         }
         actions.add(new FileAction.CreateFile(
-                held(), "held by runbook\n", new Attributes("0644", 0, 0), retained(actions, "stopped")));
+                holdFilePath(), "held by runbook\n", new Attributes("0644", 0, 0), retainedPath(actions, "stopped")));
         actions.add(new Await(new Probe.UnitInactive(unit.unit()), deadline, Direction.FORWARD));
     }
 
-    /** Whether an earlier step of this run inhibits its start. */
-    public boolean inhibits(Actions actions) {
-        return actions.state().present(held());
+    /** Returns whether an earlier step of this run prevents the unit from starting. */
+    public boolean isHeld(ActionListBuilder actions) {
+        return actions.state().exists(holdFilePath());
     }
 
     /**
-     * Removes the file and starts the unit; while it starts, the drop-in is removed. Undone in reverse: stops it, inhibits its start, and
-     * awaits its end.
+     * Removes the hold file, starts the unit, and removes the drop-in while the unit starts. A rollback restores the
+     * hold, stops the unit, and waits until it is inactive.
      */
-    public void start(Actions actions) {
+    public void start(ActionListBuilder actions) {
         actions.add(new Await(new Probe.UnitInactive(unit.unit()), deadline, Direction.BACKWARD));
-        // A host that reboots without the file starts the unit by itself, so a rollback must stop the unit even
-        // where this run did not start it.
+        // A host that reboots without the hold file starts the unit automatically, so a rollback must stop the unit
+        // even if this run did not start it.
         actions.add(new ServiceAction.StopUnit(unit.unit(), Direction.BACKWARD));
-        actions.add(new FileAction.MovePath(held(), retained(actions, "released")));
+        actions.add(new FileAction.MovePath(holdFilePath(), retainedPath(actions, "released")));
         actions.add(new ServiceAction.StartUnit(unit.unit()));
         if (startsSlowly()) {
-            // Without the drop-in the unit's own limit would count from its start.
+            // Wait before removing the drop-in, because the unit's own start timeout would otherwise apply, counted
+            // from the start of the unit.
             actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.FORWARD));
         }
-        remove(actions);
+        removeDropIn(actions);
     }
 
     /**
-     * Stops the unit, changes it, and awaits its start, without a hold. A large member has the drop-in meanwhile, in a rollback too: systemd
-     * would end it at the unit's time limit, and each further start reads the data from its beginning.
+     * Stops the unit, applies the change, and waits for the unit to start, without a hold. A member with a large
+     * database gets the drop-in for the duration, also in a rollback. Otherwise systemd would kill the member at the
+     * start timeout, and every retry would read the data from the beginning.
      */
-    public void restart(Actions actions, PodRestart.Edit<ConfigProblem> change) throws ConfigProblem {
+    public void restart(ActionListBuilder actions, PodRestart.Edit<MemberConfigException> change)
+            throws MemberConfigException {
         if (startsSlowly()) {
             prepare(actions);
             actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.BACKWARD));
@@ -153,23 +172,25 @@ public final class UnitControl {
     }
 
     /** Restarts a unit that cannot start without the change. A rollback does not wait for the unit to become active. */
-    public void restartFailed(Actions actions, PodRestart.Edit<ConfigProblem> change) throws ConfigProblem {
+    public void restartFailed(ActionListBuilder actions, PodRestart.Edit<MemberConfigException> change)
+            throws MemberConfigException {
         if (startsSlowly()) {
             prepare(actions);
         }
-        // Not a restart: systemctl would wait for it, and a large member takes longer than that.
+        // Use stop and start instead of restart, because systemctl waits for a restart to finish and a member with a
+        // large database takes too long.
         actions.add(new ServiceAction.StopUnit(unit.unit()));
         change.add();
         actions.add(new ServiceAction.StartUnit(unit.unit()));
         actions.add(new Await(new Probe.UnitActive(unit.unit()), deadline, Direction.FORWARD));
         if (startsSlowly()) {
-            remove(actions);
+            removeDropIn(actions);
         }
     }
 
-    private void remove(Actions actions) {
+    private void removeDropIn(ActionListBuilder actions) {
         actions.add(new ServiceAction.ReloadUnits(Direction.BACKWARD));
-        actions.add(new FileAction.MovePath(dropIn(), retained(actions, "removed")));
+        actions.add(new FileAction.MovePath(dropInPath(), retainedPath(actions, "removed")));
         actions.add(new ServiceAction.ReloadUnits(Direction.FORWARD));
     }
 }

@@ -1,7 +1,8 @@
 /**
- * What several step types do the same way: parking static pods, holding units, laying out data folders.
+ * Logic shared by several step types, such as stopping static pods, keeping systemd units stopped, and laying out data
+ * directories.
  *
- * <p>Knows {@code step} and what that knows.
+ * <p>May depend on {@code step} and its dependencies.
  */
 @NullMarked
 package dev.runbook.steps.shared;

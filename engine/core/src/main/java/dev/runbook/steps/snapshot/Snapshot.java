@@ -1,7 +1,7 @@
 package dev.runbook.steps.snapshot;
 
 import dev.runbook.facts.MemberFacts;
-import dev.runbook.facts.ServedCluster;
+import dev.runbook.facts.ObservedCluster;
 import dev.runbook.model.BackupTarget;
 import dev.runbook.model.Problem;
 import dev.runbook.model.action.BackupAction;
@@ -20,12 +20,12 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.BackupStem;
 import dev.runbook.steps.shared.DataLayout;
 import dev.runbook.steps.shared.Etcdctl;
 import dev.runbook.steps.shared.MemberPreference;
-import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.RunDirectories;
 import dev.runbook.text.Sizes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,17 +33,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Saves one snapshot of the cluster, from one member, and checks its hash. */
+/** Saves a snapshot of the cluster from one member and verifies its hash. */
 public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
-    /** Where the snapshot is saved. */
+    /** Selects where the snapshot is saved. */
     public enum Via {
-        /** Streamed to this machine through SSH, with the host's own certificates. */
+        /** The snapshot is streamed to the controller through SSH, using the host's own certificates. */
         TUNNEL,
-        /** Saved by etcdctl on the host. */
+        /** The snapshot is saved on the host by etcdctl. */
         NODE
     }
 
-    /** Fields of the step. */
+    /** The parameters of the snapshot step. */
     public record Parameters(
             @Doc("File to write: on this machine for via: tunnel, on the host for via: node. Or the store of this"
                     + " cluster's backups, as a URL: s3://bucket/prod, sftp://host/folder/prod,"
@@ -90,7 +90,10 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
             return to.filter(_ -> isStore(to, via, encryptTo, signWith)).map(store -> store.replaceFirst("/+$", ""));
         }
 
-        /** A plain snapshot file is neither encrypted nor signed, so a path with either field is the directory of a store. */
+        /**
+         * Returns whether the target is a backup store. A plain snapshot file is neither encrypted nor signed, so a
+         * path with either option is treated as a store directory.
+         */
         private static boolean isStore(Optional<String> to, Via via, List<String> encryptTo, Optional<Path> signWith) {
             return to.isPresent()
                     && (BackupStem.isStore(to.get())
@@ -114,7 +117,7 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
     }
 
     @Override
-    public boolean preparesOnly() {
+    public boolean isPreparationOnly() {
         return true;
     }
 
@@ -125,7 +128,7 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return Effects.of(Nature.OBSERVES).setting(Effect.SNAPSHOT_KEPT);
+        return Effects.of(Nature.OBSERVES).withSetEffects(Effect.SNAPSHOT_KEPT);
     }
 
     @Override
@@ -133,15 +136,15 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
         return true;
     }
 
-    /** A backup never takes the place of an earlier one. */
+    /** Rejects a target file that already exists, because a snapshot never overwrites an earlier one. */
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
         return parameters
                 .to()
                 .filter(path ->
                         parameters.via() == Via.TUNNEL && parameters.store().isEmpty())
                 .filter(path -> files.exists(Path.of(path)))
-                .map(path -> Problem.ofCall(
+                .map(path -> Problem.onCommandLine(
                         "snapshot-target-exists",
                         path + " is there already, and a snapshot replaces no file",
                         "name a file that does not exist, or move that one away first"))
@@ -153,35 +156,35 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
     public StepPlan plan(Parameters parameters, StepContext context) {
         var chosen = choose(context);
         if (chosen.isEmpty()) {
-            return new NoSnapshot(parameters, context).plan();
+            return new SkippedSnapshotPlanner(parameters, context).plan();
         }
         if (parameters.ifPossible()
-                && parameters.allow().contains(NoSnapshot.NOT_KEPT)
+                && parameters.allow().contains(SkippedSnapshotPlanner.NO_SAFETY_SNAPSHOT)
                 && MemberPreference.of(context.cluster().of(chosen.get())) == MemberPreference.LEADERLESS) {
-            return NoSnapshot.leaderless(chosen.get());
+            return SkippedSnapshotPlanner.skipForLeaderlessMember(chosen.get());
         }
         if (parameters.store().isPresent()) {
             return backUp(parameters, parameters.store().get(), context, chosen.get());
         }
-        // Of two clusters both are kept, which only this machine does.
-        boolean staysThere = !context.snapshots().unread().isEmpty()
+        // If the members form two clusters, both must be saved, which is only supported on the controller.
+        boolean keepsOnHost = !context.snapshots().remoteOnlyBackups().isEmpty()
                 && parameters.to().isEmpty()
                 && context.cluster().clusters().size() == 1;
-        return switch (staysThere ? Via.NODE : parameters.via()) {
-            case TUNNEL -> stream(parameters, context, chosen.get());
+        return switch (keepsOnHost ? Via.NODE : parameters.via()) {
+            case TUNNEL -> planStream(parameters, context, chosen.get());
             case NODE -> keepOnHost(parameters, context, chosen.get());
         };
     }
 
-    /** By the database as its host has it: no fixed time fits all. */
-    private static Duration time(StepContext context, String chosen) {
+    /** Returns a timeout based on the size of the member's database, because no fixed timeout suits all sizes. */
+    private static Duration snapshotTimeout(StepContext context, String chosen) {
         var member = context.cluster().of(chosen).member().orElseThrow();
-        return context.timeoutOr(TransferAction.timeFor(member.data().databaseBytes()));
+        return context.timeoutOr(TransferAction.snapshotTimeout(member.data().databaseBytes()));
     }
 
     /**
-     * An answering member that knows a leader, preferably a follower, because a snapshot puts load on its member. Of the cluster
-     * that most of them serve, should one have been restored alone.
+     * Chooses a reachable member that has a leader, preferably a follower, because a snapshot puts load on the member.
+     * If one host was restored alone, chooses from the cluster with the most members.
      */
     private static Optional<String> choose(StepContext context) {
         return context.cluster().clusters().stream()
@@ -189,8 +192,8 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                 .findFirst();
     }
 
-    private static Optional<String> choose(StepContext context, ServedCluster cluster) {
-        return MemberPreference.highest(
+    private static Optional<String> choose(StepContext context, ObservedCluster cluster) {
+        return MemberPreference.chooseBest(
                 context.stepHosts().stream().filter(cluster.hosts()::contains).toList(),
                 host -> MemberPreference.of(context.cluster().of(host)));
     }
@@ -210,16 +213,16 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
         var member = context.facts().member().orElseThrow();
         return new StepPlan.Planned(
                 List.of(new BackupAction.BackUpSnapshot(
-                        member.access(), Optional.of(member.database()), target, time(context, chosen))),
+                        member.access(), Optional.of(member.databasePath()), target, snapshotTimeout(context, chosen))),
                 outputs,
                 List.of(),
                 List.of(),
-                parameters.encryptTo().isEmpty() ? List.of(readable(target)) : List.of(),
+                parameters.encryptTo().isEmpty() ? List.of(unencryptedWarning(target)) : List.of(),
                 false);
     }
 
-    private static Problem readable(BackupTarget target) {
-        return Problem.ofCall(
+    private static Problem unencryptedWarning(BackupTarget target) {
+        return Problem.onCommandLine(
                         "backup-not-encrypted",
                         "the backup " + target.location()
                                 + " is not encrypted: whoever reads the store reads every Secret" + " of the cluster",
@@ -227,14 +230,14 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                 .asWarning();
     }
 
-    private static StepPlan stream(Parameters parameters, StepContext context, String chosen) {
+    private static StepPlan planStream(Parameters parameters, StepContext context, String chosen) {
         var target =
                 parameters.to().map(Path::of).orElse(context.run().artifacts().resolve("snapshot.db"));
         var outputs = Map.<String, Object>of("path", target.toString());
         if (!context.host().equals(chosen)) {
-            var other = parameters.to().isPresent() ? Optional.<ServedCluster>empty() : otherCluster(context);
+            var other = parameters.to().isPresent() ? Optional.<ObservedCluster>empty() : findSecondaryCluster(context);
             return other.isPresent()
-                    ? saved(
+                    ? planDownload(
                             parameters,
                             context,
                             outputs,
@@ -249,11 +252,14 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                             List.of(),
                             false);
         }
-        return saved(parameters, context, outputs, target);
+        return planDownload(parameters, context, outputs, target);
     }
 
-    /** The other cluster for which this host is chosen: a safety snapshot keeps the data of each that the run replaces. */
-    private static Optional<ServedCluster> otherCluster(StepContext context) {
+    /**
+     * Returns the secondary cluster for which this host is the chosen source, if any. A safety snapshot must keep the
+     * data of every cluster that the run replaces.
+     */
+    private static Optional<ObservedCluster> findSecondaryCluster(StepContext context) {
         return context.cluster().clusters().stream()
                 .skip(1)
                 .filter(cluster ->
@@ -261,16 +267,19 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                 .findFirst();
     }
 
-    private static StepPlan saved(
+    private static StepPlan planDownload(
             Parameters parameters, StepContext context, Map<String, Object> outputs, Path target) {
         var member = context.facts().member().orElseThrow();
-        var problem = noSpace(context, member.data().databaseBytes(), target);
+        var problem = checkSpace(context, member.data().databaseBytes(), target);
         if (problem.isPresent() && !parameters.allow().contains(problem.get().code())) {
             return StepPlan.Refused.because(problem.get());
         }
         return new StepPlan.Planned(
                 List.of(new TransferAction.StreamSnapshot(
-                        member.access(), Optional.of(member.database()), target, time(context, context.host()))),
+                        member.access(),
+                        Optional.of(member.databasePath()),
+                        target,
+                        snapshotTimeout(context, context.host()))),
                 outputs,
                 List.of(),
                 List.of(),
@@ -278,24 +287,27 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                 false);
     }
 
-    /** A run that fills the disk could not write its journal any more. */
-    private static Optional<Problem> noSpace(StepContext context, long size, Path target) {
-        long free = context.files().freeAt(target);
+    /**
+     * Returns a problem if the controller lacks space for the snapshot. A run that fills the disk could no longer write
+     * its journal.
+     */
+    private static Optional<Problem> checkSpace(StepContext context, long size, Path target) {
+        long free = context.files().freeBytesAt(target);
         return free >= size
                 ? Optional.empty()
-                : Optional.of(Problem.ofCall(
+                : Optional.of(Problem.onCommandLine(
                         "no-space",
                         "the snapshot has up to " + size / 1_000_000 + " MB, and on this machine " + target.getParent()
                                 + " has space for " + free / 1_000_000 + " MB",
                         "free space there, or set RUNBOOK_STATE to a folder that has more"));
     }
 
-    /** The etcdctl beside a tool in an image. */
+    /** Plans a snapshot that etcdctl saves on the host. The etcdctl binary may come from the member's image. */
     private static StepPlan keepOnHost(Parameters parameters, StepContext context, String chosen) {
         var facts = context.cluster().of(chosen);
         var member = facts.member().orElseThrow();
-        var folder = DataLayout.of(member, context.run()).workFolder();
-        var target = parameters.to().orElse(folder + "/saved.db");
+        var directory = DataLayout.of(member, context.run()).workDirectory();
+        var target = parameters.to().orElse(directory + "/saved.db");
         var outputs = Map.<String, Object>of("path", target);
         if (!context.host().equals(chosen)) {
             return new StepPlan.Planned(
@@ -303,22 +315,23 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
         }
         var tool = Etcdctl.find(facts, member);
         if (tool.isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     chosen,
                     "no-etcdctl",
                     "no etcdctl on the host and no ctr to run the image's",
                     "install etcdctl there, or use via: tunnel (and no --no-download), with which `to` is a"
                             + " file on this machine"));
         }
-        var actions = new Actions(context.state());
-        var noSpace = noSpace(context, member).filter(_ -> parameters.to().isEmpty());
+        var actions = new ActionListBuilder(context.state());
+        var noSpace = checkSpace(context, member).filter(_ -> parameters.to().isEmpty());
         if (noSpace.isPresent() && !parameters.allow().contains(noSpace.get().code())) {
             return StepPlan.Refused.because(noSpace.get());
         }
         if (parameters.to().isEmpty()) {
-            RunFolder.ensure(actions, folder, member.data().attributes());
+            RunDirectories.ensureExists(actions, directory, member.data().attributes());
         }
-        actions.add(new EtcdDataAction.SaveSnapshot(tool.get(), member.access(), target, time(context, chosen)));
+        actions.add(
+                new EtcdDataAction.SaveSnapshot(tool.get(), member.access(), target, snapshotTimeout(context, chosen)));
         return new StepPlan.Planned(
                 actions.list(),
                 outputs,
@@ -328,18 +341,21 @@ public final class Snapshot extends NamedStepType<Snapshot.Parameters> {
                 false);
     }
 
-    /** Beside it a restore needs its snapshot, and the data that is made of that. */
-    private static Optional<Problem> noSpace(StepContext context, MemberFacts member) {
+    /**
+     * Returns a problem if the host lacks space. Besides the saved snapshot, a restore needs room for the snapshot to
+     * restore and for the restored data.
+     */
+    private static Optional<Problem> checkSpace(StepContext context, MemberFacts member) {
         var data = member.data();
         long needed =
-                data.databaseBytes() + data.walBytes() + 2 * context.snapshots().largest();
+                data.databaseBytes() + data.walBytes() + 2 * context.snapshots().largestSize();
         return data.freeBytes() >= needed
                 ? Optional.empty()
-                : Optional.of(Problem.on(
+                : Optional.of(Problem.onHost(
                         context.host(),
                         "no-space",
-                        "with a snapshot beside " + data.path() + " the run needs " + Sizes.of(needed) + " there, and "
-                                + Sizes.of(data.freeBytes()) + " are free",
+                        "with a snapshot beside " + data.path() + " the run needs " + Sizes.format(needed)
+                                + " there, and " + Sizes.format(data.freeBytes()) + " are free",
                         "free space there (`runbook runs clean` removes what finished runs retain, and asks"
                                 + " first), or save it on this machine: via: tunnel, and no --no-download"));
     }

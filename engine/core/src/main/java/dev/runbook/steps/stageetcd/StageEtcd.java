@@ -4,9 +4,9 @@ import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.model.Attributes;
-import dev.runbook.model.Need;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Problem;
+import dev.runbook.model.StartupRequirement;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
@@ -20,13 +20,13 @@ import dev.runbook.step.RunIdentity;
 import dev.runbook.step.Snapshots;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;
-import dev.runbook.steps.shared.RunFolder;
-import dev.runbook.steps.shared.rolling.Images;
-import dev.runbook.steps.shared.rolling.NextRelease;
+import dev.runbook.steps.shared.RunDirectories;
+import dev.runbook.steps.shared.rolling.ImagePuller;
 import dev.runbook.steps.shared.rolling.OutdatedMember;
 import dev.runbook.steps.shared.rolling.ServingMember;
+import dev.runbook.steps.shared.rolling.TargetEtcdVersion;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,16 +35,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Brings a release of etcd to a host whose member runs another one, and checks that the member can get there. */
+/** Stages an etcd version on a host whose member runs another version, and checks that the member can switch to it. */
 public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
-    /** How the members get to the release. */
+    /** The way in which the members switch to the staged version. */
     public enum Purpose {
         UPGRADE,
         DOWNGRADE,
         RESTORE
     }
 
-    /** Fields of the step. */
+    /** The parameters of the stage-etcd step. */
     public record Parameters(
             @Doc("The release, such as 3.5.30.") String version,
 
@@ -68,7 +68,7 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
             List<String> allow) {
         public Parameters {
             allow = List.copyOf(allow);
-            NextRelease.of(version, image, programs);
+            TargetEtcdVersion.of(version, image, programs);
             retainedBy = retainedBy.filter(run -> !run.isEmpty());
             if (retainedBy.filter(run -> !RunIdentity.isId(run)).isPresent()) {
                 throw new IllegalArgumentException(
@@ -76,8 +76,8 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
             }
         }
 
-        NextRelease next() {
-            return NextRelease.of(version, image, programs);
+        TargetEtcdVersion targetVersion() {
+            return TargetEtcdVersion.of(version, image, programs);
         }
     }
 
@@ -90,10 +90,10 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
     }
 
     @Override
-    public List<Problem> fileProblems(Parameters parameters, Snapshots snapshots, LocalFiles files) {
-        return parameters.programs().map(folder -> folder.resolve(ControlPlaneComponent.ETCD)).stream()
+    public List<Problem> checkLocalFiles(Parameters parameters, Snapshots snapshots, LocalFiles files) {
+        return parameters.programs().map(directory -> directory.resolve(ControlPlaneComponent.ETCD)).stream()
                 .filter(server -> files.read(server).isEmpty())
-                .map(server -> Problem.ofCall(
+                .map(server -> Problem.onCommandLine(
                         "no-such-file",
                         server + " does not exist or cannot be read",
                         "give the folder that the release's archive unpacks to"))
@@ -101,10 +101,11 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
     }
 
     @Override
-    public Optional<String> folder(Parameters parameters, HostFacts host) {
+    public Optional<String> requiredDirectory(Parameters parameters, HostFacts host) {
         return parameters
                 .retainedBy()
-                .flatMap(run -> NextRelease.folder(host).map(folder -> NextRelease.staging(run, folder)));
+                .flatMap(run -> TargetEtcdVersion.binaryDirectory(host)
+                        .map(directory -> TargetEtcdVersion.stagingDirectory(run, directory)));
     }
 
     @Override
@@ -113,15 +114,16 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
     }
 
     private static Optional<RaftReadiness> readiness(Parameters parameters, HostFacts host) {
-        return RaftReadiness.of(host, parameters.next().version()).filter(_ -> parameters.purpose() == Purpose.UPGRADE);
+        return RaftReadiness.of(host, parameters.targetVersion().version())
+                .filter(_ -> parameters.purpose() == Purpose.UPGRADE);
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var member = context.facts().member();
-        var version = parameters.next().version();
+        var version = parameters.targetVersion().version();
         boolean outdated = parameters.purpose() == Purpose.UPGRADE
-                && OutdatedMember.on(context.cluster(), context.host())
+                && OutdatedMember.find(context.cluster(), context.host())
                         .filter(found -> found.canRun(version))
                         .isPresent();
         if (member.isPresent() && (parameters.purpose() == Purpose.RESTORE || outdated)) {
@@ -138,20 +140,20 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
     }
 
     private StepPlan stage(Parameters parameters, StepContext context, MemberFacts member) {
-        var next = parameters.next();
+        var next = parameters.targetVersion();
         if (next.isActiveOn(context.facts())) {
-            return StepPlan.Planned.nothing("the member runs " + next.version() + " already");
+            return StepPlan.Planned.noOp("the member runs " + next.version() + " already");
         }
-        var settings = new LostSettings(
+        var settings = new UnsupportedSettings(
                         context.facts(),
                         member,
                         next.release(),
-                        parameters.allow().contains(LostSettings.CODE))
+                        parameters.allow().contains(UnsupportedSettings.CODE))
                 .problems();
         if (settings.stream().anyMatch(Problem::isError)) {
             return new StepPlan.Refused(settings);
         }
-        var actions = new Actions(context.state());
+        var actions = new ActionListBuilder(context.state());
         var staged = transfer(parameters, context, member, actions);
         if (!(staged instanceof StepPlan.Planned planned)) {
             return staged;
@@ -161,48 +163,52 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
             readiness.prepare(context, actions);
             readiness
                     .reasonForSnapshot(context)
-                    .ifPresent(why ->
-                            notes.add("etcd " + next.version().ofCluster() + " needs a new raft snapshot: " + why));
+                    .ifPresent(reason -> notes.add(
+                            "etcd " + next.version().toClusterVersion() + " needs a new raft snapshot: " + reason));
         });
         return new StepPlan.Planned(actions.list(), Map.of(), notes, List.of(), settings, false);
     }
 
-    private StepPlan transfer(Parameters parameters, StepContext context, MemberFacts member, Actions actions) {
-        var next = parameters.next();
+    private StepPlan transfer(
+            Parameters parameters, StepContext context, MemberFacts member, ActionListBuilder actions) {
+        var next = parameters.targetVersion();
         return switch (member.source()) {
             case MemberSource.StaticPod _ -> {
                 var image = next.imageFor(member.image().orElse(""));
-                Images.pull(context, actions, List.of(new Need.Image(ControlPlaneComponent.ETCD, image, false)));
+                ImagePuller.pull(
+                        context,
+                        actions,
+                        List.of(new StartupRequirement.Image(ControlPlaneComponent.ETCD, image, false)));
                 yield StepPlan.Planned.of(actions.list());
             }
-            case MemberSource.Unit _ -> programs(parameters, context, actions);
+            case MemberSource.Unit _ -> stageBinaries(parameters, context, actions);
         };
     }
 
-    private StepPlan programs(Parameters parameters, StepContext context, Actions actions) {
-        var folder = NextRelease.folder(context.facts());
-        if (folder.isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
+    private StepPlan stageBinaries(Parameters parameters, StepContext context, ActionListBuilder actions) {
+        var directory = TargetEtcdVersion.binaryDirectory(context.facts());
+        if (directory.isEmpty()) {
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "no-programs",
                     "it is not known which program its unit starts",
                     "upgrade it by hand"));
         }
-        var staging = NextRelease.staging(context.run().id(), folder.get());
-        RunFolder.ensure(actions, staging);
+        var staging = TargetEtcdVersion.stagingDirectory(context.run().id(), directory.get());
+        RunDirectories.ensureExists(actions, staging);
         var staged = new ArrayList<String>();
-        for (var program : NextRelease.PROGRAMS) {
-            bring(parameters, context, program, staging + "/" + program).ifPresent(action -> {
+        for (var binary : TargetEtcdVersion.BINARIES) {
+            stageBinary(parameters, context, binary, staging + "/" + binary).ifPresent(action -> {
                 actions.add(action);
-                staged.add(program);
+                staged.add(binary);
             });
         }
         if (!staged.contains(ControlPlaneComponent.ETCD)) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "no-programs",
                     "its member runs under systemd, and no programs of " + parameters.version() + " are "
-                            + folder(parameters, context.facts())
+                            + requiredDirectory(parameters, context.facts())
                                     .map(path -> "in " + path)
                                     .orElse("given"),
                     "unpack the release's archive on this machine, and add -e programs=FOLDER"));
@@ -213,20 +219,20 @@ public final class StageEtcd extends NamedStepType<StageEtcd.Parameters> {
                 Direction.FORWARD));
         return StepPlan.Planned.of(
                 actions.list(),
-                List.of("they will replace those in " + folder.get() + ": " + String.join(", ", staged)));
+                List.of("they will replace those in " + directory.get() + ": " + String.join(", ", staged)));
     }
 
-    private Optional<Action> bring(Parameters parameters, StepContext context, String program, String to) {
+    private Optional<Action> stageBinary(Parameters parameters, StepContext context, String binary, String to) {
         if (parameters.programs().isPresent()) {
-            var source = parameters.programs().get().resolve(program);
+            var source = parameters.programs().get().resolve(binary);
             return context.files()
                     .read(source)
                     .map(file -> new TransferAction.SendFile(
                             source, to, file.size(), file.sha256(), new Attributes("0755", 0, 0)));
         }
-        return folder(parameters, context.facts())
-                .flatMap(path -> context.cluster().folder(context.host(), path))
-                .filter(retained -> retained.names().contains(program + ".before"))
-                .map(retained -> new FileAction.MovePath(retained.path() + "/" + program + ".before", to));
+        return requiredDirectory(parameters, context.facts())
+                .flatMap(path -> context.cluster().findDirectory(context.host(), path))
+                .filter(retained -> retained.names().contains(binary + ".before"))
+                .map(retained -> new FileAction.MovePath(retained.path() + "/" + binary + ".before", to));
     }
 }

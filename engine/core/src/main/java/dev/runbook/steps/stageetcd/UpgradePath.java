@@ -6,58 +6,62 @@ import dev.runbook.steps.shared.rolling.ServingMember;
 import java.util.Map;
 import java.util.Optional;
 
-/** Whether a member can change to a release on its data: one MINOR at a time, from the patch release on that upstream asks for. */
-record UpgradePath(ServingMember serving, EtcdVersion wanted) {
+/**
+ * Checks whether a member can switch to another etcd version with its existing data. The version may change by only one
+ * minor version at a time, starting from the patch version that etcd requires.
+ */
+record UpgradePath(ServingMember serving, EtcdVersion target) {
     /**
-     * The first patch release of a MINOR from which the next MINOR may follow (etcd's upgrade guides for 3.6 and 3.7): members of
-     * earlier ones may lose the member list on the way.
+     * The lowest patch version of each minor version from which an upgrade is supported (etcd's upgrade guides for 3.6
+     * and 3.7). Members on earlier patch versions may lose the member list during the upgrade.
      */
-    private static final Map<Integer, Integer> LEAST_PATCH = Map.of(5, 26, 6, 11);
+    private static final Map<Integer, Integer> MIN_PATCH_VERSION = Map.of(5, 26, 6, 11);
 
     Optional<Problem> problem(boolean downgrade) {
-        if (!serving.answer().alarms().isEmpty()) {
+        if (!serving.status().alarms().isEmpty()) {
             return Optional.of(
-                    Problem.ofCall("alarm", "alarm NOSPACE is raised", "first run `runbook apply make-room`"));
+                    Problem.onCommandLine("alarm", "alarm NOSPACE is raised", "first run `runbook apply make-room`"));
         }
-        return downgrade ? ofDowngrade(serving.version()) : ofUpgrade(serving.version());
+        return downgrade ? checkDowngrade(serving.version()) : checkUpgrade(serving.version());
     }
 
-    private Optional<Problem> ofUpgrade(EtcdVersion running) {
-        if (wanted.isBefore(running)) {
+    private Optional<Problem> checkUpgrade(EtcdVersion running) {
+        if (target.isBefore(running)) {
             return problem(
                     "older-release",
-                    "which is later than " + wanted,
+                    "which is later than " + target,
                     "give a later version. To go back: "
-                            + ofDowngrade(running).map(Problem::next).orElse("use `runbook apply downgrade-etcd`"));
+                            + checkDowngrade(running).map(Problem::next).orElse("use `runbook apply downgrade-etcd`"));
         }
-        if (running.sameMinor(wanted)) {
+        if (running.hasSameMinorVersion(target)) {
             return Optional.empty();
         }
-        if (!running.isMinorBefore(wanted)) {
+        if (!running.isOneMinorVersionBefore(target)) {
             return problem(
                     "skips-minor",
                     "and etcd is upgraded one MINOR at a time",
                     "first upgrade to " + running.major() + "." + (running.minor() + 1));
         }
-        int least = LEAST_PATCH.getOrDefault(running.minor(), 0);
-        return running.patch() < least
+        int minPatch = MIN_PATCH_VERSION.getOrDefault(running.minor(), 0);
+        return running.patch() < minPatch
                 ? problem(
                         "patch-too-old",
-                        "and etcd " + wanted.ofCluster() + " follows only on " + running.ofCluster() + "." + least
-                                + " and later",
-                        "first upgrade to the latest release of " + running.ofCluster())
+                        "and etcd " + target.toClusterVersion() + " follows only on " + running.toClusterVersion() + "."
+                                + minPatch + " and later",
+                        "first upgrade to the latest release of " + running.toClusterVersion())
                 : Optional.empty();
     }
 
-    private Optional<Problem> ofDowngrade(EtcdVersion running) {
-        if (running.isBefore(wanted)) {
+    private Optional<Problem> checkDowngrade(EtcdVersion running) {
+        if (running.isBefore(target)) {
             return problem(
                     "later-release",
-                    "which is earlier than " + wanted,
-                    ofUpgrade(running).map(refusal -> refusal.next() + " with ").orElse("use ")
-                            + "`runbook apply upgrade-etcd`");
+                    "which is earlier than " + target,
+                    checkUpgrade(running)
+                                    .map(refusal -> refusal.next() + " with ")
+                                    .orElse("use ") + "`runbook apply upgrade-etcd`");
         }
-        if (running.sameMinor(wanted)) {
+        if (running.hasSameMinorVersion(target)) {
             return Optional.empty();
         }
         if (running.minor() < 6) {
@@ -67,7 +71,7 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
                     "use `runbook apply restore-before-upgrade` with a snapshot of that version, which loses all"
                             + " writes since");
         }
-        return wanted.isMinorBefore(running)
+        return target.isOneMinorVersionBefore(running)
                 ? Optional.empty()
                 : problem(
                         "skips-minor",
@@ -75,8 +79,8 @@ record UpgradePath(ServingMember serving, EtcdVersion wanted) {
                         "first downgrade to " + running.major() + "." + (running.minor() - 1));
     }
 
-    private Optional<Problem> problem(String code, String why, String next) {
-        return Optional.of(
-                Problem.on(serving.context().host(), code, "its member runs " + serving.version() + ", " + why, next));
+    private Optional<Problem> problem(String code, String reason, String hint) {
+        return Optional.of(Problem.onHost(
+                serving.context().host(), code, "its member runs " + serving.version() + ", " + reason, hint));
     }
 }

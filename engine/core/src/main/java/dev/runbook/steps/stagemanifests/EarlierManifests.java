@@ -1,42 +1,42 @@
 package dev.runbook.steps.stagemanifests;
 
-import dev.runbook.model.Need;
-import dev.runbook.needs.Needs;
-import dev.runbook.needs.PodNeeds;
+import dev.runbook.model.StartupRequirement;
+import dev.runbook.needs.PodPrerequisiteFinder;
+import dev.runbook.needs.PrerequisiteCollector;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The manifests that a source has of one host, and those that the host has now, each by its pod. */
-record EarlierManifests(String source, Map<String, String> texts, Map<String, String> present) {
-    /** What the source lacks stays. */
-    Map<String, String> result() {
-        var result = new TreeMap<>(present);
+/** The earlier manifests of one host from a given source, and the host's current manifests, both keyed by pod name. */
+record EarlierManifests(String source, Map<String, String> texts, Map<String, String> current) {
+    /** Returns the manifests after the switch. Pods that the source does not include keep their current manifest. */
+    Map<String, String> merged() {
+        var result = new TreeMap<>(current);
         result.putAll(texts);
         return result;
     }
 
     boolean changesImages() {
-        return !hasImagesOf(present);
+        return !hasSameImagesAs(current);
     }
 
-    /** Whether the pods that both have run the same images. */
-    boolean hasImagesOf(Map<String, String> others) {
-        return result().entrySet().stream()
+    /** Returns whether the pods that appear in both sets of manifests use the same images. */
+    boolean hasSameImagesAs(Map<String, String> others) {
+        return merged().entrySet().stream()
                 .allMatch(pod ->
                         images(pod.getValue()).equals(images(others.getOrDefault(pod.getKey(), pod.getValue()))));
     }
 
-    private static List<Need> images(String manifest) {
-        return needs("", manifest).all().stream()
-                .filter(Need.Image.class::isInstance)
+    private static List<StartupRequirement> images(String manifest) {
+        return findPrerequisites("", manifest).all().stream()
+                .filter(StartupRequirement.Image.class::isInstance)
                 .toList();
     }
 
-    static Needs needs(String pod, String manifest) {
-        var needs = new Needs();
-        PodNeeds.add(needs, pod, manifest, Optional.empty());
+    static PrerequisiteCollector findPrerequisites(String pod, String manifest) {
+        var needs = new PrerequisiteCollector();
+        PodPrerequisiteFinder.add(needs, pod, manifest, Optional.empty());
         return needs;
     }
 }

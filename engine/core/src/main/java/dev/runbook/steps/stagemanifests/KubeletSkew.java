@@ -1,8 +1,8 @@
 package dev.runbook.steps.stagemanifests;
 
 import dev.runbook.facts.VersionFacts;
-import dev.runbook.model.Need;
 import dev.runbook.model.Problem;
+import dev.runbook.model.StartupRequirement;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,10 @@ final class KubeletSkew {
 
     private KubeletSkew() {}
 
-    /** Returns a warning that names the kubelets and their versions; empty if every kubelet is known to be supported. */
+    /**
+     * Returns a warning that names the unsupported kubelets and their versions. Returns empty if every kubelet is known
+     * to be supported.
+     */
     static Optional<Problem> check(String apiServerManifest, VersionFacts facts) {
         var api = imageTag(apiServerManifest).filter(tag -> minor(tag).isPresent());
         if (api.isEmpty()) {
@@ -54,12 +57,13 @@ final class KubeletSkew {
 
     private static Optional<Problem> warning(String summary, String hint) {
         return Optional.of(
-                Problem.ofCall(VersionFacts.KUBELET_SKEW, summary, hint).asWarning());
+                Problem.onCommandLine(VersionFacts.KUBELET_SKEW, summary, hint).asWarning());
     }
 
     private static Optional<String> imageTag(String manifest) {
-        return EarlierManifests.needs(ControlPlaneComponent.API_SERVER, manifest).all().stream()
-                .flatMap(need -> need instanceof Need.Image image ? Stream.of(image.name()) : Stream.empty())
+        return EarlierManifests.findPrerequisites(ControlPlaneComponent.API_SERVER, manifest).all().stream()
+                .flatMap(need ->
+                        need instanceof StartupRequirement.Image image ? Stream.of(image.name()) : Stream.empty())
                 .map(image -> image.replaceFirst("@.*$", ""))
                 .map(image -> image.substring(image.lastIndexOf(':') + 1))
                 .findFirst();

@@ -1,9 +1,9 @@
 package dev.runbook.steps.stagemanifests;
 
+import dev.runbook.facts.DirectoryFacts;
 import dev.runbook.facts.FileFacts;
-import dev.runbook.facts.FolderFacts;
 import dev.runbook.facts.HostFacts;
-import dev.runbook.facts.ManifestFolder;
+import dev.runbook.facts.ManifestDirectory;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Doc;
 import dev.runbook.step.NamedStepType;
@@ -13,7 +13,7 @@ import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.ValueType;
 import dev.runbook.steps.shared.HostFileReview;
-import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.RunDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -23,13 +23,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Brings earlier manifests of the control plane's static pods to a host, and makes sure that they can start there. */
+/** Stages earlier manifests of the control-plane static pods on a host, and checks that the pods can start there. */
 public final class StageManifests extends NamedStepType<StageManifests.Parameters> {
     private static final String BACKUP = "backup";
     private static final String KUBEADM = "kubeadm";
     private static final String PRESENT = "present";
 
-    /** Fields of the step. */
+    /** The parameters of the stage-manifests step. */
     public record Parameters(
             @Doc("backup: those of the backup; kubeadm: those that its last upgrade kept on each host; the ID of a run:"
                     + " those that it replaced; present: none.")
@@ -64,11 +64,11 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
     }
 
     @Override
-    public Optional<String> folder(Parameters parameters, HostFacts host) {
+    public Optional<String> requiredDirectory(Parameters parameters, HostFacts host) {
         var from = parameters.from();
         return host.manifests()
                 .filter(_ -> !from.equals(BACKUP) && !from.equals(PRESENT))
-                .map(folder -> RunFolder.parent(folder.path())
+                .map(directory -> RunDirectories.parent(directory.path())
                         + (from.equals(KUBEADM) ? "/tmp/kubeadm-backup-manifests-*" : "/runbook-" + from));
     }
 
@@ -79,40 +79,44 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var folder =
+        var directory =
                 context.facts().manifests().filter(found -> !found.manifests().isEmpty());
-        if (folder.isEmpty() || parameters.from().equals(PRESENT)) {
-            return ManifestStaging.nothing(folder.isEmpty() ? "no static pods are here" : "the manifests stay");
+        if (directory.isEmpty() || parameters.from().equals(PRESENT)) {
+            return ManifestStagingPlanner.skip(directory.isEmpty() ? "no static pods are here" : "the manifests stay");
         }
         var all = new LinkedHashMap<String, EarlierManifests>();
         try {
             for (var host : context.stepHosts()) {
-                all.put(host, earlier(parameters, context, context.cluster().of(host)));
+                all.put(
+                        host,
+                        loadEarlierManifests(
+                                parameters, context, context.cluster().of(host)));
             }
         } catch (IOException e) {
-            return StepPlan.Refused.because(Problem.ofCall(
+            return StepPlan.Refused.because(Problem.onCommandLine(
                     "bad-archive", "the files of the backup cannot be read: " + e.getMessage(), "use another backup"));
         }
         var own = Objects.requireNonNull(all.get(context.host()));
         if (parameters.from().equals(KUBEADM)) {
-            // An upgrade that failed has not reached all hosts: their last folders are of the upgrade before it.
+            // A failed upgrade has not reached every host. On the remaining hosts, the latest backup directory belongs
+            // to the previous upgrade.
             var last = all.values().stream()
                     .filter(each -> !each.texts().isEmpty())
                     .max(Comparator.comparing(EarlierManifests::source))
                     .orElse(own);
-            if (last.changesImages() && last.hasImagesOf(own.present())) {
-                return ManifestStaging.nothing("the last upgrade has not reached this host");
+            if (last.changesImages() && last.hasSameImagesAs(own.current())) {
+                return ManifestStagingPlanner.skip("the last upgrade has not reached this host");
             }
-            if (!last.hasImagesOf(own.result())) {
-                return refused(context, own.source() + " has other images than " + last.source() + " on another host");
+            if (!last.hasSameImagesAs(own.merged())) {
+                return reject(context, own.source() + " has other images than " + last.source() + " on another host");
             }
         }
-        // A run retains only what it has changed.
+        // A run retains only the manifests that it changed.
         if (own.texts().isEmpty() && !RunIdentity.isId(parameters.from())) {
-            return refused(context, "no manifest of this host is in " + own.source());
+            return reject(context, "no manifest of this host is in " + own.source());
         }
-        if (all.values().stream().allMatch(each -> each.result().equals(each.present()))) {
-            return refused(
+        if (all.values().stream().allMatch(each -> each.merged().equals(each.current()))) {
+            return reject(
                     context,
                     own.source()
                             + " has no other manifests than the present ones, so it is not from before an upgrade");
@@ -124,41 +128,43 @@ public final class StageManifests extends NamedStepType<StageManifests.Parameter
         if (signature.filter(Problem::isError).isPresent()) {
             return StepPlan.Refused.because(signature.get());
         }
-        return new ManifestStaging(context, folder.get()).plan(own.texts(), own.source(), signature);
+        return new ManifestStagingPlanner(context, directory.get()).plan(own.texts(), own.source(), signature);
     }
 
-    private static StepPlan refused(StepContext context, String why) {
-        return StepPlan.Refused.because(Problem.on(
+    private static StepPlan reject(StepContext context, String reason) {
+        return StepPlan.Refused.because(Problem.onHost(
                 context.host(),
                 "no-earlier-manifests",
-                why,
+                reason,
                 "name a backup that `runbook apply backup-offsite` wrote before the upgrade (`runbook backups"
                         + " list STORE`); after `kubeadm upgrade` there is -e manifests=kubeadm, and for etcd"
                         + " alone -e version=RELEASE"));
     }
 
-    private EarlierManifests earlier(Parameters parameters, StepContext context, HostFacts host) throws IOException {
-        var asked = folder(parameters, host);
-        var kept = asked.flatMap(path -> context.cluster().folder(host.host(), path));
+    private EarlierManifests loadEarlierManifests(Parameters parameters, StepContext context, HostFacts host)
+            throws IOException {
+        var sourcePath = requiredDirectory(parameters, host);
+        var retained = sourcePath.flatMap(path -> context.cluster().findDirectory(host.host(), path));
         var earlier = new TreeMap<String, String>();
         var present = new TreeMap<String, String>();
         for (var pod : host.manifests()
-                .map(ManifestFolder::byComponent)
+                .map(ManifestDirectory::byComponent)
                 .orElseGet(LinkedHashMap::new)
                 .entrySet()) {
             var file = pod.getValue();
-            var text = asked.isEmpty() && parameters.backup().isPresent()
-                    ? context.files().inBackup(parameters.backup().get(), host.host(), file.path())
-                    : kept.flatMap(found -> text(found, file));
+            var text = sourcePath.isEmpty() && parameters.backup().isPresent()
+                    ? context.files().readFromBackup(parameters.backup().get(), host.host(), file.path())
+                    : retained.flatMap(found -> findManifestText(found, file));
             text.ifPresent(found -> earlier.put(pod.getKey(), found));
             present.put(pod.getKey(), file.text());
         }
-        return new EarlierManifests(kept.map(FolderFacts::path).or(() -> asked).orElse("the backup"), earlier, present);
+        return new EarlierManifests(
+                retained.map(DirectoryFacts::path).or(() -> sourcePath).orElse("the backup"), earlier, present);
     }
 
-    private static Optional<String> text(FolderFacts folder, FileFacts present) {
-        var path = folder.path() + "/" + RunFolder.name(present.path());
-        return folder.manifests().stream()
+    private static Optional<String> findManifestText(DirectoryFacts directory, FileFacts present) {
+        var path = directory.path() + "/" + RunDirectories.fileName(present.path());
+        return directory.manifests().stream()
                 .filter(file -> file.path().equals(path) || file.path().equals(path + ".before"))
                 .map(FileFacts::text)
                 .findFirst();

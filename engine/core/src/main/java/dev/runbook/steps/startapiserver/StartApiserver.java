@@ -9,7 +9,7 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneEffects;
 import dev.runbook.steps.shared.ManifestParking;
@@ -19,7 +19,7 @@ import java.util.ArrayList;
 
 /** Starts the components that {@code stop-apiserver} stopped. */
 public final class StartApiserver extends NamedStepType<StartApiserver.Parameters> {
-    /** No fields. */
+    /** The step takes no parameters. */
     public record Parameters() {}
 
     public StartApiserver() {
@@ -32,34 +32,34 @@ public final class StartApiserver extends NamedStepType<StartApiserver.Parameter
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return ControlPlaneEffects.apiServersStart();
+        return ControlPlaneEffects.forStartingApiServers();
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var facts = context.facts();
         var deadline = context.membersTimeoutOr(Duration.ofMinutes(3));
-        var actions = new Actions(context.state());
+        var actions = new ActionListBuilder(context.state());
         var started = new ArrayList<Probe>();
         facts.manifests()
-                .map(folder -> new ManifestParking(context, folder, deadline))
-                .ifPresent(parking -> new PodsStart(context, parking, deadline).add(actions));
-        for (var part : ControlPlaneComponent.unitsOf(facts)) {
-            var control = new UnitControl(context, ControlPlaneComponent.unit(part), deadline);
-            if (control.inhibits(actions)) {
+                .map(directory -> new ManifestParking(context, directory, deadline))
+                .ifPresent(parking -> new ControlPlanePodStarter(context, parking, deadline).add(actions));
+        for (var component : ControlPlaneComponent.unitsOf(facts)) {
+            var control = new UnitControl(context, ControlPlaneComponent.unitName(component), deadline);
+            if (control.isHeld(actions)) {
                 control.start(actions);
-                started.add(new Probe.UnitActive(ControlPlaneComponent.unit(part)));
+                started.add(new Probe.UnitActive(ControlPlaneComponent.unitName(component)));
             }
         }
         if (!started.isEmpty()
-                && facts.unitActive(ControlPlaneComponent.KUBELET_UNIT)
-                && actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
-            // It drops its state from before the restore.
+                && facts.isUnitActive(ControlPlaneComponent.KUBELET_UNIT)
+                && actions.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
+            // Restart the kubelet so that it discards its state from before the restore.
             actions.add(new ServiceAction.RestartUnit(ControlPlaneComponent.KUBELET_UNIT));
         }
         started.forEach(probe -> actions.add(new Await(probe, deadline, Direction.FORWARD)));
         return actions.isEmpty()
-                ? StepPlan.Planned.nothing("no step of this run stopped an API server on this host")
+                ? StepPlan.Planned.noOp("no step of this run stopped an API server on this host")
                 : StepPlan.Planned.of(actions.list());
     }
 }

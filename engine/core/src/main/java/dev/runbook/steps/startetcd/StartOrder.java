@@ -11,56 +11,67 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The order in which members start. With the initial corruption check, which kubeadm's manifests turn on, a starting member
- * queries every peer for its hash, up to 7 s each, and its own port is open and silent meanwhile: members that start at
- * the same moment wait for each other (etcd: server/etcdserver/corrupt.go, {@code InitialCheck} and {@code getPeerHashKVs}). A peer
- * whose port is closed costs nothing, and one that serves answers at once; so each starts as soon as the one before it
- * serves its peers.
+ * Determines the order in which members start.
+ *
+ * <p>kubeadm's manifests enable the initial corruption check, in which a starting member queries each peer for its hash
+ * and waits up to 7 s per peer. Meanwhile its own port is open but does not respond, so members that start at the same
+ * time wait for each other (etcd: server/etcdserver/corrupt.go, {@code InitialCheck} and {@code getPeerHashKVs}). A
+ * peer with a closed port causes no delay, and a running peer responds immediately. Each member therefore starts as
+ * soon as the previous member serves peer requests.
  */
 final class StartOrder {
-    /** A member serves its peers only once it has read its database: beyond these bytes, that takes more than 7 s. */
-    private static final long LARGE = 1_500_000_000;
+    /**
+     * A member serves peer requests only after it has read its database. Above this size in bytes, that takes more than
+     * 7 s.
+     */
+    private static final long LARGE_DATABASE_BYTES = 1_500_000_000;
 
     private final StepContext context;
     private final List<String> hosts;
-    private final int own;
+    private final int ownIndex;
 
     StartOrder(StepContext context) {
         this.context = context;
         this.hosts = context.stepHosts().stream()
                 .filter(host -> context.cluster().of(host).member().isPresent())
                 .toList();
-        this.own = hosts.indexOf(context.host());
+        this.ownIndex = hosts.indexOf(context.host());
     }
 
-    /** Until the member before this one serves its peers; empty for the first one, where no member checks, and for large data. */
-    Optional<Await> before(Duration deadline) {
-        // It has its own deadline twice, see after(), and so had each one before it: who is late says so itself.
-        return own < 1 ? Optional.empty() : serves(own - 1, deadline.multipliedBy(2L * own + 1));
+    /**
+     * Returns a wait until the previous member serves peer requests. Returns empty for the first member, if no member
+     * runs the corruption check, or if the database is large.
+     */
+    Optional<Await> awaitPreviousMember(Duration deadline) {
+        // Each earlier member may use the deadline twice, once to start and once to serve its peers. Wait longer than
+        // all of them, so that the slow member reports the timeout.
+        return ownIndex < 1
+                ? Optional.empty()
+                : awaitPeerServing(ownIndex - 1, deadline.multipliedBy(2L * ownIndex + 1));
     }
 
-    /** Until this host's member serves its peers, where another one waits for it. */
-    Optional<Await> after(Duration deadline) {
-        return own < 0 || own == hosts.size() - 1 ? Optional.empty() : serves(own, deadline);
+    /** Returns a wait until this host's member serves peer requests, if another member is waiting for it. */
+    Optional<Await> awaitOwnMember(Duration deadline) {
+        return ownIndex < 0 || ownIndex == hosts.size() - 1 ? Optional.empty() : awaitPeerServing(ownIndex, deadline);
     }
 
-    private Optional<Await> serves(int index, Duration deadline) {
+    private Optional<Await> awaitPeerServing(int index, Duration deadline) {
         boolean check = hosts.stream()
                 .flatMap(host -> context.cluster().of(host).member().stream())
-                .anyMatch(member -> InitialCorruptCheck.isOn(member.flags()));
-        if (!check || context.largestData() > LARGE) {
+                .anyMatch(member -> InitialCorruptCheck.isEnabled(member.flags()));
+        if (!check || context.largestDatabaseBytes() > LARGE_DATABASE_BYTES) {
             return Optional.empty();
         }
         return context.cluster().of(hosts.get(index)).member().orElseThrow().peerUrls().stream()
                 .findFirst()
                 .map(PeerUrl::new)
-                .map(url -> new Probe.PeerServes(url.host(), url.port(), url.tls()))
+                .map(url -> new Probe.PeerServes(url.host(), url.port(), url.usesTls()))
                 .map(probe -> new Await(probe, deadline, Direction.FORWARD));
     }
 
-    /** Why a host waits for another one's member, for the plan. */
+    /** Returns a note for the plan that explains why this host waits for another host's member. */
     List<String> note() {
-        return before(Duration.ZERO).isEmpty()
+        return awaitPreviousMember(Duration.ZERO).isEmpty()
                 ? List.of()
                 : List.of(
                         "members start one after the other, because a starting member's initial corruption check waits"

@@ -11,21 +11,21 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneEffects;
 import dev.runbook.steps.shared.ManifestParking;
-import dev.runbook.steps.shared.OriginalMember;
-import dev.runbook.steps.shared.StartAgain;
+import dev.runbook.steps.shared.OriginalMemberCheck;
+import dev.runbook.steps.shared.RestartPrerequisites;
 import dev.runbook.steps.shared.UnitControl;
-import dev.runbook.steps.shared.rolling.ReadyBefore;
+import dev.runbook.steps.shared.rolling.ApiServerRollbackWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Stops the components that write to etcd, and holds them stopped across a reboot. */
+/** Stops the components that write to etcd, and keeps them stopped across a reboot. */
 public final class StopApiserver extends NamedStepType<StopApiserver.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the stop-apiserver step. */
     public record Parameters(
             @Doc("How long the components may take to end before the runtime kills them. They hold no state, and"
                     + " what they had in flight goes to data that is being replaced; an API server with open"
@@ -54,45 +54,45 @@ public final class StopApiserver extends NamedStepType<StopApiserver.Parameters>
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return ControlPlaneEffects.apiServersStop();
+        return ControlPlaneEffects.forStoppingApiServers();
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var facts = context.facts();
         var deadline = context.timeoutOr(Duration.ofMinutes(2));
-        var actions = new Actions(context.state());
+        var actions = new ActionListBuilder(context.state());
         if (!ControlPlaneComponent.podsOf(facts).isEmpty()
                 || !ControlPlaneComponent.unitsOf(facts).isEmpty()) {
-            // The member's needs, too: here nothing is stopped yet.
-            StartAgain.check(context, actions);
-            ReadyBefore.await(context).forEach(actions::add);
+            // Check the etcd member's prerequisites too, while nothing has been stopped yet.
+            RestartPrerequisites.addCheck(context, actions);
+            ApiServerRollbackWait.await(context).forEach(actions::add);
         }
         boolean stopKubelet = !parameters.keepKubelet()
-                && context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)
-                && anyRuns(context);
+                && context.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)
+                && hasPodToStop(context);
         if (stopKubelet) {
             awaitRestarts(context, actions, deadline);
             actions.add(
                     new Await(new Probe.UnitActive(ControlPlaneComponent.KUBELET_UNIT), deadline, Direction.BACKWARD));
             actions.add(new ServiceAction.StopUnit(ControlPlaneComponent.KUBELET_UNIT));
         }
-        facts.manifests().ifPresent(folder -> {
-            var parking = new ManifestParking(context, folder, deadline).withGrace(parameters.grace());
+        facts.manifests().ifPresent(directory -> {
+            var parking = new ManifestParking(context, directory, deadline).withGrace(parameters.grace());
             var pods = ControlPlaneComponent.podsOf(facts).stream()
-                    .filter(pod -> actions.state().present(parking.live(pod)))
+                    .filter(pod -> actions.state().exists(parking.livePath(pod)))
                     .toList();
             pods.forEach(pod -> parking.park(actions, pod));
-            parking.awaitEnd(actions, pods);
+            parking.awaitTermination(actions, pods);
         });
-        for (var part : ControlPlaneComponent.unitsOf(facts)) {
-            var control = new UnitControl(context, ControlPlaneComponent.unit(part), deadline);
-            if (!control.inhibits(actions)) {
+        for (var component : ControlPlaneComponent.unitsOf(facts)) {
+            var control = new UnitControl(context, ControlPlaneComponent.unitName(component), deadline);
+            if (!control.isHeld(actions)) {
                 control.stop(actions);
             }
         }
         if (actions.isEmpty()) {
-            return StepPlan.Planned.nothing("no API server is configured on this host");
+            return StepPlan.Planned.noOp("no API server is configured on this host");
         }
         var endpoints = new UnreachableEndpoints(context, actions);
         var diffs = endpoints.remove().diffs();
@@ -104,25 +104,28 @@ public final class StopApiserver extends NamedStepType<StopApiserver.Parameters>
         return new StepPlan.Planned(actions.list(), Map.of(), notes, diffs, endpoints.warnings(), false);
     }
 
-    /** Whether there is a pod here to be stopped. */
-    private static boolean anyRuns(StepContext context) {
+    /** Returns whether the host has a static pod to stop. */
+    private static boolean hasPodToStop(StepContext context) {
         return context.facts()
                 .manifests()
-                .map(folder -> new ManifestParking(context, folder, Duration.ZERO))
+                .map(directory -> new ManifestParking(context, directory, Duration.ZERO))
                 .filter(parking -> ControlPlaneComponent.podsOf(context.facts()).stream()
-                        .anyMatch(pod -> context.state().present(parking.live(pod))))
+                        .anyMatch(pod -> context.state().exists(parking.livePath(pod))))
                 .isPresent();
     }
 
-    /** A rollback waits for every pod that restarts with the kubelet, the member's included, even if a later step parks it. */
-    private static void awaitRestarts(StepContext context, Actions actions, Duration deadline) {
+    /**
+     * Makes a rollback wait for every pod that restarts with the kubelet. This includes the etcd pod, even if a later
+     * step moves its manifest away.
+     */
+    private static void awaitRestarts(StepContext context, ActionListBuilder actions, Duration deadline) {
         var facts = context.facts();
-        facts.manifests().ifPresent(folder -> {
-            var parking = new ManifestParking(context, folder, deadline);
+        facts.manifests().ifPresent(directory -> {
+            var parking = new ManifestParking(context, directory, deadline);
             ControlPlaneComponent.podsOf(facts).forEach(pod -> parking.awaitRestart(actions, pod));
             if (facts.manifest(ControlPlaneComponent.ETCD).isPresent()) {
                 facts.member()
-                        .flatMap(member -> OriginalMember.await(context, member))
+                        .flatMap(member -> OriginalMemberCheck.await(context, member))
                         .ifPresent(actions::add);
                 parking.awaitRestart(actions, ControlPlaneComponent.ETCD);
             }

@@ -1,14 +1,14 @@
 package dev.runbook.steps.stopapiserver;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.StaticPodManifest;
 import dev.runbook.etcd.identity.PeerUrl;
 import dev.runbook.facts.FileFacts;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Problem;
 import dev.runbook.step.StepContext;
-import dev.runbook.steps.shared.Actions;
-import dev.runbook.steps.shared.ConfigEdit;
+import dev.runbook.steps.shared.ActionListBuilder;
+import dev.runbook.steps.shared.ConfigEditor;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,23 +19,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Takes members of unreachable hosts out of an API server's {@code --etcd-servers}: one that starts again has the old
- * data, and the API server would ask it in turn with the others.
+ * Removes the members of unreachable hosts from an API server's {@code --etcd-servers}. If such a member starts again
+ * it has the old data, and the API server would send it a share of the requests.
  */
 final class UnreachableEndpoints {
     private static final String FLAG = "etcd-servers";
 
     private final StepContext context;
-    private final ConfigEdit edit;
+    private final ConfigEditor edit;
     private final List<Problem> warnings = new ArrayList<>();
 
-    UnreachableEndpoints(StepContext context, Actions actions) {
+    UnreachableEndpoints(StepContext context, ActionListBuilder actions) {
         this.context = context;
-        this.edit = new ConfigEdit(context, actions);
+        this.edit = new ConfigEditor(context, actions);
     }
 
-    ConfigEdit remove() {
-        var unreachable = context.cluster().membersElsewhere().stream()
+    ConfigEditor remove() {
+        var unreachable = context.cluster().membersOnOtherHosts().stream()
                 .flatMap(member -> member.peerUrls().stream())
                 .map(url -> new PeerUrl(url).host())
                 .collect(Collectors.toSet());
@@ -52,20 +52,20 @@ final class UnreachableEndpoints {
 
     private void remove(FileFacts manifest, Set<String> unreachable) {
         try {
-            var present = StaticPodManifest.parse(manifest.text()).flag(FLAG).orElse("");
-            var kept = Arrays.stream(present.split(",", -1))
-                    .filter(url -> EtcdAccess.at(url, Optional.empty())
+            var current = StaticPodManifest.parse(manifest.text()).flag(FLAG).orElse("");
+            var remaining = Arrays.stream(current.split(",", -1))
+                    .filter(url -> EtcdAccess.fromUrl(url, Optional.empty())
                             .filter(endpoint -> unreachable.contains(endpoint.host()))
                             .isEmpty())
                     .collect(Collectors.joining(","));
-            if (!kept.equals(present) && !kept.isEmpty()) {
-                edit.manifest(
+            if (!remaining.equals(current) && !remaining.isEmpty()) {
+                edit.editManifest(
                         context.facts().manifests().orElseThrow(),
                         ControlPlaneComponent.API_SERVER,
-                        text -> ConfigEdit.withFlags(text, Map.of(FLAG, kept)));
+                        text -> ConfigEditor.withFlags(text, Map.of(FLAG, remaining)));
             }
-        } catch (ConfigProblem e) {
-            warnings.add(Problem.on(
+        } catch (MemberConfigException e) {
+            warnings.add(Problem.onHost(
                             context.host(),
                             "etcd-servers-kept",
                             "members of unreachable hosts cannot be taken out of --etcd-servers: " + e.getMessage(),

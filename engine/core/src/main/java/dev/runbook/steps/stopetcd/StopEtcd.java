@@ -11,27 +11,27 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.ControlPlaneEffects;
 import dev.runbook.steps.shared.ManifestParking;
-import dev.runbook.steps.shared.MemberSilence;
-import dev.runbook.steps.shared.NoMember;
-import dev.runbook.steps.shared.OriginalMember;
-import dev.runbook.steps.shared.StartAgain;
+import dev.runbook.steps.shared.MissingMemberProblems;
+import dev.runbook.steps.shared.OriginalMemberCheck;
+import dev.runbook.steps.shared.RestartPrerequisites;
 import dev.runbook.steps.shared.UnitControl;
+import dev.runbook.steps.shared.UnreachableMemberDiagnostics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Stops a member, checks by bbolt's file lock that it has stopped, and holds it stopped across a reboot. */
+/** Stops a member, confirms through bbolt's file lock that it has stopped, and keeps it stopped across a reboot. */
 public final class StopEtcd extends NamedStepType<StopEtcd.Parameters> {
-    private static final String KILLED =
+    private static final String EXPECTED_KILL_NOTE =
             "its member hangs, so the stop is expected to end with a kill: 30 s after it began"
                     + " (the pod's grace period), or after the unit's TimeoutStopSec (90 s unless set)";
 
-    /** No fields. */
+    /** The step takes no parameters. */
     public record Parameters() {}
 
     public StopEtcd() {
@@ -50,56 +50,58 @@ public final class StopEtcd extends NamedStepType<StopEtcd.Parameters> {
 
     @Override
     public Effects effects(WrittenParameter parameters) {
-        return ControlPlaneEffects.membersStop();
+        return ControlPlaneEffects.forStoppingMembers();
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var member = context.facts().member();
         if (member.isEmpty()) {
-            return new StepPlan.Refused(NoMember.on(
+            return new StepPlan.Refused(MissingMemberProblems.forHost(
                     context,
                     "no etcd member is configured here: neither a static pod's manifest nor etcd.service",
                     "an earlier run may have parked its manifest: `runbook runs` tells whether that run can be rolled"
                             + " back; a host that never had a member does not belong to the hosts of this step"));
         }
         if (context.site().host(context.host()).isPresent()
-                && !context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)
-                && !context.state().present(KubeadmFiles.MANIFESTS + "/etcd.yaml")) {
-            return StepPlan.Planned.nothing("its member has not started yet, and is held");
+                && !context.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)
+                && !context.state().exists(KubeadmFiles.MANIFESTS + "/etcd.yaml")) {
+            return StepPlan.Planned.noOp("its member has not started yet, and is held");
         }
         var deadline = context.timeoutOr(Duration.ofMinutes(2));
-        var actions = new Actions(context.state());
-        StartAgain.check(context, actions, List.of(ControlPlaneComponent.ETCD, "kubelet"));
+        var actions = new ActionListBuilder(context.state());
+        RestartPrerequisites.addCheck(context, actions, List.of(ControlPlaneComponent.ETCD, "kubelet"));
         switch (member.get().source()) {
             case MemberSource.StaticPod _ -> stopPod(context, member.get(), actions, deadline);
             case MemberSource.Unit unit -> {
                 var control = new UnitControl(context, unit.unit(), deadline);
                 control.prepare(actions);
-                OriginalMember.await(context, member.get()).ifPresent(actions::add);
-                StopOrder.before(context, deadline).ifPresent(actions::add);
+                OriginalMemberCheck.await(context, member.get()).ifPresent(actions::add);
+                StopOrder.awaitPreviousMember(context, deadline).ifPresent(actions::add);
                 control.stop(actions);
             }
         }
-        actions.add(new Await(new Probe.LockFree(member.get().database()), deadline, Direction.FORWARD));
+        actions.add(new Await(new Probe.LockFree(member.get().databasePath()), deadline, Direction.FORWARD));
         var notes = new ArrayList<>(StopOrder.note(context, actions.list()));
-        if (MemberSilence.hangs(context.facts())) {
-            notes.add(KILLED);
+        if (UnreachableMemberDiagnostics.isHanging(context.facts())) {
+            notes.add(EXPECTED_KILL_NOTE);
         }
         return new StepPlan.Planned(actions.list(), Map.of(), notes, List.of(), List.of(), false);
     }
 
-    private static void stopPod(StepContext context, MemberFacts member, Actions actions, Duration deadline) {
+    private static void stopPod(StepContext context, MemberFacts member, ActionListBuilder actions, Duration deadline) {
         var parking = new ManifestParking(context, context.facts().manifests().orElseThrow(), deadline);
-        if (actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
-            // Otherwise the member restarts with the kubelet, and the step that stopped the kubelet waits for both.
-            OriginalMember.await(context, member).ifPresent(actions::add);
+        if (actions.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
+            // If the kubelet is stopped, the member restarts with the kubelet, and the step that stopped the kubelet
+            // waits for both.
+            OriginalMemberCheck.await(context, member).ifPresent(actions::add);
         }
         parking.park(actions, ControlPlaneComponent.ETCD);
-        if (!actions.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
-            // A running kubelet ends the container at a moment of its own.
-            StopOrder.before(context, deadline).ifPresent(actions::add);
+        if (!actions.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
+            // The order can be enforced only if the kubelet is stopped, because a running kubelet stops the container
+            // at an unpredictable time.
+            StopOrder.awaitPreviousMember(context, deadline).ifPresent(actions::add);
         }
-        parking.awaitEnd(actions, List.of(ControlPlaneComponent.ETCD));
+        parking.awaitTermination(actions, List.of(ControlPlaneComponent.ETCD));
     }
 }

@@ -14,40 +14,50 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The order in which members stop: one after the other, the leader last. A leader that is told to stop hands over to a connected
- * peer and waits for that, up to 7 s when the peer is stopping too; a member that does not lead, and a leader without a peer,
- * stop at once (etcd: server/etcdserver/server.go, {@code TryTransferLeadershipOnShutdown}). In turn none ever hands over to
- * one that stops, even when another member leads by then than the one that led when the plan was made.
+ * Determines the order in which members stop: one at a time, with the leader last.
+ *
+ * <p>A stopping leader transfers leadership to a connected peer, and waits up to 7 s if that peer is stopping too. A
+ * follower, or a leader without peers, stops immediately (etcd: server/etcdserver/server.go,
+ * {@code TryTransferLeadershipOnShutdown}). When members stop one at a time, leadership is never transferred to a
+ * stopping member, even if the leader has changed since planning.
  */
 final class StopOrder {
     private StopOrder() {}
 
-    /** What a host awaits before it stops its member; empty for the first one, and where its member has no leader to be. */
-    static Optional<Action> before(StepContext context, Duration deadline) {
+    /**
+     * Returns a wait until the previous member has stopped. Returns empty for the first member, and for a member that
+     * has no leader.
+     */
+    static Optional<Action> awaitPreviousMember(StepContext context, Duration deadline) {
         var order = order(context);
-        int own = order.indexOf(context.host());
-        if (own < 1) {
+        int ownIndex = order.indexOf(context.host());
+        if (ownIndex < 1) {
             return Optional.empty();
         }
-        var facts = context.cluster().of(order.get(own - 1)).member().orElseThrow();
-        // Every member before this one may take as long as this one.
+        var facts = context.cluster().of(order.get(ownIndex - 1)).member().orElseThrow();
+        // Each earlier member may use the full deadline.
         return facts.peerUrls().stream()
                 .findFirst()
                 .map(PeerUrl::new)
                 .map(url -> new Await(
-                        new Probe.PeerStopped(url.host(), url.port()), deadline.multipliedBy(own), Direction.FORWARD));
+                        new Probe.PeerStopped(url.host(), url.port()),
+                        deadline.multipliedBy(ownIndex),
+                        Direction.FORWARD));
     }
 
-    /** Members that are in a cluster with a leader; the others neither hand over nor are handed over to. */
+    /**
+     * Returns, in stop order, the hosts whose members have a leader. Other members take no part in leadership
+     * transfers.
+     */
     private static List<String> order(StepContext context) {
         var order = new ArrayList<String>();
         Optional<String> leader = Optional.empty();
         for (var host : context.stepHosts()) {
-            var answers = answers(context.cluster().of(host));
-            if (answers.flatMap(LiveMember.Answers::leaderId).isEmpty()) {
+            var status = liveStatus(context.cluster().of(host));
+            if (status.flatMap(LiveMember.Answers::leaderId).isEmpty()) {
                 continue;
             }
-            if (answers.filter(StopOrder::leads).isPresent() && leader.isEmpty()) {
+            if (status.filter(StopOrder::isLeader).isPresent() && leader.isEmpty()) {
                 leader = Optional.of(host);
             } else {
                 order.add(host);
@@ -57,18 +67,18 @@ final class StopOrder {
         return order;
     }
 
-    private static boolean leads(LiveMember.Answers answers) {
-        return answers.leaderId().filter(answers.memberId()::equals).isPresent();
+    private static boolean isLeader(LiveMember.Answers status) {
+        return status.leaderId().filter(status.memberId()::equals).isPresent();
     }
 
-    private static Optional<LiveMember.Answers> answers(HostFacts facts) {
+    private static Optional<LiveMember.Answers> liveStatus(HostFacts facts) {
         return facts.member()
                 .map(member -> member.live())
                 .filter(LiveMember.Answers.class::isInstance)
                 .map(LiveMember.Answers.class::cast);
     }
 
-    /** Why a host waits for another one's member, for the plan. */
+    /** Returns a note for the plan that explains why this host waits for another host's member. */
     static List<String> note(StepContext context, List<Action> actions) {
         boolean waits = actions.stream()
                 .anyMatch(action -> action instanceof Await await && await.probe() instanceof Probe.PeerStopped);

@@ -1,33 +1,36 @@
 package dev.runbook.steps.switchdata;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
-import dev.runbook.step.Effects.Need;
+import dev.runbook.step.Effects.Precondition;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.DataLayout;
 import java.util.List;
 import java.util.Map;
 
-/** Switches a member to the data that {@code restore} prepared, by renames or in its configuration. */
+/**
+ * Switches a member to the data that {@code restore} prepared, either by renaming directories or by changing the
+ * member's configuration.
+ */
 public final class SwitchData extends NamedStepType<SwitchData.Parameters> {
-    /** How a member is switched to its new data. */
+    /** The method used to switch a member to its new data. */
     public enum Strategy {
-        /** The old folder is moved to the run's folder, and the new one to its place. */
+        /** Moves the old data directory into the run's directory, and the new data directory to the original path. */
         RENAME,
-        /** The member's configuration names the new folder. */
+        /** Changes the member's configuration to use the new data directory. */
         REPOINT
     }
 
-    /** Fields of the step. */
+    /** The parameters of the switch-data step. */
     public record Parameters(
             @Doc("`rename` moves the old folder to the run's folder and the new one to its place; `repoint` moves"
                     + " neither and changes the member's configuration, which a later kubeadm upgrade undoes. Where a"
@@ -46,26 +49,26 @@ public final class SwitchData extends NamedStepType<SwitchData.Parameters> {
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Nature.CHANGES)
-                .needing(
-                        Need.not(Effect.COMMITTED),
-                        Need.of(Effect.CHECKED),
-                        Need.of(Effect.SNAPSHOT_KEPT),
-                        Need.of(Effect.NEW_DATA),
-                        Need.of(Effect.API_STOPPED),
-                        Need.of(Effect.MEMBER_STOPPED))
-                .setting(Effect.SWITCHED)
-                .clearing(Effect.VERIFIED);
+                .withPreconditions(
+                        Precondition.not(Effect.COMMITTED),
+                        Precondition.of(Effect.CHECKED),
+                        Precondition.of(Effect.SNAPSHOT_KEPT),
+                        Precondition.of(Effect.NEW_DATA),
+                        Precondition.of(Effect.API_STOPPED),
+                        Precondition.of(Effect.MEMBER_STOPPED))
+                .withSetEffects(Effect.SWITCHED)
+                .withClearedEffects(Effect.VERIFIED);
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var member = context.facts().member();
         if (member.isEmpty()) {
-            return StepPlan.Planned.nothing("no etcd member is configured here");
+            return StepPlan.Planned.noOp("no etcd member is configured here");
         }
         var layout = DataLayout.of(member.get(), context.run());
-        if (!context.state().present(layout.prepared())) {
-            return StepPlan.Refused.because(Problem.on(
+        if (!context.state().exists(layout.newDataDirectory())) {
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "nothing-prepared",
                     "no step before this one prepares new data for this host's member",
@@ -76,8 +79,8 @@ public final class SwitchData extends NamedStepType<SwitchData.Parameters> {
                 case RENAME -> layout.canRename() ? rename(context, layout) : repoint(context, layout);
                 case REPOINT -> repoint(context, layout);
             };
-        } catch (ConfigProblem | IllegalArgumentException e) {
-            return StepPlan.Refused.because(Problem.on(
+        } catch (MemberConfigException | IllegalArgumentException e) {
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "cannot-switch",
                     "the member cannot be switched this way: " + e.getMessage(),
@@ -88,18 +91,18 @@ public final class SwitchData extends NamedStepType<SwitchData.Parameters> {
     }
 
     private static StepPlan rename(StepContext context, DataLayout layout) {
-        var actions = new Actions(context.state());
-        layout.renames().forEach(actions::add);
+        var actions = new ActionListBuilder(context.state());
+        layout.buildSwitchActions().forEach(actions::add);
         return StepPlan.Planned.of(actions.list());
     }
 
-    private static StepPlan repoint(StepContext context, DataLayout layout) throws ConfigProblem {
-        var actions = new Actions(context.state());
-        var diffs = Repointing.edit(context, actions, layout);
-        var warning = Problem.on(
+    private static StepPlan repoint(StepContext context, DataLayout layout) throws MemberConfigException {
+        var actions = new ActionListBuilder(context.state());
+        var diffs = DataDirectoryRepointer.edit(context, actions, layout);
+        var warning = Problem.onHost(
                         context.host(),
                         "repointed",
-                        "the member's configuration will name " + layout.prepared(),
+                        "the member's configuration will name " + layout.newDataDirectory(),
                         "whatever writes that configuration again, such as `kubeadm upgrade` or Ansible, would start"
                                 + " etcd on the old data: give it the new folder, or move that to its usual place"
                                 + " first")

@@ -1,6 +1,6 @@
 package dev.runbook.steps.switchmanifests;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
@@ -8,16 +8,16 @@ import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
-import dev.runbook.steps.shared.Actions;
-import dev.runbook.steps.shared.ConfigEdit;
+import dev.runbook.steps.shared.ActionListBuilder;
+import dev.runbook.steps.shared.ConfigEditor;
 import dev.runbook.steps.shared.ManifestParking;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Gives stopped static pods the manifests that {@code stage-manifests} brought. */
+/** Replaces the manifests of stopped static pods with the manifests that {@code stage-manifests} staged. */
 public final class SwitchManifests extends NamedStepType<SwitchManifests.Parameters> {
-    /** No fields. */
+    /** The step takes no parameters. */
     public record Parameters() {}
 
     public SwitchManifests() {
@@ -31,34 +31,35 @@ public final class SwitchManifests extends NamedStepType<SwitchManifests.Paramet
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Effects.Nature.CHANGES)
-                .needing(Effects.Need.of(Effect.API_STOPPED), Effects.Need.of(Effect.MEMBER_STOPPED));
+                .withPreconditions(
+                        Effects.Precondition.of(Effect.API_STOPPED), Effects.Precondition.of(Effect.MEMBER_STOPPED));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var actions = new Actions(context.state());
-        var edit = new ConfigEdit(context, actions);
-        var folder = context.facts().manifests();
-        if (folder.isEmpty()) {
-            return StepPlan.Planned.nothing("no static pods are here");
+        var actions = new ActionListBuilder(context.state());
+        var edit = new ConfigEditor(context, actions);
+        var directory = context.facts().manifests();
+        if (directory.isEmpty()) {
+            return StepPlan.Planned.noOp("no static pods are here");
         }
-        var parking = new ManifestParking(context, folder.get(), Duration.ZERO);
+        var parking = new ManifestParking(context, directory.get(), Duration.ZERO);
         try {
-            for (var pod : folder.get().byComponent().keySet()) {
-                var staged = context.state().text(parking.staged(pod));
+            for (var pod : directory.get().byComponent().keySet()) {
+                var staged = context.state().textFileAt(parking.stagedPath(pod));
                 if (staged.isPresent()) {
-                    edit.manifest(folder.get(), pod, _ -> staged.get().text());
+                    edit.editManifest(directory.get(), pod, _ -> staged.get().text());
                 }
             }
-        } catch (ConfigProblem e) {
-            return StepPlan.Refused.because(Problem.on(
+        } catch (MemberConfigException e) {
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "cannot-edit",
                     String.valueOf(e.getMessage()),
-                    e.next().orElse("")));
+                    e.hint().orElse("")));
         }
         return actions.isEmpty()
-                ? StepPlan.Planned.nothing("no other manifest is staged")
+                ? StepPlan.Planned.noOp("no other manifest is staged")
                 : new StepPlan.Planned(actions.list(), Map.of(), List.of(), edit.diffs(), List.of(), false);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Value of an API server's {@code --etcd-servers}: client URLs, in the order in which they are written. */
+/** The value of an API server's {@code --etcd-servers} flag: a list of client URLs in their original order. */
 record EtcdServers(List<String> urls) {
     EtcdServers {
         urls = List.copyOf(urls);
@@ -21,31 +21,34 @@ record EtcdServers(List<String> urls) {
                 .toList());
     }
 
-    /** Whether it names the member beside the API server, wherever that is. */
-    boolean namesLoopback() {
+    /**
+     * Returns whether the list includes a loopback address, which refers to the member on the API server's own host.
+     */
+    boolean containsLoopback() {
         return urls.stream()
                 .flatMap(url -> host(url).stream())
-                .anyMatch(host -> new EtcdUrl("https", host, 0).onLoopback());
+                .anyMatch(host -> new EtcdUrl("https", host, 0).isReachableOnLoopback());
     }
 
-    boolean namesAny(Set<String> hosts) {
-        return urls.stream().anyMatch(url -> isAt(url, hosts));
+    boolean containsAnyHost(Set<String> hosts) {
+        return urls.stream().anyMatch(url -> hasHostIn(url, hosts));
     }
 
-    EtcdServers without(Set<String> hosts) {
-        return new EtcdServers(urls.stream().filter(url -> !isAt(url, hosts)).toList());
+    EtcdServers withoutHosts(Set<String> hosts) {
+        return new EtcdServers(
+                urls.stream().filter(url -> !hasHostIn(url, hosts)).toList());
     }
 
-    EtcdServers with(String url) {
+    EtcdServers withUrl(String url) {
         return new EtcdServers(Stream.concat(urls.stream(), Stream.of(url)).toList());
     }
 
-    private static boolean isAt(String url, Set<String> hosts) {
+    private static boolean hasHostIn(String url, Set<String> hosts) {
         return host(url).filter(hosts::contains).isPresent();
     }
 
     private static Optional<String> host(String url) {
-        return EtcdAccess.at(url, Optional.empty()).map(EtcdAccess::host);
+        return EtcdAccess.fromUrl(url, Optional.empty()).map(EtcdAccess::host);
     }
 
     @Override

@@ -9,9 +9,9 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
 import java.util.Optional;
 
-/** Changes the members that API servers name, and restarts one API server after the other. */
+/** Changes the etcd endpoints of the API servers, and restarts the API servers one at a time. */
 public final class UpdateEtcdServers extends NamedStepType<UpdateEtcdServers.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the update-etcd-servers step. */
     public record Parameters(
             @Doc("Host whose member API servers shall use.") Optional<String> add,
 
@@ -34,7 +34,7 @@ public final class UpdateEtcdServers extends NamedStepType<UpdateEtcdServers.Par
     }
 
     @Override
-    public boolean inTurn() {
+    public boolean isRolling() {
         return true;
     }
 
@@ -45,6 +45,6 @@ public final class UpdateEtcdServers extends NamedStepType<UpdateEtcdServers.Par
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return new ServersPlanning(parameters, context).plan();
+        return new EtcdServersPlanner(parameters, context).plan();
     }
 }

@@ -13,9 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Changes what names the old hosts in etcd itself, because no client is to read it from an API server. */
+/**
+ * Updates the objects that refer to the old hosts. The objects are changed directly in etcd, so that no client reads
+ * the old values from an API server.
+ */
 public final class UpdateObjects extends NamedStepType<UpdateObjects.Parameters> {
-    /** No fields. */
+    /** The step takes no parameters. */
     public record Parameters() {}
 
     public UpdateObjects() {
@@ -30,10 +33,10 @@ public final class UpdateObjects extends NamedStepType<UpdateObjects.Parameters>
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Effects.Nature.CHANGES)
-                .needing(
-                        Effects.Need.of(Effect.SWITCHED),
-                        Effects.Need.of(Effect.VERIFIED),
-                        Effects.Need.of(Effect.API_STOPPED));
+                .withPreconditions(
+                        Effects.Precondition.of(Effect.SWITCHED),
+                        Effects.Precondition.of(Effect.VERIFIED),
+                        Effects.Precondition.of(Effect.API_STOPPED));
     }
 
     @Override
@@ -41,15 +44,15 @@ public final class UpdateObjects extends NamedStepType<UpdateObjects.Parameters>
         var site = context.site();
         if (site.host(context.host()).isEmpty()
                 || (site.written().isEmpty() && site.removed().isEmpty())) {
-            return StepPlan.Planned.nothing("no object is to be changed");
+            return StepPlan.Planned.noOp("no object is to be changed");
         }
         if (!context.stepHosts().getFirst().equals(context.host())) {
-            return StepPlan.Planned.nothing("done on " + context.stepHosts().getFirst());
+            return StepPlan.Planned.noOp("done on " + context.stepHosts().getFirst());
         }
         var member = context.facts().member().orElseThrow();
         var etcdctl = Etcdctl.find(context.facts(), member);
         if (etcdctl.isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "no-etcdctl",
                     "no etcdctl on the host and no ctr to run the image's, so no object can be changed",

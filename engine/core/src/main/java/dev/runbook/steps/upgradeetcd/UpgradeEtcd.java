@@ -11,14 +11,14 @@ import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
 import dev.runbook.steps.shared.rolling.MemberChange;
 import dev.runbook.steps.shared.rolling.MemberRestart;
-import dev.runbook.steps.shared.rolling.NextRelease;
 import dev.runbook.steps.shared.rolling.OutdatedMember;
 import dev.runbook.steps.shared.rolling.ServingMember;
+import dev.runbook.steps.shared.rolling.TargetEtcdVersion;
 import java.util.Optional;
 
-/** Restarts one member after the other with another release of etcd. */
+/** Restarts the members one at a time with another etcd version. */
 public final class UpgradeEtcd extends NamedStepType<UpgradeEtcd.Parameters> {
-    /** Fields of the step. */
+    /** The parameters of the upgrade-etcd step. */
     public record Parameters(
             @Doc("The release, as in the step stage-etcd before.")
             String version,
@@ -29,7 +29,7 @@ public final class UpgradeEtcd extends NamedStepType<UpgradeEtcd.Parameters> {
             @Doc("For members that stop-etcd has stopped: start-etcd starts the release.") @Default("false")
             boolean stopped) {
         public Parameters {
-            NextRelease.of(version, image, Optional.empty());
+            TargetEtcdVersion.of(version, image, Optional.empty());
         }
     }
 
@@ -43,41 +43,42 @@ public final class UpgradeEtcd extends NamedStepType<UpgradeEtcd.Parameters> {
     }
 
     @Override
-    public boolean inTurn() {
+    public boolean isRolling() {
         return true;
     }
 
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Nature.CHANGES)
-                .needing(
-                        parameters.field("stopped").is(true)
-                                ? Effects.Need.here(Effect.MEMBER_STOPPED)
-                                : Effects.Need.not(Effect.MEMBER_STOPPED));
+                .withPreconditions(
+                        parameters.field("stopped").hasValue(true)
+                                ? Effects.Precondition.onOwnHosts(Effect.MEMBER_STOPPED)
+                                : Effects.Precondition.not(Effect.MEMBER_STOPPED));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var next = NextRelease.of(parameters.version(), parameters.image(), Optional.empty());
+        var next = TargetEtcdVersion.of(parameters.version(), parameters.image(), Optional.empty());
         var member = context.facts().member();
         boolean active = next.isActiveOn(context.facts());
         // An earlier step may have replaced the manifest of a stopped pod, so its image is always set.
         if (parameters.stopped()
                 && member.isPresent()
                 && (!active || member.get().image().isPresent())) {
-            return MemberChange.to(next, context, member.get()).plan((_, change) -> change.add());
+            return MemberChange.toVersion(next, context, member.get()).plan((_, change) -> change.add());
         }
         if (active) {
-            return StepPlan.Planned.nothing("the member runs " + next.version() + " already");
+            return StepPlan.Planned.noOp("the member runs " + next.version() + " already");
         }
         var outdated =
-                OutdatedMember.on(context.cluster(), context.host()).filter(found -> found.canRun(next.version()));
+                OutdatedMember.find(context.cluster(), context.host()).filter(found -> found.canRun(next.version()));
         if (outdated.isPresent()) {
             return outdated.get().planRestart(context, next);
         }
         return ServingMember.planUpgrade(
                 context,
                 next.version(),
-                serving -> new MemberRestart(serving).around(MemberChange.to(next, context, serving.member())));
+                serving -> new MemberRestart(serving)
+                        .planRestart(MemberChange.toVersion(next, context, serving.member())));
     }
 }

@@ -1,4 +1,7 @@
-/** One step type. Knows {@code step}, {@code steps.shared} and what they know; no other step type. */
+/**
+ * The upgrade-etcd step type. May depend on {@code step}, {@code steps.shared} and their dependencies, but not on other
+ * step types.
+ */
 @NullMarked
 package dev.runbook.steps.upgradeetcd;
 

@@ -8,20 +8,23 @@ import dev.runbook.model.action.Direction;
 import java.time.Duration;
 import java.util.List;
 
-/** Limits for the metrics of one member. */
+/** Builds the check that one member's metrics are within their limits. */
 final class MemberLimits {
-    /** Enough for pending proposals to be committed; what else is beyond a limit stays so for longer than any step waits. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    /**
+     * Long enough for pending proposals to be committed. Any other metric that exceeds a limit stays high for longer
+     * than a step can wait.
+     */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private MemberLimits() {}
 
     static Action of(MemberFacts member, List<Verify.Limit> limits) {
         var probe = new Probe.WithinLimits(
                 member.access(),
-                member.metricsPage(),
+                member.metricsAccess(),
                 limits.stream()
                         .map(limit -> new Probe.Limit(limit.condition(), limit.warn()))
                         .toList());
-        return new Await(probe, PATIENCE, Direction.FORWARD);
+        return new Await(probe, TIMEOUT, Direction.FORWARD);
     }
 }

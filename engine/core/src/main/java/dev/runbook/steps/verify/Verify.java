@@ -1,13 +1,13 @@
 package dev.runbook.steps.verify;
 
-import dev.runbook.cel.Condition;
+import dev.runbook.cel.CelCondition;
 import dev.runbook.etcd.metrics.Metric;
 import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effect;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
-import dev.runbook.step.Effects.Need;
+import dev.runbook.step.Effects.Precondition;
 import dev.runbook.step.NamedStepType;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
@@ -17,11 +17,11 @@ import java.util.Optional;
 
 /** Verifies members and API servers before clients may rely on them. */
 public final class Verify extends NamedStepType<Verify.Parameters> {
-    /** Members that must be healthy. */
+    /** Selects which members must be healthy. */
     public enum Members {
-        /** Every configured one. */
+        /** Every configured member must be healthy. */
         ALL,
-        /** One in a cluster with quorum. */
+        /** At least one member must be healthy and belong to a cluster with quorum. */
         QUORUM
     }
 
@@ -32,13 +32,13 @@ public final class Verify extends NamedStepType<Verify.Parameters> {
 
             @Doc("Only warn about a member beyond the limit.") @Default("false")
             boolean warn) {
-        /** Refuses a condition that cannot be evaluated, while the runbook is loaded. */
+        /** Rejects a condition that cannot be evaluated, so that the error appears when the runbook is loaded. */
         public Limit {
-            Condition.of(condition, Metric.samples());
+            CelCondition.of(condition, Metric.samples());
         }
     }
 
-    /** Fields of the step. */
+    /** The parameters of the verify step. */
     public record Parameters(
             @Doc("Verify the etcd member: IDs, leader, alarms, learners, revision and HashKV; after a restore,"
                     + " against the predicted values.")
@@ -100,37 +100,40 @@ public final class Verify extends NamedStepType<Verify.Parameters> {
     @Override
     public Effects effects(WrittenParameter parameters) {
         var effects = Effects.of(Nature.CHECKS);
-        if (!parameters.field("etcd").is(false)) {
-            effects = effects.needing(Need.not(Effect.MEMBER_STOPPED)).setting(Effect.VERIFIED);
+        if (!parameters.field("etcd").hasValue(false)) {
+            effects = effects.withPreconditions(Precondition.not(Effect.MEMBER_STOPPED))
+                    .withSetEffects(Effect.VERIFIED);
         } else if (!parameters.field("metrics").items().isEmpty()) {
-            effects = effects.needing(Need.not(Effect.MEMBER_STOPPED));
+            effects = effects.withPreconditions(Precondition.not(Effect.MEMBER_STOPPED));
         }
         if (verifiesWrites(parameters)) {
-            effects = effects.setting(Effect.WRITES_VERIFIED);
+            effects = effects.withSetEffects(Effect.WRITES_VERIFIED);
         }
-        if (parameters.field("writes").is(true)) {
-            effects = effects.needing(Need.not(Effect.MEMBER_STOPPED));
+        if (parameters.field("writes").hasValue(true)) {
+            effects = effects.withPreconditions(Precondition.not(Effect.MEMBER_STOPPED));
         }
-        return parameters.field("api_server").is(true) ? effects.needing(Need.not(Effect.API_STOPPED)) : effects;
+        return parameters.field("api_server").hasValue(true)
+                ? effects.withPreconditions(Precondition.not(Effect.API_STOPPED))
+                : effects;
     }
 
     private static boolean verifiesWrites(WrittenParameter parameters) {
         if (!(parameters.field("writes") instanceof WrittenParameter.Absent)) {
-            return !parameters.field("writes").is(false);
+            return !parameters.field("writes").hasValue(false);
         }
-        return parameters.field("api_server").is(true)
-                || (!parameters.field("etcd").is(false)
-                        && !parameters.field("members").is(Members.QUORUM));
+        return parameters.field("api_server").hasValue(true)
+                || (!parameters.field("etcd").hasValue(false)
+                        && !parameters.field("members").hasValue(Members.QUORUM));
     }
 
     @Override
     public boolean toleratesAbsentHosts(WrittenParameter parameters) {
-        return parameters.field("members").is(Members.QUORUM)
-                && !parameters.field("api_server").is(true);
+        return parameters.field("members").hasValue(Members.QUORUM)
+                && !parameters.field("api_server").hasValue(true);
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return new VerifyPlanning(parameters, context).plan();
+        return new VerifyPlanner(parameters, context).plan();
     }
 }

@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Checks after a certificate renewal that kubelets reach the API, including those on hosts outside the inventory. */
+/**
+ * Checks that kubelets can reach the API after a certificate renewal, including kubelets on hosts outside the
+ * inventory.
+ */
 public final class VerifyKubelets extends NamedStepType<VerifyKubelets.Parameters> {
     private static final Pattern NODE_NAME = Pattern.compile("CN=system:node:([^,]+)");
 
-    /** A kubelet renews its lease every 10 s. */
+    /** The time to wait before a kubelet is reported as disconnected. A kubelet renews its lease every 10 s. */
     private static final Duration REPORT_AFTER = Duration.ofSeconds(45);
 
-    /** No fields. */
+    /** The step takes no parameters. */
     public record Parameters() {}
 
     public VerifyKubelets() {
@@ -38,7 +41,8 @@ public final class VerifyKubelets extends NamedStepType<VerifyKubelets.Parameter
     @Override
     public Effects effects(WrittenParameter parameters) {
         return Effects.of(Effects.Nature.OBSERVES)
-                .needing(Effects.Need.not(Effect.MEMBER_STOPPED), Effects.Need.not(Effect.API_STOPPED));
+                .withPreconditions(
+                        Effects.Precondition.not(Effect.MEMBER_STOPPED), Effects.Precondition.not(Effect.API_STOPPED));
     }
 
     @Override
@@ -47,15 +51,15 @@ public final class VerifyKubelets extends NamedStepType<VerifyKubelets.Parameter
                 .filter(host -> context.cluster().of(host).member().isPresent())
                 .findFirst();
         if (!checker.equals(Optional.of(context.host()))) {
-            return StepPlan.Planned.nothing(
+            return StepPlan.Planned.noOp(
                     checker.map(host -> "checked once, on " + host).orElse("no host of this step has an etcd member"));
         }
         var replaced = context.cluster().forSteps().certificates().stream()
                 .filter(file -> file.renewal().isPresent()
-                        && context.stateOf(file.host()).present(file.path()))
+                        && context.stateOf(file.host()).exists(file.path()))
                 .toList();
         if (replaced.isEmpty()) {
-            return StepPlan.Planned.nothing("no certificate is renewed");
+            return StepPlan.Planned.noOp("no certificate is renewed");
         }
         var repaired = replaced.stream()
                 .filter(file -> file.role() == CertificateFile.Role.CONTROL_PLANE

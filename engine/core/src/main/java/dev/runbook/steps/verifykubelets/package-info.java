@@ -1,4 +1,4 @@
-/** The step {@code verify-kubelets}. */
+/** The {@code verify-kubelets} step type. */
 @NullMarked
 package dev.runbook.steps.verifykubelets;
 

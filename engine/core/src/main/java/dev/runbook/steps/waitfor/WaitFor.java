@@ -8,8 +8,8 @@ import dev.runbook.step.Default;
 import dev.runbook.step.Doc;
 import dev.runbook.step.Effects;
 import dev.runbook.step.Effects.Nature;
+import dev.runbook.step.FactLevel;
 import dev.runbook.step.NamedStepType;
-import dev.runbook.step.NeededFacts;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
 import dev.runbook.step.WrittenParameter;
@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Waits until a condition on the host is met, with a deadline. */
+/** Waits until a condition on the host is met or the deadline passes. */
 public final class WaitFor extends NamedStepType<WaitFor.Parameters> {
-    /** Fields of the step; exactly one of path, unit, url and command. */
+    /** The parameters of the wait-for step. Exactly one of path, unit, url and command must be set. */
     public record Parameters(
             @Doc("A path on the host.") Optional<String> path,
 
@@ -39,10 +39,10 @@ public final class WaitFor extends NamedStepType<WaitFor.Parameters> {
 
             @Doc("A program that exits with status 0.") List<String> command) {
         public Parameters {
-            long named = Stream.of(path.isPresent(), unit.isPresent(), url.isPresent(), !command.isEmpty())
-                    .filter(given -> given)
+            long conditionCount = Stream.of(path.isPresent(), unit.isPresent(), url.isPresent(), !command.isEmpty())
+                    .filter(isSet -> isSet)
                     .count();
-            if (named != 1) {
+            if (conditionCount != 1) {
                 throw new IllegalArgumentException("wait for exactly one of path, unit, url or command");
             }
             url.ifPresent(text -> {
@@ -54,7 +54,7 @@ public final class WaitFor extends NamedStepType<WaitFor.Parameters> {
         }
     }
 
-    /** Whether a path must exist. */
+    /** Whether the path must exist or must not exist. */
     public enum Presence {
         PRESENT,
         ABSENT
@@ -68,8 +68,8 @@ public final class WaitFor extends NamedStepType<WaitFor.Parameters> {
     }
 
     @Override
-    public NeededFacts facts(WrittenParameter parameters) {
-        return NeededFacts.LOGIN;
+    public FactLevel requiredFacts(WrittenParameter parameters) {
+        return FactLevel.LOGIN;
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class WaitFor extends NamedStepType<WaitFor.Parameters> {
         if (parameters.url().isPresent()) {
             var url = URI.create(parameters.url().get());
             return new Probe.HttpsOk(
-                    UrlHost.plain(url.getHost()),
+                    UrlHost.stripBrackets(url.getHost()),
                     url.getPort() < 0 ? 443 : url.getPort(),
                     url.getPath().isEmpty() ? "/" : url.getPath(),
                     Optional.of(parameters.caFile().orElse("/etc/kubernetes/pki/ca.crt")));

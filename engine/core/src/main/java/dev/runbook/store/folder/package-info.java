@@ -1,7 +1,7 @@
 /**
- * A store in a folder of this machine, which may be a mounted share.
+ * A store in a directory on the controller, which may be a mounted network share.
  *
- * <p>Knows {@code store} and the JDK.
+ * <p>May depend on {@code store} and the JDK.
  */
 @NullMarked
 package dev.runbook.store.folder;

@@ -2,17 +2,17 @@ package dev.runbook.store.open;
 
 import dev.runbook.model.DidYouMean;
 import dev.runbook.store.Store;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import dev.runbook.store.StoreOpener;
 import dev.runbook.store.StoreUrl;
-import dev.runbook.store.folder.FolderStore;
+import dev.runbook.store.folder.DirectoryStore;
 import dev.runbook.store.s3.S3Store;
 import dev.runbook.store.sftp.SftpDialer;
 import dev.runbook.store.sftp.SftpStore;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Opens stores by the scheme of their URL. */
+/** Opens the type of store that matches the scheme of a URL. */
 public final class Stores implements StoreOpener {
     private final SftpDialer dialer;
 
@@ -21,16 +21,16 @@ public final class Stores implements StoreOpener {
     }
 
     @Override
-    public Store open(String url) throws StoreFailure {
+    public Store open(String url) throws StoreException {
         var end = url.indexOf("://");
         if (end < 0) {
-            return folder(url);
+            return openDirectory(url);
         }
         var scheme = url.substring(0, end);
         return switch (scheme) {
             case "s3" -> S3Store.open(url);
             case "sftp" -> SftpStore.open(url, dialer);
-            case "file" -> folder(url.substring("file://".length()));
+            case "file" -> openDirectory(url.substring("file://".length()));
             default ->
                 throw StoreUrl.invalid(
                         "there is no kind of store " + scheme + "://",
@@ -38,7 +38,7 @@ public final class Stores implements StoreOpener {
         };
     }
 
-    private static Store folder(String text) throws StoreFailure {
+    private static Store openDirectory(String text) throws StoreException {
         var path = Path.of(text);
         if (!path.isAbsolute() || path.normalize().getNameCount() == 0) {
             throw StoreUrl.invalid(
@@ -47,6 +47,6 @@ public final class Stores implements StoreOpener {
                             ? "name a folder below /"
                             : "write " + path.toAbsolutePath().normalize());
         }
-        return new FolderStore(path);
+        return new DirectoryStore(path);
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Opens the store of a URL, whatever its kind.
+ * Opens a store of any type by URL.
  *
- * <p>Knows every kind of store; the AWS SDK is loaded for {@code s3://} alone.
+ * <p>May depend on every type of store. The AWS SDK is loaded only for {@code s3://} URLs.
  */
 @NullMarked
 package dev.runbook.store.open;

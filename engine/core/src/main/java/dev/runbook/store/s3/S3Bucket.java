@@ -1,6 +1,6 @@
 package dev.runbook.store.s3;
 
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -8,20 +8,24 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** What all calls to one bucket share. */
-record S3Bucket(S3Client client, S3Place place, S3Limits limits, S3Failures failures) {
-    /** @param name of an object, or empty for the store as a whole */
+/** The client and settings shared by all requests to one bucket. */
+record S3Bucket(S3Client client, S3Location location, S3Limits limits, S3ErrorTranslator failures) {
+    /**
+     * Returns a call that reports its failures with the given permission and object.
+     *
+     * @param name the object name, or an empty string for the whole store
+     */
     S3Call call(String permission, String name) {
-        return new S3Call(failures, permission, place.url() + (name.isEmpty() ? "" : "/" + name));
+        return new S3Call(failures, permission, location.url() + (name.isEmpty() ? "" : "/" + name));
     }
 
-    /** What the server says of an object; empty where it is not there, or where these credentials may not ask. */
-    Optional<HeadObjectResponse> look(String name) throws StoreFailure {
+    /** Returns an object's metadata, or empty if the object does not exist or the credentials may not read it. */
+    Optional<HeadObjectResponse> headObject(String name) throws StoreException {
         try {
             return Optional.of(call("s3:GetObject", name)
                     .run(() -> client.headObject(
-                            request -> request.bucket(place.bucket()).key(place.key(name)))));
-        } catch (StoreFailure e) {
+                            request -> request.bucket(location.bucket()).key(location.key(name)))));
+        } catch (StoreException e) {
             return switch (e.kind()) {
                 case MISSING, DENIED -> Optional.empty();
                 case INVALID, ALREADY_THERE, RETAINED, UNREACHABLE, DAMAGED, OTHER -> throw e;
@@ -30,35 +34,38 @@ record S3Bucket(S3Client client, S3Place place, S3Limits limits, S3Failures fail
     }
 
     /**
-     * Fails where a name is taken. Asks by a list, whose answer names what is wrong with the bucket, its region or the
-     * credentials, too; one for a single object would have no text. Credentials that may only write are fine.
+     * Fails if an object with this name exists. Uses a list request, because its error response also explains problems
+     * with the bucket, region or credentials, whereas a HEAD response has no body. Write-only credentials are accepted.
      */
-    void refuseTaken(String name) throws StoreFailure {
-        var key = place.key(name);
+    void requireAbsent(String name) throws StoreException {
+        var key = location.key(name);
         var listed = call("s3:ListBucket", name).run(() -> {
             try {
                 var found = client.listObjectsV2(
-                        request -> request.bucket(place.bucket()).prefix(key).maxKeys(1));
+                        request -> request.bucket(location.bucket()).prefix(key).maxKeys(1));
                 return Optional.of(found.contents().stream()
                         .anyMatch(object -> object.key().equals(key)));
             } catch (S3Exception e) {
-                if (S3Failures.code(e).equals("AccessDenied")) {
+                if (S3ErrorTranslator.errorCode(e).equals("AccessDenied")) {
                     return Optional.<Boolean>empty();
                 }
                 throw e;
             }
         });
-        if (listed.isPresent() ? listed.get() : look(name).isPresent()) {
-            throw S3Failures.taken(place.url() + "/" + name);
+        if (listed.isPresent() ? listed.get() : headObject(name).isPresent()) {
+            throw S3ErrorTranslator.alreadyExists(location.url() + "/" + name);
         }
     }
 
-    /** Calls with the condition that the name is free; without it where the server does not know such conditions. */
-    static <T> T whereFree(Function<@Nullable String, T> call) {
+    /**
+     * Makes a request on the condition that the object does not exist. Retries without the condition if the server does
+     * not support conditional writes.
+     */
+    static <T> T callIfAbsent(Function<@Nullable String, T> call) {
         try {
             return call.apply("*");
         } catch (S3Exception e) {
-            if (e.statusCode() == 501 || S3Failures.code(e).equals("NotImplemented")) {
+            if (e.statusCode() == 501 || S3ErrorTranslator.errorCode(e).equals("NotImplemented")) {
                 return call.apply(null);
             }
             throw e;

@@ -1,21 +1,21 @@
 package dev.runbook.store.s3;
 
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import java.util.function.Supplier;
 import software.amazon.awssdk.core.exception.SdkException;
 
 /**
- * Names a call for its failure.
+ * Describes an S3 request for use in error messages.
  *
- * @param permission that AWS wants for it, such as {@code s3:PutObject}
- * @param subject URL of the object or folder
+ * @param permission the AWS permission that the request needs, such as {@code s3:PutObject}
+ * @param subject the URL of the object or directory
  */
-record S3Call(S3Failures failures, String permission, String subject) {
-    <T> T run(Supplier<T> call) throws StoreFailure {
+record S3Call(S3ErrorTranslator failures, String permission, String subject) {
+    <T> T run(Supplier<T> call) throws StoreException {
         try {
             return call.get();
         } catch (SdkException e) {
-            throw failures.of(this, e);
+            throw failures.translate(this, e);
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.store.s3;
 
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import dev.runbook.store.StoreUrl;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,55 +22,57 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** Makes the SDK's client. */
+/** Creates the S3 client of the AWS SDK. */
 final class S3Clients {
     private S3Clients() {}
 
-    static S3Client open(S3Place place, S3Limits limits, AwsCredentialsProvider credentials) throws StoreFailure {
+    static S3Client open(S3Location location, S3Limits limits, AwsCredentialsProvider credentials)
+            throws StoreException {
         var http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(Duration.ofSeconds(10))
-                .socketTimeout(limits.silence());
-        if (place.ca().isPresent()) {
-            var trusted = trusted(place.ca().get());
+                .socketTimeout(limits.readTimeout());
+        if (location.ca().isPresent()) {
+            var trusted = loadTrustManagers(location.ca().get());
             http.tlsTrustManagersProvider(() -> trusted);
         }
         var client = S3Client.builder()
                 .httpClientBuilder(http)
                 .credentialsProvider(credentials)
-                .overrideConfiguration(overrides(place, limits))
-                .forcePathStyle(place.pathStyle())
-                // Each upload has an MD5, which every server checks. Some refuse the SDK's own checksums, or chunks.
+                .overrideConfiguration(buildOverrides(location, limits))
+                .forcePathStyle(location.pathStyle())
+                // Each upload has an MD5 checksum, which every server verifies. Some servers reject the SDK's own
+                // checksums or chunked encoding.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));
-        place.region().map(Region::of).ifPresent(client::region);
-        if (place.endpoint().isPresent()) {
-            client.endpointOverride(place.endpoint().get());
-            client.region(Region.of(place.region().orElse("us-east-1")));
+        location.region().map(Region::of).ifPresent(client::region);
+        if (location.endpoint().isPresent()) {
+            client.endpointOverride(location.endpoint().get());
+            client.region(Region.of(location.region().orElse("us-east-1")));
         }
         try {
             return client.build();
         } catch (SdkClientException e) {
             throw StoreUrl.invalid(
-                    "the region of the bucket " + place.bucket() + " is not known: " + e.getMessage(),
+                    "the region of the bucket " + location.bucket() + " is not known: " + e.getMessage(),
                     "add region=REGION to the store's URL; without AWS: endpoint=https://HOST:PORT");
         }
     }
 
-    private static ClientOverrideConfiguration overrides(S3Place place, S3Limits limits) {
-        var pause = BackoffStrategy.exponentialDelayHalfJitter(limits.firstPause(), Duration.ofSeconds(20));
+    private static ClientOverrideConfiguration buildOverrides(S3Location location, S3Limits limits) {
+        var pause = BackoffStrategy.exponentialDelayHalfJitter(limits.initialBackoff(), Duration.ofSeconds(20));
         var retries = AwsRetryStrategy.standardRetryStrategy().toBuilder()
                 .maxAttempts(limits.attempts())
                 .backoffStrategy(pause)
                 .throttlingBackoffStrategy(pause)
                 .build();
         var overrides =
-                ClientOverrideConfiguration.builder().retryStrategy(retries).apiCallTimeout(limits.call());
-        place.profile().ifPresent(overrides::defaultProfileName);
+                ClientOverrideConfiguration.builder().retryStrategy(retries).apiCallTimeout(limits.callTimeout());
+        location.profile().ifPresent(overrides::defaultProfileName);
         return overrides.build();
     }
 
-    private static TrustManager[] trusted(Path file) throws StoreFailure {
+    private static TrustManager[] loadTrustManagers(Path file) throws StoreException {
         try (var pem = Files.newInputStream(file)) {
             var store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -78,21 +80,21 @@ final class S3Clients {
                 store.setCertificateEntry("ca" + store.size(), certificate);
             }
             if (store.size() == 0) {
-                throw unusable(file, "it has no certificate");
+                throw invalidCaFile(file, "it has no certificate");
             }
             var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(store);
             return factory.getTrustManagers();
-        } catch (StoreFailure e) {
+        } catch (StoreException e) {
             throw e;
         } catch (IOException | GeneralSecurityException e) {
-            throw unusable(file, String.valueOf(e.getMessage()));
+            throw invalidCaFile(file, String.valueOf(e.getMessage()));
         }
     }
 
-    private static StoreFailure unusable(Path file, String why) {
+    private static StoreException invalidCaFile(Path file, String reason) {
         return StoreUrl.invalid(
-                "ca=" + file + " in the store's URL cannot be used: " + why,
+                "ca=" + file + " in the store's URL cannot be used: " + reason,
                 "name a PEM file with the certificate of the authority that signed the server's");
     }
 }

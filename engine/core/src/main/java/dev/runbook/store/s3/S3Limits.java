@@ -3,16 +3,22 @@ package dev.runbook.store.s3;
 import java.time.Duration;
 
 /**
- * How long, how often and how much at once.
+ * The timeouts, retry settings and part size for S3 requests.
  *
- * @param attempts of each call, with pauses that grow from the first one
- * @param silence longest wait for the next byte of an answer
- * @param call longest duration of a call without data, all attempts together
- * @param transfer the same of a call that sends a part
- * @param part bytes of a part, and of the largest object that is sent without parts
+ * @param attempts the maximum number of attempts per request, with exponential back-off between them
+ * @param readTimeout the longest wait for the next byte of a response
+ * @param callTimeout the timeout for a request without data, including all attempts
+ * @param transferTimeout the timeout for a request that uploads a part, including all attempts
+ * @param partSize the part size in bytes, which is also the largest size that is uploaded in a single request
  */
-record S3Limits(int attempts, Duration firstPause, Duration silence, Duration call, Duration transfer, int part) {
-    static S3Limits usual() {
+record S3Limits(
+        int attempts,
+        Duration initialBackoff,
+        Duration readTimeout,
+        Duration callTimeout,
+        Duration transferTimeout,
+        int partSize) {
+    static S3Limits defaults() {
         return new S3Limits(
                 6,
                 Duration.ofMillis(250),

@@ -1,6 +1,6 @@
 package dev.runbook.store.s3;
 
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /**
- * MD5 of bytes on their way: S3's own checksum, which every server compares.
+ * The MD5 checksum of uploaded data, which every S3 server verifies.
  *
- * @param hex as in ETags
+ * @param hex the checksum in hexadecimal, as in an ETag
  */
 record S3Md5(String hex) {
     static S3Md5 of(byte[] buffer, int length) {
@@ -28,13 +28,16 @@ record S3Md5(String hex) {
         return Base64.getEncoder().encodeToString(HexFormat.of().parseHex(hex));
     }
 
-    /** Compares with the ETag of the answer, which is an MD5 unless a key of KMS encrypts the object. */
-    void check(String subject, @Nullable String tag, @Nullable ServerSideEncryption encryption) throws StoreFailure {
-        var stored = tag == null ? "" : tag.replace("\"", "");
+    /**
+     * Compares the checksum with the ETag in the response. The ETag is an MD5 checksum unless the object is encrypted
+     * with a KMS key.
+     */
+    void check(String subject, @Nullable String etag, @Nullable ServerSideEncryption encryption) throws StoreException {
+        var stored = etag == null ? "" : etag.replace("\"", "");
         var isMd5 = stored.matches("[0-9a-f]{32}") && (encryption == null || encryption == ServerSideEncryption.AES256);
         if (isMd5 && !stored.equals(hex)) {
-            throw new StoreFailure(
-                    StoreFailure.Kind.DAMAGED,
+            throw new StoreException(
+                    StoreException.Kind.DAMAGED,
                     subject + ": the server stored other bytes than were sent (their MD5 differs)",
                     "try again; if it happens again, check memory and network");
         }

@@ -1,43 +1,43 @@
 package dev.runbook.store.s3;
 
-import dev.runbook.store.StoreFailure;
-import dev.runbook.store.StoreFailure.Kind;
+import dev.runbook.store.StoreException;
+import dev.runbook.store.StoreException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
-/** An object's bytes. A cut connection is made again, and continues where the last one ended. */
+/** Reads an object. If the connection is lost, reconnects and continues at the same position. */
 final class S3Reader extends InputStream {
-    /** A connection that brought this much was worth it. */
-    private static final long PROGRESS = 1 << 20;
+    /** A connection that delivered at least this many bytes counts as progress and resets the retry count. */
+    private static final long MIN_PROGRESS_BYTES = 1 << 20;
 
     private final S3Bucket bucket;
     private final String name;
     private final long size;
-    private final String tag;
+    private final String etag;
     private ResponseInputStream<GetObjectResponse> stream;
     private long position;
-    private long worth = PROGRESS;
-    private int cuts;
+    private long progressThreshold = MIN_PROGRESS_BYTES;
+    private int disconnects;
 
     private S3Reader(S3Bucket bucket, String name, ResponseInputStream<GetObjectResponse> stream) {
         this.bucket = bucket;
         this.name = name;
         this.stream = stream;
         this.size = stream.response().contentLength();
-        this.tag = stream.response().eTag();
+        this.etag = stream.response().eTag();
     }
 
-    static S3Reader open(S3Bucket bucket, String name) throws StoreFailure {
-        var place = bucket.place();
+    static S3Reader open(S3Bucket bucket, String name) throws StoreException {
+        var location = bucket.location();
         return new S3Reader(
                 bucket,
                 name,
                 bucket.call("s3:GetObject", name)
                         .run(() -> bucket.client()
                                 .getObject(request ->
-                                        request.bucket(place.bucket()).key(place.key(name)))));
+                                        request.bucket(location.bucket()).key(location.key(name)))));
     }
 
     @Override
@@ -52,43 +52,44 @@ final class S3Reader extends InputStream {
             return 0;
         }
         while (position < size) {
-            String cut;
+            String reason;
             try {
                 var read = stream.read(bytes, offset, (int) Math.min(length, size - position));
                 if (read > 0) {
                     position += read;
                     return read;
                 }
-                cut = "the connection ended";
+                reason = "the connection ended";
             } catch (IOException e) {
-                cut = String.valueOf(e.getMessage());
+                reason = String.valueOf(e.getMessage());
             }
-            resume(cut);
+            resume(reason);
         }
         return -1;
     }
 
-    private void resume(String cut) throws StoreFailure {
+    private void resume(String reason) throws StoreException {
         stream.abort();
-        cuts = position >= worth ? 1 : cuts + 1;
-        worth = position + PROGRESS;
-        if (cuts >= bucket.limits().attempts()) {
-            throw new StoreFailure(
+        disconnects = position >= progressThreshold ? 1 : disconnects + 1;
+        progressThreshold = position + MIN_PROGRESS_BYTES;
+        if (disconnects >= bucket.limits().attempts()) {
+            throw new StoreException(
                     Kind.UNREACHABLE,
-                    bucket.place().url() + "/" + name + " ended after " + position + " of " + size + " bytes, " + cuts
-                            + " times in a row: " + cut,
+                    bucket.location().url() + "/" + name + " ended after " + position + " of " + size + " bytes, "
+                            + disconnects + " times in a row: " + reason,
                     "check the network, then read it again");
         }
         stream = bucket.call("s3:GetObject", name)
                 .run(() -> bucket.client()
-                        .getObject(request -> request.bucket(bucket.place().bucket())
-                                .key(bucket.place().key(name))
+                        .getObject(request -> request.bucket(bucket.location().bucket())
+                                .key(bucket.location().key(name))
                                 .range("bytes=" + position + "-")
-                                .ifMatch(tag)));
+                                .ifMatch(etag)));
         if (stream.response().contentLength() != size - position) {
-            throw new StoreFailure(
+            throw new StoreException(
                     Kind.OTHER,
-                    bucket.place().url() + "/" + name + ": the server does not continue a read that was cut: " + cut,
+                    bucket.location().url() + "/" + name + ": the server does not continue a read that was cut: "
+                            + reason,
                     "read it again; if it happens again, fetch it with another program");
         }
     }
@@ -98,7 +99,7 @@ final class S3Reader extends InputStream {
         if (position == size) {
             stream.close();
         } else {
-            // A plain close would first read what is left.
+            // Abort the connection, because a normal close would first read the remaining data.
             stream.abort();
         }
     }

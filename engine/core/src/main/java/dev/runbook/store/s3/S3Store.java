@@ -1,9 +1,9 @@
 package dev.runbook.store.s3;
 
 import dev.runbook.store.ObjectName;
-import dev.runbook.store.SignedAddress;
+import dev.runbook.store.PresignedUrl;
 import dev.runbook.store.Store;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import dev.runbook.store.StoredObject;
 import dev.runbook.store.Upload;
 import java.io.InputStream;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 
-/** Objects in a bucket, below a prefix. */
+/** A store that keeps objects under a prefix in an S3 bucket. */
 public final class S3Store implements Store {
     private final S3Bucket bucket;
 
@@ -21,78 +21,79 @@ public final class S3Store implements Store {
         this.bucket = bucket;
     }
 
-    /** Opens the store of a URL {@code s3://bucket/prefix}, with credentials as every AWS program finds them. */
-    public static S3Store open(String url) throws StoreFailure {
-        return open(url, S3Limits.usual());
+    /** Opens the store at {@code s3://bucket/prefix}, using the default AWS credential chain. */
+    public static S3Store open(String url) throws StoreException {
+        return open(url, S3Limits.defaults());
     }
 
-    static S3Store open(String url, S3Limits limits) throws StoreFailure {
-        var place = S3Place.parse(url);
+    static S3Store open(String url, S3Limits limits) throws StoreException {
+        var location = S3Location.parse(url);
         var credentials = DefaultCredentialsProvider.builder();
-        place.profile().ifPresent(credentials::profileName);
+        location.profile().ifPresent(credentials::profileName);
         var provider = credentials.build();
-        var client = S3Clients.open(place, limits, provider);
-        return new S3Store(new S3Bucket(client, place, limits, new S3Failures(place, provider)));
+        var client = S3Clients.open(location, limits, provider);
+        return new S3Store(new S3Bucket(client, location, limits, new S3ErrorTranslator(location, provider)));
     }
 
     @Override
     public String url() {
-        return bucket.place().url();
+        return bucket.location().url();
     }
 
     @Override
-    public List<StoredObject> list(String prefix) throws StoreFailure {
+    public List<StoredObject> list(String prefix) throws StoreException {
         ObjectName.checkPrefix(prefix);
-        var place = bucket.place();
+        var location = bucket.location();
         return bucket.call("s3:ListBucket", "")
                 .run(() -> bucket
                         .client()
                         .listObjectsV2Paginator(
-                                request -> request.bucket(place.bucket()).prefix(place.key(prefix)))
+                                request -> request.bucket(location.bucket()).prefix(location.key(prefix)))
                         .contents()
                         .stream()
                         .map(found -> new StoredObject(
-                                found.key().substring(place.prefix().length()), found.size(), found.lastModified()))
+                                found.key().substring(location.prefix().length()), found.size(), found.lastModified()))
                         .filter(found -> ObjectName.isValid(found.name()))
                         .sorted(Comparator.comparing(StoredObject::name))
                         .toList());
     }
 
     @Override
-    public InputStream read(String name) throws StoreFailure {
+    public InputStream read(String name) throws StoreException {
         return S3Reader.open(bucket, ObjectName.check(name));
     }
 
     @Override
-    public Optional<SignedAddress> address(String name) throws StoreFailure {
-        return Optional.of(S3Addresses.sign(bucket, ObjectName.check(name)));
+    public Optional<PresignedUrl> presign(String name) throws StoreException {
+        return Optional.of(S3UrlSigner.sign(bucket, ObjectName.check(name)));
     }
 
     @Override
-    public Upload create(String name) throws StoreFailure {
-        bucket.refuseTaken(ObjectName.check(name));
+    public Upload create(String name) throws StoreException {
+        bucket.requireAbsent(ObjectName.check(name));
         return new S3Upload(bucket, name);
     }
 
     @Override
-    public void delete(String name) throws StoreFailure {
+    public void delete(String name) throws StoreException {
         ObjectName.check(name);
-        // In a bucket with versions the server hides an object that it retains, and says that it is deleted.
-        var found = bucket.look(name);
+        // Check for an object lock first. In a versioned bucket, the server only hides a locked object and reports it
+        // as deleted.
+        var found = bucket.headObject(name);
         var until = found.map(object -> object.objectLockRetainUntilDate()).filter(Instant.now()::isBefore);
         var held = found.filter(object -> "ON".equals(object.objectLockLegalHoldStatusAsString()));
         if (until.isPresent() || held.isPresent()) {
-            throw new StoreFailure(
-                    StoreFailure.Kind.RETAINED,
+            throw new StoreException(
+                    StoreException.Kind.RETAINED,
                     url() + "/" + name + " is retained by the bucket's object lock"
                             + until.map(end -> " until " + end).orElse(": it has a legal hold"),
                     until.isPresent() ? "delete it after that" : "remove the legal hold first");
         }
-        var key = bucket.place().key(name);
+        var key = bucket.location().key(name);
         bucket.call("s3:DeleteObject", name)
                 .run(() -> bucket.client()
                         .deleteObject(request ->
-                                request.bucket(bucket.place().bucket()).key(key)));
+                                request.bucket(bucket.location().bucket()).key(key)));
     }
 
     @Override

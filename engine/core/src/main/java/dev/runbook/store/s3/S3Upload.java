@@ -1,7 +1,7 @@
 package dev.runbook.store.s3;
 
-import dev.runbook.store.StoreFailure;
-import dev.runbook.store.StoreFailure.Kind;
+import dev.runbook.store.StoreException;
+import dev.runbook.store.StoreException.Kind;
 import dev.runbook.store.Upload;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -10,10 +10,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
-/** A new object: sent at once when it is small, else in parts while it is written. */
+/**
+ * Uploads a new object. A small object is sent in one request, and a larger object is sent in parts while it is
+ * written.
+ */
 final class S3Upload implements Upload {
-    /** Metadata that tells this upload's object from that of another one. */
-    private static final String MARK = "runbook-upload";
+    /** The metadata key that distinguishes this upload's object from the object of another upload. */
+    private static final String UPLOAD_ID_KEY = "runbook-upload";
 
     private final S3Bucket bucket;
     private final String name;
@@ -21,7 +24,7 @@ final class S3Upload implements Upload {
     private byte[] buffer = new byte[64 << 10];
     private int filled;
     private long total;
-    private @Nullable S3Parts parts;
+    private @Nullable S3MultipartUpload parts;
 
     S3Upload(S3Bucket bucket, String name) {
         this.bucket = bucket;
@@ -29,47 +32,47 @@ final class S3Upload implements Upload {
     }
 
     @Override
-    public OutputStream bytes() {
+    public OutputStream outputStream() {
         return new OutputStream() {
             @Override
-            public void write(int one) throws StoreFailure {
+            public void write(int one) throws StoreException {
                 write(new byte[] {(byte) one}, 0, 1);
             }
 
             @Override
-            public void write(byte[] bytes, int offset, int length) throws StoreFailure {
-                for (var taken = 0; taken < length; ) {
-                    taken += add(bytes, offset + taken, length - taken);
+            public void write(byte[] bytes, int offset, int length) throws StoreException {
+                for (var copied = 0; copied < length; ) {
+                    copied += add(bytes, offset + copied, length - copied);
                 }
             }
         };
     }
 
-    /** Takes as many bytes as the part has room for. A full part is sent when more follow. */
-    private int add(byte[] bytes, int offset, int length) throws StoreFailure {
-        var size = parts == null ? bucket.limits().part() : parts.nextSize();
+    /** Buffers as many bytes as fit into the current part. A full part is sent only when more bytes follow. */
+    private int add(byte[] bytes, int offset, int length) throws StoreException {
+        var size = parts == null ? bucket.limits().partSize() : parts.nextSize();
         if (filled == size) {
             if (parts == null) {
-                parts = S3Parts.begin(bucket, name, Map.of(MARK, id));
+                parts = S3MultipartUpload.begin(bucket, name, Map.of(UPLOAD_ID_KEY, id));
             }
             parts.send(buffer, filled);
             size = parts.nextSize();
             buffer = new byte[size];
             filled = 0;
         }
-        var taken = Math.min(length, size - filled);
-        if (filled + taken > buffer.length) {
-            buffer = Arrays.copyOf(buffer, Math.min(size, Math.max(filled + taken, 2 * buffer.length)));
+        var copied = Math.min(length, size - filled);
+        if (filled + copied > buffer.length) {
+            buffer = Arrays.copyOf(buffer, Math.min(size, Math.max(filled + copied, 2 * buffer.length)));
         }
-        System.arraycopy(bytes, offset, buffer, filled, taken);
-        filled += taken;
-        total += taken;
-        return taken;
+        System.arraycopy(bytes, offset, buffer, filled, copied);
+        filled += copied;
+        total += copied;
+        return copied;
     }
 
     @Override
-    public void publish() throws StoreFailure {
-        bucket.refuseTaken(name);
+    public void publish() throws StoreException {
+        bucket.requireAbsent(name);
         try {
             if (parts == null) {
                 put();
@@ -77,57 +80,62 @@ final class S3Upload implements Upload {
                 parts.send(buffer, filled);
                 parts.complete();
             }
-        } catch (StoreFailure e) {
-            // The answer of a call that succeeded may be lost: then its repetition finds the name taken, by us.
+        } catch (StoreException e) {
+            // The response to a successful request may be lost. The retry then fails because our own object already
+            // exists.
             if (e.kind() == Kind.DAMAGED || !isPublished()) {
                 throw e;
             }
         }
-        check();
+        verifyStoredObject();
     }
 
     private boolean isPublished() {
         try {
-            return bucket.look(name).filter(this::isOurs).isPresent();
-        } catch (StoreFailure e) {
-            // The first failure says more than that of this question.
+            return bucket.headObject(name).filter(this::isFromThisUpload).isPresent();
+        } catch (StoreException e) {
+            // The original failure is more informative than the failure of this check.
             return false;
         }
     }
 
-    private void put() throws StoreFailure {
-        var place = bucket.place();
+    private void put() throws StoreException {
+        var location = bucket.location();
         var md5 = S3Md5.of(buffer, filled);
-        var answer = bucket.call("s3:PutObject", name)
-                .run(() -> S3Bucket.whereFree(free -> bucket.client()
+        var response = bucket.call("s3:PutObject", name)
+                .run(() -> S3Bucket.callIfAbsent(condition -> bucket.client()
                         .putObject(
-                                request -> request.bucket(place.bucket())
-                                        .key(place.key(name))
-                                        .ifNoneMatch(free)
+                                request -> request.bucket(location.bucket())
+                                        .key(location.key(name))
+                                        .ifNoneMatch(condition)
                                         .contentMD5(md5.header())
-                                        .metadata(Map.of(MARK, id))
-                                        .serverSideEncryption(place.encryption().orElse(null))
-                                        .ssekmsKeyId(place.kmsKey().orElse(null))
+                                        .metadata(Map.of(UPLOAD_ID_KEY, id))
+                                        .serverSideEncryption(
+                                                location.encryption().orElse(null))
+                                        .ssekmsKeyId(location.kmsKey().orElse(null))
                                         .overrideConfiguration(limits -> limits.apiCallTimeout(
-                                                bucket.limits().transfer())),
-                                S3Parts.body(buffer, filled))));
+                                                bucket.limits().transferTimeout())),
+                                S3MultipartUpload.body(buffer, filled))));
         try {
-            md5.check(subject(), answer.eTag(), answer.serverSideEncryption());
-        } catch (StoreFailure e) {
-            removeOurs();
+            md5.check(subject(), response.eTag(), response.serverSideEncryption());
+        } catch (StoreException e) {
+            deleteOwnObject();
             throw e;
         }
     }
 
-    /** Asks the server what it has now. Credentials that may only write rely on the MD5 of each part. */
-    private void check() throws StoreFailure {
-        var stored = bucket.look(name);
-        if (stored.isPresent() && !isOurs(stored.get())) {
-            throw S3Failures.taken(subject());
+    /**
+     * Verifies the stored object against the server's metadata. With write-only credentials, the MD5 checksum of each
+     * part is the only check.
+     */
+    private void verifyStoredObject() throws StoreException {
+        var stored = bucket.headObject(name);
+        if (stored.isPresent() && !isFromThisUpload(stored.get())) {
+            throw S3ErrorTranslator.alreadyExists(subject());
         }
         if (stored.isPresent() && stored.get().contentLength() != total) {
-            removeOurs();
-            throw new StoreFailure(
+            deleteOwnObject();
+            throw new StoreException(
                     Kind.DAMAGED,
                     subject() + ": the server has " + stored.get().contentLength() + " bytes of the " + total
                             + " that were sent",
@@ -135,23 +143,23 @@ final class S3Upload implements Upload {
         }
     }
 
-    private boolean isOurs(HeadObjectResponse stored) {
-        return id.equals(stored.metadata().get(MARK));
+    private boolean isFromThisUpload(HeadObjectResponse stored) {
+        return id.equals(stored.metadata().get(UPLOAD_ID_KEY));
     }
 
-    /** A damaged object must not stay under its name. */
-    private void removeOurs() throws StoreFailure {
-        if (bucket.look(name).filter(this::isOurs).isPresent()) {
+    /** Deletes the object if this upload created it, so that a corrupt object does not remain in the store. */
+    private void deleteOwnObject() throws StoreException {
+        if (bucket.headObject(name).filter(this::isFromThisUpload).isPresent()) {
             bucket.call("s3:DeleteObject", name)
                     .run(() -> bucket.client()
                             .deleteObject(
-                                    request -> request.bucket(bucket.place().bucket())
-                                            .key(bucket.place().key(name))));
+                                    request -> request.bucket(bucket.location().bucket())
+                                            .key(bucket.location().key(name))));
         }
     }
 
     private String subject() {
-        return bucket.place().url() + "/" + name;
+        return bucket.location().url() + "/" + name;
     }
 
     @Override

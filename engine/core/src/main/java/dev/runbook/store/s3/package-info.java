@@ -1,7 +1,7 @@
 /**
- * A store in a bucket of S3, or of a server that speaks its protocol.
+ * A store in an S3 bucket, on AWS or an S3-compatible server.
  *
- * <p>Knows {@code store} and the AWS SDK, whose classes are loaded only where such a store is opened.
+ * <p>May depend on {@code store} and the AWS SDK, whose classes are loaded only when an S3 store is opened.
  */
 @NullMarked
 package dev.runbook.store.s3;

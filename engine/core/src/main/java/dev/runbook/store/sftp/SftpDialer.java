@@ -1,11 +1,11 @@
 package dev.runbook.store.sftp;
 
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import net.schmizz.sshj.SSHClient;
 
-/** Makes SSH connections to hosts of stores. */
+/** Opens SSH connections to the hosts of SFTP stores. */
 @FunctionalInterface
 public interface SftpDialer {
-    /** Returns a connection that is logged in. The store closes it. */
-    SSHClient dial(SftpPlace place) throws StoreFailure;
+    /** Returns an authenticated connection, which the store will close. */
+    SSHClient dial(SftpLocation location) throws StoreException;
 }

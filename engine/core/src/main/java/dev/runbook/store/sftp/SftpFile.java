@@ -9,9 +9,9 @@ import net.schmizz.sshj.sftp.PacketType;
 import net.schmizz.sshj.sftp.RemoteFile;
 import net.schmizz.sshj.sftp.SFTPEngine;
 
-/** A new file that can be synced, which sshj's own cannot. */
+/** A newly created remote file that supports fsync, unlike sshj's own file class. */
 final class SftpFile extends RemoteFile {
-    /** A slow disk may have gigabytes to write by then. */
+    /** The timeout for fsync. A slow disk may still have gigabytes to write. */
     private static final long SYNC_MINUTES = 5;
 
     private boolean closed;
@@ -20,19 +20,19 @@ final class SftpFile extends RemoteFile {
         super(engine, path, handle);
     }
 
-    /** Fails where the path is taken. */
+    /** Creates the file, and fails if the path already exists. */
     static SftpFile create(SFTPEngine engine, String path) throws IOException {
         var open = engine.newRequest(PacketType.OPEN)
                 .putString(path)
                 .putUInt32(OpenMode.toMask(EnumSet.of(OpenMode.WRITE, OpenMode.CREAT, OpenMode.EXCL)))
                 .putFileAttributes(
                         new FileAttributes.Builder().withPermissions(0600).build());
-        var answer = engine.request(open).retrieve(engine.getTimeoutMs(), TimeUnit.MILLISECONDS);
+        var response = engine.request(open).retrieve(engine.getTimeoutMs(), TimeUnit.MILLISECONDS);
         return new SftpFile(
-                engine, path, answer.ensurePacketTypeIs(PacketType.HANDLE).readBytes());
+                engine, path, response.ensurePacketTypeIs(PacketType.HANDLE).readBytes());
     }
 
-    /** Has the server write it to its disk, if it knows how. */
+    /** Asks the server to flush the file to disk, if the server supports the fsync extension. */
     void sync() throws IOException {
         if (requester.supportsServerExtension("fsync", "openssh.com")) {
             requester
@@ -42,7 +42,7 @@ final class SftpFile extends RemoteFile {
         }
     }
 
-    /** Once, because the server may have given the same handle to another file by the second time. */
+    /** Closes the file only once, because the server may reuse the handle for another file afterwards. */
     @Override
     public void close() throws IOException {
         if (!closed) {

@@ -1,15 +1,15 @@
 package dev.runbook.store.sftp;
 
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import net.schmizz.sshj.sftp.RemoteFile;
 
-/** An object's bytes, with many requests on their way. */
+/** Reads an object over SFTP with many read requests in flight. */
 final class SftpReader extends InputStream {
     private final RemoteFile file;
     private final String subject;
-    private final InputStream answers;
+    private final InputStream readAhead;
     private final long size;
     private long position;
 
@@ -17,7 +17,7 @@ final class SftpReader extends InputStream {
         this.file = file;
         this.subject = subject;
         this.size = file.length();
-        this.answers = file.new ReadAheadRemoteFileInputStream(SftpUpload.IN_FLIGHT);
+        this.readAhead = file.new ReadAheadRemoteFileInputStream(SftpUpload.IN_FLIGHT);
     }
 
     @Override
@@ -29,17 +29,17 @@ final class SftpReader extends InputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         try {
-            var read = answers.read(bytes, offset, Math.min(length, SftpUpload.CHUNK));
+            var read = readAhead.read(bytes, offset, Math.min(length, SftpUpload.CHUNK));
             if (read >= 0) {
                 position += read;
                 return read;
             }
         } catch (IOException e) {
-            throw SftpFailures.of("cannot read " + subject, e);
+            throw SftpErrors.of("cannot read " + subject, e);
         }
         if (position < size) {
-            throw new StoreFailure(
-                    StoreFailure.Kind.DAMAGED,
+            throw new StoreException(
+                    StoreException.Kind.DAMAGED,
                     subject + " ended after " + position + " of " + size + " bytes",
                     "check the disk of that host, then read it again");
         }

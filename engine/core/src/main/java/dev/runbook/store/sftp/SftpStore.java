@@ -2,7 +2,7 @@ package dev.runbook.store.sftp;
 
 import dev.runbook.store.ObjectName;
 import dev.runbook.store.Store;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import dev.runbook.store.StoredObject;
 import dev.runbook.store.Upload;
 import java.io.BufferedInputStream;
@@ -15,48 +15,56 @@ import java.util.List;
 import net.schmizz.sshj.sftp.FileAttributes;
 import net.schmizz.sshj.sftp.RemoteResourceFilter;
 
-/** Objects as files of a folder on another host. The folder is made with its first object; the one above it must be there. */
+/**
+ * A store that keeps objects as files in a directory on another host. The directory is created with the first object,
+ * but its parent must exist.
+ */
 public final class SftpStore implements Store {
-    private final SftpPlace place;
-    private final SftpLink link;
+    private final SftpLocation location;
+    private final SftpConnection connection;
 
-    private SftpStore(SftpPlace place, SftpDialer dialer) {
-        this.place = place;
-        this.link = new SftpLink(place, dialer);
+    private SftpStore(SftpLocation location, SftpDialer dialer) {
+        this.location = location;
+        this.connection = new SftpConnection(location, dialer);
     }
 
-    /** Opens the store of a URL {@code sftp://user@host:port/folder}; dials at the first call. */
-    public static SftpStore open(String url, SftpDialer dialer) throws StoreFailure {
-        return new SftpStore(SftpPlace.parse(url), dialer);
+    /** Opens the store at {@code sftp://user@host:port/directory}. The connection is opened on first use. */
+    public static SftpStore open(String url, SftpDialer dialer) throws StoreException {
+        return new SftpStore(SftpLocation.parse(url), dialer);
     }
 
     @Override
     public String url() {
-        return place.url();
+        return location.url();
     }
 
     @Override
-    public List<StoredObject> list(String prefix) throws StoreFailure {
+    public List<StoredObject> list(String prefix) throws StoreException {
         ObjectName.checkPrefix(prefix);
         try {
             var found = new ArrayList<StoredObject>();
-            var folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
-            if (!isNew() && link.look(path(folder)).isPresent()) {
-                collect(folder, found);
+            var directory = prefix.substring(0, prefix.lastIndexOf('/') + 1);
+            if (!isDirectoryMissing()
+                    && connection.statIfExists(path(directory)).isPresent()) {
+                collect(directory, found);
             }
             found.removeIf(object -> !object.name().startsWith(prefix));
             found.sort(Comparator.comparing(StoredObject::name));
             return found;
         } catch (IOException e) {
-            throw SftpFailures.of("cannot list " + url(), e);
+            throw SftpErrors.of("cannot list " + url(), e);
         }
     }
 
-    /** @param folder empty, or ends with a slash */
-    private void collect(String folder, List<StoredObject> found) throws IOException {
-        try (var listing = link.engine().openDir(path(folder))) {
+    /**
+     * Collects the objects in a directory recursively.
+     *
+     * @param directory the relative directory, which is empty or ends with a slash
+     */
+    private void collect(String directory, List<StoredObject> found) throws IOException {
+        try (var listing = connection.engine().openDir(path(directory))) {
             for (var entry : listing.scan((RemoteResourceFilter) entry -> ObjectName.isValid(entry.getName()))) {
-                var name = folder + entry.getName();
+                var name = directory + entry.getName();
                 if (entry.isDirectory()) {
                     collect(name + "/", found);
                 } else if (entry.isRegularFile()) {
@@ -69,84 +77,90 @@ public final class SftpStore implements Store {
     }
 
     @Override
-    public InputStream read(String name) throws StoreFailure {
+    public InputStream read(String name) throws StoreException {
         var path = path(ObjectName.check(name));
         try {
-            return new BufferedInputStream(new SftpReader(link.engine().open(path), subject(name)), SftpUpload.CHUNK);
+            return new BufferedInputStream(
+                    new SftpReader(connection.engine().open(path), subject(name)), SftpUpload.CHUNK);
         } catch (IOException e) {
-            throw SftpFailures.of("cannot read " + subject(name), e);
+            throw SftpErrors.of("cannot read " + subject(name), e);
         }
     }
 
     @Override
-    public Upload create(String name) throws StoreFailure {
+    public Upload create(String name) throws StoreException {
         var path = path(ObjectName.check(name));
         try {
-            if (isNew()) {
-                makeFolder(place.folder());
+            if (isDirectoryMissing()) {
+                createDirectory(location.directory());
             }
             for (var slash = name.indexOf('/'); slash > 0; slash = name.indexOf('/', slash + 1)) {
-                makeFolder(path(name.substring(0, slash)));
+                createDirectory(path(name.substring(0, slash)));
             }
-            if (link.look(path).isPresent()) {
-                throw SftpFailures.taken(subject(name));
+            if (connection.statIfExists(path).isPresent()) {
+                throw SftpErrors.alreadyExists(subject(name));
             }
-            return new SftpUpload(link, subject(name), path);
+            return new SftpUpload(connection, subject(name), path);
         } catch (IOException e) {
-            throw SftpFailures.of("cannot write " + subject(name), e);
+            throw SftpErrors.of("cannot write " + subject(name), e);
         }
     }
 
     @Override
-    public void delete(String name) throws StoreFailure {
+    public void delete(String name) throws StoreException {
         try {
-            link.engine().remove(path(ObjectName.check(name)));
+            connection.engine().remove(path(ObjectName.check(name)));
         } catch (IOException e) {
-            if (!SftpFailures.isMissing(e)) {
-                throw SftpFailures.of("cannot delete " + subject(name), e);
+            if (!SftpErrors.isMissing(e)) {
+                throw SftpErrors.of("cannot delete " + subject(name), e);
             }
         }
     }
 
     @Override
     public void close() {
-        link.close();
+        connection.close();
     }
 
-    /** Fails where not even the folder above is there: a disk may not be mounted on that host. */
-    private boolean isNew() throws IOException {
-        if (link.look(place.folder()).isPresent()) {
+    /**
+     * Returns whether the store's directory does not exist yet. Fails if its parent is missing too, because a disk may
+     * not be mounted on that host.
+     */
+    private boolean isDirectoryMissing() throws IOException {
+        if (connection.statIfExists(location.directory()).isPresent()) {
             return false;
         }
-        var above = place.folder().substring(0, Math.max(1, place.folder().lastIndexOf('/')));
-        if (link.look(above).isEmpty()) {
-            throw new StoreFailure(
-                    StoreFailure.Kind.MISSING,
-                    "there is no folder " + above + " on " + place.host() + " for the store " + url(),
-                    "mount its disk there, or make it: mkdir -p " + above);
+        var parent = location.directory()
+                .substring(0, Math.max(1, location.directory().lastIndexOf('/')));
+        if (connection.statIfExists(parent).isEmpty()) {
+            throw new StoreException(
+                    StoreException.Kind.MISSING,
+                    "there is no folder " + parent + " on " + location.host() + " for the store " + url(),
+                    "mount its disk there, or make it: mkdir -p " + parent);
         }
         return true;
     }
 
-    private void makeFolder(String path) throws IOException {
-        if (link.look(path).isPresent()) {
+    private void createDirectory(String path) throws IOException {
+        if (connection.statIfExists(path).isPresent()) {
             return;
         }
         try {
-            link.engine()
+            connection
+                    .engine()
                     .makeDir(
                             path,
                             new FileAttributes.Builder().withPermissions(0700).build());
         } catch (IOException e) {
-            // Another upload may have made it by now.
-            if (link.look(path).isEmpty()) {
+            // Another upload may have created the directory in the meantime.
+            if (connection.statIfExists(path).isEmpty()) {
                 throw e;
             }
         }
     }
 
     private String path(String name) {
-        return place.folder() + "/" + name;
+        return location.directory() + "/" + name;
     }
 
     private String subject(String name) {

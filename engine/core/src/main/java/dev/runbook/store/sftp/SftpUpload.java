@@ -1,6 +1,6 @@
 package dev.runbook.store.sftp;
 
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import dev.runbook.store.Upload;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -10,43 +10,44 @@ import java.util.UUID;
 import net.schmizz.sshj.common.IOUtils;
 import net.schmizz.sshj.sftp.RenameFlags;
 
-/** A hidden file beside the place of the object, until it is published. */
+/** An upload that writes to a hidden remote file next to the target until it is published. */
 final class SftpUpload implements Upload {
-    /** Of each request; more than OpenSSH takes at once would fail. */
+    /** The size of each request in bytes. Requests larger than OpenSSH accepts would fail. */
     static final int CHUNK = 32 << 10;
 
-    /** 2 MiB on their way: 50 MB/s at a round trip of 40 ms. */
+    /** Allows 2 MiB in flight, which gives 50 MB/s at a round-trip time of 40 ms. */
     static final int IN_FLIGHT = 64;
 
-    private final SftpLink link;
+    private final SftpConnection connection;
     private final String subject;
     private final String path;
-    private final String part;
+    private final String partialPath;
     private final SftpFile file;
     private final OutputStream bytes;
     private long total;
 
-    SftpUpload(SftpLink link, String subject, String path) throws IOException {
-        this.link = link;
+    SftpUpload(SftpConnection connection, String subject, String path) throws IOException {
+        this.connection = connection;
         this.subject = subject;
         this.path = path;
-        var folder = path.lastIndexOf('/') + 1;
-        this.part = path.substring(0, folder) + "." + path.substring(folder) + ".part-"
+        var nameStart = path.lastIndexOf('/') + 1;
+        this.partialPath = path.substring(0, nameStart) + "." + path.substring(nameStart) + ".part-"
                 + UUID.randomUUID().toString().substring(0, 8);
-        this.file = SftpFile.create(link.engine(), part);
-        this.bytes = new BufferedOutputStream(new Chunks(file.new RemoteFileOutputStream(0, IN_FLIGHT)), CHUNK);
+        this.file = SftpFile.create(connection.engine(), partialPath);
+        this.bytes = new BufferedOutputStream(
+                new ChunkingOutputStream(file.new RemoteFileOutputStream(0, IN_FLIGHT)), CHUNK);
     }
 
     @Override
-    public OutputStream bytes() {
+    public OutputStream outputStream() {
         return bytes;
     }
 
-    /** Cuts what is written into requests. */
-    private final class Chunks extends OutputStream {
+    /** Splits the written data into requests. */
+    private final class ChunkingOutputStream extends OutputStream {
         private final OutputStream requests;
 
-        Chunks(OutputStream requests) {
+        ChunkingOutputStream(OutputStream requests) {
             this.requests = requests;
         }
 
@@ -63,7 +64,7 @@ final class SftpUpload implements Upload {
                 }
                 total += length;
             } catch (IOException e) {
-                throw SftpFailures.of("cannot write " + subject, e);
+                throw SftpErrors.of("cannot write " + subject, e);
             }
         }
 
@@ -75,30 +76,31 @@ final class SftpUpload implements Upload {
     }
 
     @Override
-    public void publish() throws StoreFailure {
+    public void publish() throws StoreException {
         try {
             bytes.flush();
             file.sync();
             file.close();
-            var engine = link.engine();
-            // OpenSSH's plain rename does not replace; that of some other servers does.
-            if (link.look(path).isPresent()) {
-                throw SftpFailures.taken(subject);
+            var engine = connection.engine();
+            // Check for the target first. OpenSSH's plain rename does not replace an existing file, but some other
+            // servers do.
+            if (connection.statIfExists(path).isPresent()) {
+                throw SftpErrors.alreadyExists(subject);
             }
             try {
-                engine.rename(part, path, EnumSet.noneOf(RenameFlags.class));
+                engine.rename(partialPath, path, EnumSet.noneOf(RenameFlags.class));
             } catch (IOException e) {
-                throw link.look(path).isPresent() ? SftpFailures.taken(subject) : e;
+                throw connection.statIfExists(path).isPresent() ? SftpErrors.alreadyExists(subject) : e;
             }
             var stored = engine.stat(path).getSize();
             if (stored != total) {
-                throw new StoreFailure(
-                        StoreFailure.Kind.DAMAGED,
+                throw new StoreException(
+                        StoreException.Kind.DAMAGED,
                         subject + ": the host has " + stored + " bytes of the " + total + " that were sent",
                         "check the disk of that host, then try again");
             }
         } catch (IOException e) {
-            throw SftpFailures.of("cannot write " + subject, e);
+            throw SftpErrors.of("cannot write " + subject, e);
         }
     }
 
@@ -106,11 +108,11 @@ final class SftpUpload implements Upload {
     public void close() {
         IOUtils.closeQuietly(file);
         try {
-            if (link.look(part).isPresent()) {
-                link.engine().remove(part);
+            if (connection.statIfExists(partialPath).isPresent()) {
+                connection.engine().remove(partialPath);
             }
         } catch (IOException e) {
-            // The connection is lost. The part stays as a hidden file, which is never listed.
+            // The connection is lost. The partial upload remains as a hidden file, which is never listed.
             return;
         }
     }

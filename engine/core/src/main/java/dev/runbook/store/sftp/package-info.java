@@ -1,7 +1,8 @@
 /**
- * A store in a folder of another host, over SFTP.
+ * A store in a directory on another host, accessed over SFTP.
  *
- * <p>Knows {@code store} and sshj. Who makes the SSH connection is given, so that known hosts and keys are those of nodes.
+ * <p>May depend on {@code store} and sshj. The caller supplies the SSH connection, so that stores use the same known
+ * hosts and keys as nodes.
  */
 @NullMarked
 package dev.runbook.store.sftp;

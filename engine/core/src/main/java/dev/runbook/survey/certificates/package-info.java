@@ -1,4 +1,4 @@
-/** Finds every certificate of a control plane, and signs it anew. Private keys stay in this package. */
+/** Finds and renews the certificates of a control plane. Private keys never leave this package. */
 @NullMarked
 package dev.runbook.survey.certificates;
 

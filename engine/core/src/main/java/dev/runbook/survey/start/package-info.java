@@ -1,8 +1,8 @@
 /**
- * What the components of a control plane need on their host to start again: found in their manifests and units, and looked
- * for.
+ * Derives from manifests and units what the control-plane components need in order to restart, and checks that the host
+ * has it.
  *
- * <p>Knows what {@code survey} knows.
+ * <p>May depend on the same packages as {@code survey}.
  */
 @NullMarked
 package dev.runbook.survey.start;

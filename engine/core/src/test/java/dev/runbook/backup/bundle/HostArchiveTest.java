@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.json.RecordMapper;
-import dev.runbook.node.Archives;
-import dev.runbook.node.Archives.Entry;
 import dev.runbook.node.Hashes;
+import dev.runbook.node.TarArchives;
+import dev.runbook.node.TarArchives.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,18 +25,18 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class HostArchiveTest {
-    private static final Entry KEY = Archives.file("/etc/kubernetes/pki/ca.key", 0600, "key");
+    private static final Entry KEY = TarArchives.file("/etc/kubernetes/pki/ca.key", 0600, "key");
 
     static HostArchive read(Entry... entries) throws IOException {
-        return HostArchive.read(new ByteArrayInputStream(Archives.of(List.of(entries))));
+        return HostArchive.read(new ByteArrayInputStream(TarArchives.of(List.of(entries))));
     }
 
     @Test
-    void namesHashesAndTextsAreThoseOfTheHost() throws IOException {
+    void preservesPathsHashesAndContents() throws IOException {
         var archive = read(
-                Archives.folder("/usr/lib/systemd/system", 0755),
-                Archives.file("/usr/lib/systemd/system/etcd.service", 0644, "[Unit]\n"),
-                Archives.link("/etc/systemd/system/alias.service", "/lib/systemd/system/etcd.service"));
+                TarArchives.directory("/usr/lib/systemd/system", 0755),
+                TarArchives.file("/usr/lib/systemd/system/etcd.service", 0644, "[Unit]\n"),
+                TarArchives.link("/etc/systemd/system/alias.service", "/lib/systemd/system/etcd.service"));
         assertThat(archive.text("/etc/systemd/system/alias.service")).contains("[Unit]\n");
         assertThat(archive.text("/etc/none")).isEmpty();
         assertThat(archive.listing())
@@ -50,7 +50,7 @@ class HostArchiveTest {
 
     @Test
     void dropsSetuidAndSetgidBits() throws IOException {
-        assertThat(read(Archives.file("/etc/kubernetes/notes", 06755, "text"))
+        assertThat(read(TarArchives.file("/etc/kubernetes/notes", 06755, "text"))
                         .paths()
                         .getFirst()
                         .attributes())
@@ -59,50 +59,50 @@ class HostArchiveTest {
 
     static Stream<Arguments> refused() {
         return Stream.of(
-                Arguments.of("would leave its folder", Archives.file("/etc/kubernetes/../shadow", 0600, "x")),
-                Arguments.of("would leave its folder", Archives.file("/etc//shadow", 0600, "x")),
-                Arguments.of("belongs to the operating system", Archives.link("/etc", "kubernetes")),
-                Arguments.of("control characters", Archives.file("/etc/a\nb", 0600, "x")),
+                Arguments.of("would leave its folder", TarArchives.file("/etc/kubernetes/../shadow", 0600, "x")),
+                Arguments.of("would leave its folder", TarArchives.file("/etc//shadow", 0600, "x")),
+                Arguments.of("belongs to the operating system", TarArchives.link("/etc", "kubernetes")),
+                Arguments.of("control characters", TarArchives.file("/etc/a\nb", 0600, "x")),
                 Arguments.of("is there twice", KEY),
-                Arguments.of("link out of the archive, to /etc/shadow", Archives.link("/etc/x/y", "/etc/shadow")),
-                Arguments.of("link out of the archive", Archives.link("/etc/kubernetes/x", "../../../../root/x")),
-                Arguments.of("link out of the archive", Archives.link("/etc/loop", "loop")),
-                Arguments.of("which is no folder", Archives.file("/etc/kubernetes/pki/ca.key/x", 0600, "x")),
-                Arguments.of("neither a plain file", Archives.entry("/dev/x/null", TarConstants.LF_CHR, 0600, "")),
-                Arguments.of("neither a plain file", Archives.entry("/etc/h/ard", TarConstants.LF_LINK, 0600, "")));
+                Arguments.of("link out of the archive, to /etc/shadow", TarArchives.link("/etc/x/y", "/etc/shadow")),
+                Arguments.of("link out of the archive", TarArchives.link("/etc/kubernetes/x", "../../../../root/x")),
+                Arguments.of("link out of the archive", TarArchives.link("/etc/loop", "loop")),
+                Arguments.of("which is no folder", TarArchives.file("/etc/kubernetes/pki/ca.key/x", 0600, "x")),
+                Arguments.of("neither a plain file", TarArchives.entry("/dev/x/null", TarConstants.LF_CHR, 0600, "")),
+                Arguments.of("neither a plain file", TarArchives.entry("/etc/h/ard", TarConstants.LF_LINK, 0600, "")));
     }
 
     @ParameterizedTest
     @MethodSource("refused")
-    void whatLeadsOutOfTheArchiveIsRefused(String why, Entry entry) {
+    void rejectsUnsafeEntries(String expectedMessage, Entry entry) {
         assertThatThrownBy(() -> read(KEY, entry))
-                .isInstanceOf(BadArchive.class)
-                .hasMessageContaining(why);
+                .isInstanceOf(InvalidArchiveException.class)
+                .hasMessageContaining(expectedMessage);
     }
 
     @Test
-    void damagedArchivesAreRefused() throws IOException {
-        var whole = Archives.of(List.of(KEY));
+    void rejectsCorruptArchives() throws IOException {
+        var complete = TarArchives.of(List.of(KEY));
         for (int length : new int[] {0, 100, 513}) {
-            assertThatThrownBy(() -> HostArchive.read(new ByteArrayInputStream(Arrays.copyOf(whole, length))))
+            assertThatThrownBy(() -> HostArchive.read(new ByteArrayInputStream(Arrays.copyOf(complete, length))))
                     .as("%s bytes", length)
-                    .isInstanceOf(BadArchive.class);
+                    .isInstanceOf(InvalidArchiveException.class);
         }
         var text = "no tar archive at all ".repeat(100).getBytes(java.nio.charset.StandardCharsets.UTF_8);
         assertThatThrownBy(() -> HostArchive.read(new ByteArrayInputStream(text)))
-                .isInstanceOf(BadArchive.class);
+                .isInstanceOf(InvalidArchiveException.class);
     }
 
     @Test
-    void aManifestBesideItListsTheSameFiles(@TempDir Path folder) throws IOException {
-        var tar = Files.write(folder.resolve("cp1.tar"), Archives.of(List.of(KEY)));
-        var right = Map.of("/etc/kubernetes/pki/ca.key", Hashes.sha256("key"));
-        writeManifest(folder.resolve("cp1.json"), right);
-        assertThat(HostArchive.read(tar).listing()).isEqualTo(right);
+    void requiresAdjacentManifestToListSameFiles(@TempDir Path directory) throws IOException {
+        var tar = Files.write(directory.resolve("cp1.tar"), TarArchives.of(List.of(KEY)));
+        var expectedListing = Map.of("/etc/kubernetes/pki/ca.key", Hashes.sha256("key"));
+        writeManifest(directory.resolve("cp1.json"), expectedListing);
+        assertThat(HostArchive.read(tar).listing()).isEqualTo(expectedListing);
 
-        writeManifest(folder.resolve("cp1.json"), Map.of());
+        writeManifest(directory.resolve("cp1.json"), Map.of());
         assertThatThrownBy(() -> HostArchive.read(tar))
-                .isInstanceOf(BadArchive.class)
+                .isInstanceOf(InvalidArchiveException.class)
                 .hasMessageContaining("ca.key is not as its manifest");
     }
 
@@ -112,9 +112,9 @@ class HostArchiveTest {
                 "prod-20260102T030405Z-r5",
                 "cp1",
                 Instant.EPOCH,
-                new BackupManifest.Stored("cp1.tar.zst.age", 1, "", 1, "", List.of()),
+                new BackupManifest.StoredData("cp1.tar.zst.age", 1, "", 1, "", List.of()),
                 new BackupManifest.Files("cp1", "kubeadm", files),
-                new BackupManifest.Maker("me@here", "run", "1"));
+                new BackupManifest.Creator("me@here", "run", "1"));
         RecordMapper.of(List.of(BackupManifest.Content.class)).writeValue(path.toFile(), manifest);
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an operator may write for a backup. */
+/** Tests the ways in which an operator can specify a backup. */
 class BackupLocationTest {
     private static final String STEM = "prod-20261218T145500Z-r12345";
 
@@ -25,26 +25,26 @@ class BackupLocationTest {
         "/srv/prod/STEM.check-20261218T160000Z.json, /srv/prod,                 STEM db",
         "/srv/prod,                                 /srv/prod,                  newest",
     })
-    void isReadAsItIsMeant(String text, String store, String choice) {
+    void parsesStoreAndBackupSelection(String text, String store, String choice) {
         var location = BackupLocation.parse(text.replace("STEM", STEM));
         assertThat(location.store()).isEqualTo(store);
         assertThat(
                         switch (location.choice()) {
                             case BackupLocation.Choice.Newest newest ->
                                 newest.verified() ? "newest verified" : "newest";
-                            case BackupLocation.Choice.Named named ->
+                            case BackupLocation.Choice.ByName named ->
                                 named.name().stem() + " " + named.part();
                         })
                 .isEqualTo(choice.replace("STEM", STEM));
     }
 
     @Test
-    void aPlainFileIsNone() {
+    void doesNotTreatPlainFileAsBackupLocation() {
         for (var file : new String[] {"backup.db", "/srv/backup.db", "/srv/prod", "/srv/" + STEM + ".db", STEM}) {
-            assertThat(BackupLocation.find(file)).as(file).isEqualTo(Optional.empty());
+            assertThat(BackupLocation.tryParse(file)).as(file).isEqualTo(Optional.empty());
         }
         for (var backup : new String[] {"s3://bucket/prod", "/srv/prod/latest", "/srv/" + STEM + ".db.zst"}) {
-            assertThat(BackupLocation.find(backup)).as(backup).isPresent();
+            assertThat(BackupLocation.tryParse(backup)).as(backup).isPresent();
         }
     }
 }

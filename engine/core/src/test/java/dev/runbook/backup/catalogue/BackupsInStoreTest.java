@@ -10,9 +10,9 @@ import dev.runbook.backup.catalogue.BackupLocation.Choice;
 import dev.runbook.backup.retention.StoredBackup.Condition;
 import dev.runbook.etcd.snapshot.SampleSnapshots;
 import dev.runbook.seal.AllowedSigners;
+import dev.runbook.seal.BackupCryptoException;
 import dev.runbook.seal.Identities;
-import dev.runbook.seal.SealFailure;
-import dev.runbook.store.folder.FolderStore;
+import dev.runbook.store.folder.DirectoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,68 +24,70 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups of a real snapshot in a folder: found, fetched and verified, whole and damaged. */
+/** Tests finding, fetching and verifying intact and corrupt backups of a real snapshot in a directory store. */
 class BackupsInStoreTest {
     private static final BackupName OLD = SampleBackups.name("2026-12-17T12:00:00Z");
     private static final BackupName NEW = SampleBackups.name("2026-12-18T12:00:00Z");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private FolderStore store = new FolderStore(Path.of("/"));
+    private DirectoryStore store = new DirectoryStore(Path.of("/"));
     private SampleBackups samples;
 
     @BeforeEach
     void makeStore() throws Exception {
-        store = new FolderStore(folder.resolve("prod"));
-        samples = new SampleBackups(store, folder);
+        store = new DirectoryStore(directory.resolve("prod"));
+        samples = new SampleBackups(store, directory);
     }
 
     @Test
-    void aSnapshotIsFetchedAsItWas() throws Exception {
+    void fetchesSnapshotUnchanged() throws Exception {
         samples.add(NEW);
-        var target = folder.resolve("out.db");
-        fetch(samples.identities()).toFile(find(new Choice.Newest(false)), "db", target);
+        var target = directory.resolve("out.db");
+        newFetcher(samples.identities()).fetchToFile(find(new Choice.Newest(false)), "db", target);
 
         assertThat(target).hasBinaryContent(SampleSnapshots.bytes(SampleBackups.SNAPSHOT));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(target)))
                 .isEqualTo("rw-------");
-        assertThatThrownBy(() -> fetch(samples.identities()).toFile(find(new Choice.Newest(false)), "db", target))
-                .hasMessageContaining("is there already");
         assertThatThrownBy(() ->
-                        fetch(Identities.NONE).toFile(find(new Choice.Newest(false)), "db", folder.resolve("other.db")))
-                .isInstanceOf(SealFailure.class)
+                        newFetcher(samples.identities()).fetchToFile(find(new Choice.Newest(false)), "db", target))
+                .hasMessageContaining("is there already");
+        assertThatThrownBy(() -> newFetcher(Identities.NONE)
+                        .fetchToFile(find(new Choice.Newest(false)), "db", directory.resolve("other.db")))
+                .isInstanceOf(BackupCryptoException.class)
                 .hasMessageContaining("no identity was given");
-        assertThat(folder).isDirectoryNotContaining(file -> String.valueOf(file).contains("other"));
+        assertThat(directory)
+                .isDirectoryNotContaining(file -> String.valueOf(file).contains("other"));
     }
 
-    /** Signed by the real ssh-keygen. */
+    /** The manifest is signed with the real ssh-keygen binary. */
     @Test
-    void onlyTheManifestThatWasSignedIsTrusted() throws Exception {
+    void trustsOnlySignedAndUnmodifiedManifest() throws Exception {
         samples.add(NEW);
-        var key = folder.resolve("key");
-        call("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString());
-        var signers = Optional.of(AllowedSigners.read(folder.resolve("key.pub")));
-        var fetch = new BackupFetch(store, samples.identities(), signers, (_, _, _) -> {});
+        var key = directory.resolve("key");
+        runCommand("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key.toString());
+        var signers = Optional.of(AllowedSigners.read(directory.resolve("key.pub")));
+        var fetch = new BackupFetcher(store, samples.identities(), signers, (_, _, _) -> {});
         var backup = find(new Choice.Newest(false));
-        assertThatThrownBy(() -> fetch.manifest(backup, "db")).hasMessageEndingWith(".db.json is not signed");
+        assertThatThrownBy(() -> fetch.fetchManifest(backup, "db")).hasMessageEndingWith(".db.json is not signed");
 
-        var manifest = folder.resolve("prod").resolve(NEW.stem() + ".db.json");
-        call("ssh-keygen", "-q", "-Y", "sign", "-f", key.toString(), "-n", "runbook-backup", manifest.toString());
+        var manifest = directory.resolve("prod").resolve(NEW.stem() + ".db.json");
+        runCommand("ssh-keygen", "-q", "-Y", "sign", "-f", key.toString(), "-n", "runbook-backup", manifest.toString());
         var signed = find(new Choice.Newest(false));
-        fetch.manifest(signed, "db");
+        fetch.fetchManifest(signed, "db");
 
         Files.writeString(manifest, Files.readString(manifest).replace("3.5.16", "3.5.17"));
-        assertThatThrownBy(() -> fetch.manifest(signed, "db"))
-                .isInstanceOf(SealFailure.class)
+        assertThatThrownBy(() -> fetch.fetchManifest(signed, "db"))
+                .isInstanceOf(BackupCryptoException.class)
                 .hasMessageContaining("was changed");
     }
 
     @Test
-    void whatIsVerifiedIsFoundAsVerified() throws Exception {
+    void findsLatestVerifiedBackup() throws Exception {
         samples.add(OLD);
         samples.add(NEW);
-        var check = verify(find(new Choice.Named(OLD, "db")));
+        var check = verify(find(new Choice.ByName(OLD, "db")));
         assertThat(check.result())
                 .isEqualTo("every page of the snapshot is whole, at revision 272; HashKV is 4067902620, as the member"
                         + " reported; the files of 1 host are intact; its origin is not verified, because there is"
@@ -99,17 +101,17 @@ class BackupsInStoreTest {
     }
 
     @Test
-    void aDamagedBackupFailsItsCheckAndIsPassedOver() throws Exception {
+    void skipsCorruptBackupAfterFailedCheck() throws Exception {
         samples.add(OLD);
         samples.add(NEW);
-        var object = folder.resolve("prod").resolve(NEW.stem() + ".cp1.tar.zst.age");
+        var object = directory.resolve("prod").resolve(NEW.stem() + ".cp1.tar.zst.age");
         var bytes = Files.readAllBytes(object);
         bytes[bytes.length - 20] ^= 1;
         Files.write(object, bytes);
 
         assertThat(verify(find(new Choice.Newest(false))).passed()).isFalse();
         assertThat(find(new Choice.Newest(false)).name()).isEqualTo(OLD);
-        assertThat(Catalogue.read(store, SampleBackups.NOW)
+        assertThat(BackupCatalog.read(store, SampleBackups.NOW)
                         .clusters()
                         .getFirst()
                         .backups())
@@ -118,28 +120,28 @@ class BackupsInStoreTest {
     }
 
     @Test
-    void anotherHashThanTheMembersIsDamage() throws Exception {
-        samples.publish(SampleBackups.manifest(NEW, samples.putSnapshot(NEW), samples.content(1)));
+    void reportsHashKvMismatch() throws Exception {
+        samples.publish(SampleBackups.manifest(NEW, samples.putSnapshot(NEW), samples.snapshotContent(1)));
         assertThat(verify(find(new Choice.Newest(false))).result()).contains("the member reported 4067902621");
     }
 
-    /** Each has its reason, and none hides the others. */
+    /** Each incomplete backup reports its own reason, and does not hide the other backups. */
     @Test
-    void whatIsNotCompleteIsToldApart() throws Exception {
+    void reportsWhyEachBackupIsIncomplete() throws Exception {
         samples.add(OLD);
         samples.putSnapshot(NEW);
         var renamed = SampleBackups.name("2026-12-18T13:00:00Z");
         samples.putSnapshot(renamed);
         samples.publish(
                 renamed.stem() + ".db.json",
-                Files.readAllBytes(folder.resolve("prod").resolve(OLD.stem() + ".db.json")));
+                Files.readAllBytes(directory.resolve("prod").resolve(OLD.stem() + ".db.json")));
         var newer = SampleBackups.name("2026-12-18T14:00:00Z");
         samples.publish(newer.stem() + ".db.json", "{\"format\": 2}".getBytes(UTF_8));
         var filesOnly = SampleBackups.name("2026-12-18T15:00:00Z");
         samples.addFiles(filesOnly);
         samples.publish("README", new byte[0]);
 
-        assertThat(Catalogue.read(store, SampleBackups.NOW)
+        assertThat(BackupCatalog.read(store, SampleBackups.NOW)
                         .clusters()
                         .getFirst()
                         .backups())
@@ -157,20 +159,20 @@ class BackupsInStoreTest {
         return BackupFinder.find(store, choice, SampleBackups.NOW).backup();
     }
 
-    private BackupFetch fetch(Identities identities) {
-        return new BackupFetch(store, identities, Optional.empty(), (_, _, _) -> {});
+    private BackupFetcher newFetcher(Identities identities) {
+        return new BackupFetcher(store, identities, Optional.empty(), (_, _, _) -> {});
     }
 
     private BackupCheck verify(Backup backup) throws IOException {
-        var scratch = Files.createDirectories(folder.resolve("scratch"));
-        var check = new BackupVerification(fetch(samples.identities()), Clock.fixed(SampleBackups.NOW, ZoneOffset.UTC))
+        var scratch = Files.createDirectories(directory.resolve("scratch"));
+        var check = new BackupVerifier(newFetcher(samples.identities()), Clock.fixed(SampleBackups.NOW, ZoneOffset.UTC))
                 .verify(backup, scratch);
-        BackupVerification.record(store, backup, check);
+        BackupVerifier.saveResult(store, backup, check);
         assertThat(scratch).isEmptyDirectory();
         return check;
     }
 
-    private static void call(String... command) throws Exception {
+    private static void runCommand(String... command) throws Exception {
         assertThat(new ProcessBuilder(command).inheritIO().start().waitFor())
                 .as(command[0])
                 .isZero();

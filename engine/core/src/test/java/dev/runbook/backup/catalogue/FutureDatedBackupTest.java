@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.backup.BackupCheck;
 import dev.runbook.backup.BackupName;
-import dev.runbook.backup.retention.Interval;
+import dev.runbook.backup.retention.RetentionInterval;
 import dev.runbook.backup.retention.RetentionPolicy;
-import dev.runbook.store.folder.FolderStore;
+import dev.runbook.store.folder.DirectoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup that was made while a clock was 30 days ahead. */
+/** Tests the handling of a backup that was taken while a clock was 30 days ahead. */
 class FutureDatedBackupTest {
     private static final Instant NOW = SampleBackups.NOW;
     private static final BackupName FUTURE = SampleBackups.name("2027-01-16T12:00:00Z");
@@ -30,43 +30,45 @@ class FutureDatedBackupTest {
     @TempDir
     private Path directory;
 
-    private FolderStore store = new FolderStore(Path.of("/"));
+    private DirectoryStore store = new DirectoryStore(Path.of("/"));
 
     @BeforeEach
     void createStore() throws Exception {
-        store = new FolderStore(directory.resolve("prod"));
+        store = new DirectoryStore(directory.resolve("prod"));
         add(FUTURE, FUTURE.taken().minus(Duration.ofDays(30)));
     }
 
     @Test
-    void isNeitherLatestNorPartOfTheHistory() throws Exception {
+    void excludesFutureDatedBackupFromLatestAndHistory() throws Exception {
         add(REAL, REAL.taken());
         var notes = new ArrayList<String>();
 
         var found = BackupFinder.find(store, LATEST, NOW);
 
         assertThat(found.backup().name()).isEqualTo(REAL);
-        assertThat(BackupFinder.all(store, NOW, notes::add)).map(Backup::name).containsExactly(REAL);
+        assertThat(BackupFinder.listRestorable(store, NOW, notes::add))
+                .map(Backup::name)
+                .containsExactly(REAL);
         assertThat(notes).isEqualTo(found.notes()).singleElement().asString().startsWith(FUTURE.stem() + " is ignored");
     }
 
     @Test
-    void doesNotDisplaceLaterBackupsOnceItsDateHasPassed() throws Exception {
+    void doesNotDisplaceNewerBackupsAfterItsTimestampPasses() throws Exception {
         add(REAL, REAL.taken());
         var later = FUTURE.taken().plusSeconds(60);
-        var lastOne = new RetentionPolicy(Map.of(Interval.LAST, 1), Optional.empty(), Optional.empty());
+        var lastOne = new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.empty());
 
         assertThat(BackupFinder.find(store, LATEST, later).backup().name()).isEqualTo(REAL);
-        assertThat(new Pruning(cluster(later)).decide(lastOne, later)).allMatch(Pruning.Decision::kept);
+        assertThat(new BackupPruner(readCluster(later)).decide(lastOne, later)).allMatch(BackupPruner.Decision::kept);
 
         add(new BackupName("prod", later, 300), later);
-        assertThat(cluster(later).futureDated())
+        assertThat(readCluster(later).futureDatedBackups())
                 .as("once a newer backup exists")
                 .isEmpty();
     }
 
     @Test
-    void toleratesSmallClockDifferencesAndAStoreWhoseClockIsBehind() throws Exception {
+    void toleratesSmallClockSkewAndSlowStoreClock() throws Exception {
         assertThat(BackupFinder.find(store, LATEST, FUTURE.taken().minusSeconds(60))
                         .backup()
                         .name())
@@ -74,7 +76,7 @@ class FutureDatedBackupTest {
     }
 
     @Test
-    void namesTheClockWhenEveryBackupIsDatedInTheFuture() {
+    void reportsCurrentTimeWhenEveryBackupIsFutureDated() {
         assertThatThrownBy(() -> BackupFinder.find(store, LATEST, NOW))
                 .hasMessageContaining("The time on the controller is " + NOW);
     }
@@ -82,20 +84,20 @@ class FutureDatedBackupTest {
     @Test
     void ignoresChecksThatAreDatedInTheFuture() throws Exception {
         add(REAL, REAL.taken());
-        BackupVerification.record(
+        BackupVerifier.saveResult(
                 store,
                 BackupFinder.find(store, LATEST, NOW).backup(),
                 new BackupCheck(1, REAL.stem(), BackupCheck.Kind.VERIFIED, FUTURE.taken(), true, "", Optional.empty()));
 
-        assertThat(cluster(NOW).checks()).isEmpty();
-        assertThat(Catalogue.read(store, NOW).damaged())
+        assertThat(readCluster(NOW).checks()).isEmpty();
+        assertThat(BackupCatalog.read(store, NOW).ignoredChecks())
                 .singleElement()
                 .asString()
                 .contains("dated in the future");
     }
 
-    private Cluster cluster(Instant now) throws IOException {
-        return Catalogue.read(store, now).clusters().getFirst();
+    private ClusterCatalog readCluster(Instant now) throws IOException {
+        return BackupCatalog.read(store, now).clusters().getFirst();
     }
 
     private void add(BackupName name, Instant stored) throws Exception {

@@ -4,15 +4,15 @@ import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import dev.runbook.backup.BackupJson;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.SampleSnapshots;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.model.Secret;
-import dev.runbook.node.Archives;
 import dev.runbook.node.Hashes;
+import dev.runbook.node.TarArchives;
+import dev.runbook.seal.EncodingStreams;
 import dev.runbook.seal.Identities;
 import dev.runbook.seal.Recipients;
-import dev.runbook.seal.SealedOutput;
 import dev.runbook.store.Store;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,21 +26,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Backups of a real snapshot, sealed for one key. */
+/** Creates test backups of a real snapshot, encrypted to a single key. */
 final class SampleBackups {
-    /** Later than all sample backups. */
+    /** A time after all sample backups. */
     static final Instant NOW = Instant.parse("2026-12-19T00:00:00Z");
 
     static final String SNAPSHOT = "etcd-3.5.16-mixed";
 
     private final Store store;
-    private final Path folder;
+    private final Path directory;
     private final Identities identities;
     private final String recipient;
 
-    SampleBackups(Store store, Path folder) throws GeneralSecurityException {
+    SampleBackups(Store store, Path directory) throws GeneralSecurityException {
         this.store = store;
-        this.folder = folder;
+        this.directory = directory;
         var keys = new X25519KeyPairGenerator().generateKeyPair();
         this.recipient = keys.getPublic().toString();
         this.identities = new Identities(List.of(new Secret(keys.getPrivate().toString())), Optional.empty());
@@ -54,9 +54,9 @@ final class SampleBackups {
         return new BackupName("prod", Instant.parse(taken), 300);
     }
 
-    /** A snapshot and the files of one host. */
-    void add(BackupName name) throws IOException, GeneralSecurityException, BadSnapshot {
-        publish(manifest(name, putSnapshot(name), content(0)));
+    /** Adds a backup that consists of a snapshot and the files of one host. */
+    void add(BackupName name) throws IOException, GeneralSecurityException, InvalidSnapshotException {
+        publish(manifest(name, putSnapshot(name), snapshotContent(0)));
         addFiles(name);
     }
 
@@ -64,24 +64,31 @@ final class SampleBackups {
         publish(putFiles(name, "cp1", "the CA", true));
     }
 
-    /** Stores the archive of a host with this CA certificate, and returns its manifest without storing it. */
-    BackupManifest putFiles(BackupName name, String host, String authority, boolean encrypted)
+    /**
+     * Stores a host archive with the given CA certificate, and returns the archive's manifest without storing the
+     * manifest.
+     */
+    BackupManifest putFiles(BackupName name, String host, String caCertificate, boolean encrypted)
             throws IOException, GeneralSecurityException {
         var path = "/etc/kubernetes/pki/ca.crt";
-        var tar = Archives.of(List.of(Archives.file(path, 0644, authority)));
+        var tar = TarArchives.of(List.of(TarArchives.file(path, 0644, caCertificate)));
         var object = name.stem() + "." + host + ".tar.zst";
         var stored = encrypted ? put(object + ".age", tar) : put(object, tar, List.of());
-        var content = new BackupManifest.Files(host, "kubeadm", Map.of(path, Hashes.sha256(authority)));
-        return new BackupManifest(1, name.stem(), host, name.taken(), stored, content, maker());
+        var content = new BackupManifest.Files(host, "kubeadm", Map.of(path, Hashes.sha256(caCertificate)));
+        return new BackupManifest(1, name.stem(), host, name.taken(), stored, content, creator());
     }
 
-    BackupManifest.Stored putSnapshot(BackupName name) throws IOException, GeneralSecurityException {
+    BackupManifest.StoredData putSnapshot(BackupName name) throws IOException, GeneralSecurityException {
         return put(name.stem() + ".db.zst.age", SampleSnapshots.bytes(SNAPSHOT));
     }
 
-    /** @param error of the HashKV that the member reported */
-    BackupManifest.Snapshot content(long error) throws IOException, BadSnapshot {
-        try (var opened = SnapshotFile.open(SampleSnapshots.file(SNAPSHOT, folder))) {
+    /**
+     * Returns the manifest content for the sample snapshot.
+     *
+     * @param hashOffset the offset added to the correct HashKV to simulate a mismatch
+     */
+    BackupManifest.Snapshot snapshotContent(long hashOffset) throws IOException, InvalidSnapshotException {
+        try (var opened = SnapshotFile.open(SampleSnapshots.writeTo(SNAPSHOT, directory))) {
             long revision = opened.summarize().revisions().latest();
             var hash = opened.hashKv(revision);
             return new BackupManifest.Snapshot(
@@ -90,13 +97,13 @@ final class SampleBackups {
                     "cdf818194e3a8c32",
                     List.of(),
                     revision,
-                    Optional.of(new BackupManifest.HashKv(hash.hash() + error, hash.compactRevision())),
+                    Optional.of(new BackupManifest.HashKv(hash.hash() + hashOffset, hash.compactRevision())),
                     new TreeMap<>(Map.of("pods", 3L)));
         }
     }
 
-    static BackupManifest manifest(BackupName name, BackupManifest.Stored stored, BackupManifest.Snapshot content) {
-        return new BackupManifest(1, name.stem(), "db", name.taken(), stored, content, maker());
+    static BackupManifest manifest(BackupName name, BackupManifest.StoredData stored, BackupManifest.Snapshot content) {
+        return new BackupManifest(1, name.stem(), "db", name.taken(), stored, content, creator());
     }
 
     void publish(BackupManifest manifest) throws IOException {
@@ -105,31 +112,31 @@ final class SampleBackups {
 
     void publish(String name, byte[] bytes) throws IOException {
         try (var upload = store.create(name)) {
-            upload.bytes().write(bytes);
+            upload.outputStream().write(bytes);
             upload.publish();
         }
     }
 
-    private BackupManifest.Stored put(String name, byte[] plain) throws IOException, GeneralSecurityException {
+    private BackupManifest.StoredData put(String name, byte[] plain) throws IOException, GeneralSecurityException {
         return put(name, plain, List.of(recipient));
     }
 
-    BackupManifest.Stored put(String name, byte[] plain, List<String> recipients)
+    BackupManifest.StoredData put(String name, byte[] plain, List<String> recipients)
             throws IOException, GeneralSecurityException {
-        var sealed = new ByteArrayOutputStream();
-        try (var out = SealedOutput.to(sealed, Recipients.of(recipients))) {
+        var encoded = new ByteArrayOutputStream();
+        try (var out = EncodingStreams.open(encoded, Recipients.of(recipients))) {
             out.write(plain);
         }
-        publish(name, sealed.toByteArray());
-        return new BackupManifest.Stored(
-                name, sealed.size(), sha256(sealed.toByteArray()), plain.length, sha256(plain), recipients);
+        publish(name, encoded.toByteArray());
+        return new BackupManifest.StoredData(
+                name, encoded.size(), sha256(encoded.toByteArray()), plain.length, sha256(plain), recipients);
     }
 
     private static String sha256(byte[] bytes) throws GeneralSecurityException {
         return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
     }
 
-    private static BackupManifest.Maker maker() {
-        return new BackupManifest.Maker("root@admin", "20261218-1", "0.1.0");
+    private static BackupManifest.Creator creator() {
+        return new BackupManifest.Creator("root@admin", "20261218-1", "0.1.0");
     }
 }

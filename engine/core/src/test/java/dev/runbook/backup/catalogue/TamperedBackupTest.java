@@ -7,7 +7,7 @@ import dev.runbook.backup.BackupJson;
 import dev.runbook.backup.BackupManifest;
 import dev.runbook.backup.BackupName;
 import dev.runbook.etcd.snapshot.SampleSnapshots;
-import dev.runbook.store.folder.FolderStore;
+import dev.runbook.store.folder.DirectoryStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,28 +19,28 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Parts that someone with write access to the store added to a genuine backup, or replaced in it. */
+/** Tests backups in which an attacker with write access to the store has added or replaced parts. */
 class TamperedBackupTest {
     private static final BackupName NAME = SampleBackups.name("2026-12-18T12:00:00Z");
 
     @TempDir
     private Path directory;
 
-    private FolderStore store = new FolderStore(Path.of("/"));
+    private DirectoryStore store = new DirectoryStore(Path.of("/"));
     private SampleBackups samples;
 
     @BeforeEach
     void createStore() throws Exception {
-        store = new FolderStore(directory.resolve("prod"));
+        store = new DirectoryStore(directory.resolve("prod"));
         samples = new SampleBackups(store, directory);
     }
 
     @Test
-    void acceptsHostsThatShareTheirCa() throws Exception {
+    void acceptsHostsWithSameCa() throws Exception {
         samples.add(NAME);
         samples.publish(samples.putFiles(NAME, "cp2", "the CA", true));
 
-        assertThat(fetch().hostParts(backup())).containsOnlyKeys("cp1", "cp2");
+        assertThat(newFetcher().fetchHostParts(backup())).containsOnlyKeys("cp1", "cp2");
     }
 
     @Test
@@ -64,9 +64,9 @@ class TamperedBackupTest {
     void rejectsPlaintextSnapshotNextToEncryptedHostFiles() throws Exception {
         samples.addFiles(NAME);
         var stored = samples.put(NAME.stem() + ".db.zst", SampleSnapshots.bytes(SampleBackups.SNAPSHOT), List.of());
-        samples.publish(SampleBackups.manifest(NAME, stored, samples.content(0)));
+        samples.publish(SampleBackups.manifest(NAME, stored, samples.snapshotContent(0)));
 
-        assertThatThrownBy(() -> fetch().toMemory(backup())).hasMessageContaining("part db is not encrypted");
+        assertThatThrownBy(() -> newFetcher().fetchToMemory(backup())).hasMessageContaining("part db is not encrypted");
     }
 
     @Test
@@ -88,21 +88,23 @@ class TamperedBackupTest {
     @Test
     void stopsDecompressingAtTheSizeInTheManifest() throws Exception {
         var stored = samples.put(NAME.stem() + ".db.zst", new byte[1_000_000], List.of());
-        publishEdited(SampleBackups.manifest(NAME, stored, samples.content(0)), ":1000000,", ":1000,");
+        publishEdited(SampleBackups.manifest(NAME, stored, samples.snapshotContent(0)), ":1000000,", ":1000,");
 
-        assertThatThrownBy(() -> fetch().toFile(backup(), "db", directory.resolve("out.db")))
+        assertThatThrownBy(() -> newFetcher().fetchToFile(backup(), "db", directory.resolve("out.db")))
                 .hasMessageContaining("expands to more than the 1000 bytes in its manifest");
     }
 
     @Test
-    void refusesSizesThatDoNotFitIntoMemory() throws Exception {
+    void rejectsPartsTooLargeForMemory() throws Exception {
         var huge = "\"plainSize\":" + (1L << 50) + ",\"ignored\":";
         publishEdited(
-                SampleBackups.manifest(NAME, samples.putSnapshot(NAME), samples.content(0)), "\"plainSize\":", huge);
+                SampleBackups.manifest(NAME, samples.putSnapshot(NAME), samples.snapshotContent(0)),
+                "\"plainSize\":",
+                huge);
         publishEdited(samples.putFiles(NAME, "cp1", "the CA", true), "\"plainSize\":", huge);
 
-        assertThatThrownBy(() -> fetch().toMemory(backup())).hasMessageContaining("does not fit into memory");
-        assertThatThrownBy(() -> fetch().hostParts(backup())).hasMessageContaining("exceed 128 MiB");
+        assertThatThrownBy(() -> newFetcher().fetchToMemory(backup())).hasMessageContaining("does not fit into memory");
+        assertThatThrownBy(() -> newFetcher().fetchHostParts(backup())).hasMessageContaining("exceed 128 MiB");
     }
 
     private void publishEdited(BackupManifest manifest, String text, String replacement) throws IOException {
@@ -114,19 +116,19 @@ class TamperedBackupTest {
     }
 
     private void assertRejected(String reason) throws IOException {
-        var check = new BackupVerification(fetch(), Clock.fixed(SampleBackups.NOW, ZoneOffset.UTC))
+        var check = new BackupVerifier(newFetcher(), Clock.fixed(SampleBackups.NOW, ZoneOffset.UTC))
                 .verify(backup(), directory);
         assertThat(check.passed()).as(check.result()).isFalse();
         assertThat(check.result()).contains(reason);
-        assertThatThrownBy(() -> fetch().hostParts(backup())).hasMessageContaining(reason);
+        assertThatThrownBy(() -> newFetcher().fetchHostParts(backup())).hasMessageContaining(reason);
     }
 
     private Backup backup() throws IOException {
-        return BackupFinder.find(store, new BackupLocation.Choice.Named(NAME, "db"), SampleBackups.NOW)
+        return BackupFinder.find(store, new BackupLocation.Choice.ByName(NAME, "db"), SampleBackups.NOW)
                 .backup();
     }
 
-    private BackupFetch fetch() {
-        return new BackupFetch(store, samples.identities(), Optional.empty(), (_, _, _) -> {});
+    private BackupFetcher newFetcher() {
+        return new BackupFetcher(store, samples.identities(), Optional.empty(), (_, _, _) -> {});
     }
 }

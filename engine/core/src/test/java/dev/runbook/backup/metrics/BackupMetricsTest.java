@@ -2,12 +2,12 @@ package dev.runbook.backup.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import dev.runbook.backup.BackupCheck;
 import dev.runbook.backup.BackupCheck.Kind;
 import dev.runbook.backup.BackupName;
-import dev.runbook.backup.metrics.ClusterBackups.Latest;
-import dev.runbook.etcd.client.LocalPrograms;
+import dev.runbook.backup.metrics.ClusterBackups.LatestBackup;
+import dev.runbook.etcd.client.LocalBinaries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,14 +15,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The metrics and the alerts on them, as Prometheus' own tool reads them. */
+/** Tests the backup metrics and their alerting rules with promtool. */
 class BackupMetricsTest {
     private static final Instant TAKEN = Instant.parse("2026-12-18T02:00:05Z");
 
     private static final List<ClusterBackups> CLUSTERS = List.of(
             new ClusterBackups(
                     "prod",
-                    Optional.of(new Latest(
+                    Optional.of(new LatestBackup(
                             new BackupName("prod", TAKEN, 81_234_567),
                             9_876_543_210L,
                             Optional.of(Duration.ofMillis(8_250)))),
@@ -39,19 +39,19 @@ class BackupMetricsTest {
     }
 
     @Test
-    void theTextIsAsExpected() throws Exception {
-        Golden.assertMatches("backup/metrics.prom", BackupMetrics.text(CLUSTERS));
+    void matchesGoldenFile() throws Exception {
+        GoldenFiles.assertMatches("backup/metrics.prom", BackupMetrics.render(CLUSTERS));
     }
 
     @Test
-    void prometheusReadsTheTextAndTheAlertsFire() throws Exception {
-        LocalPrograms.require("promtool");
+    void promtoolAcceptsMetricsAndAlertsFire() throws Exception {
+        LocalBinaries.require("promtool");
         var resources = Path.of("src/test/resources/backup").toAbsolutePath();
-        assertThat(LocalPrograms.run(resources, "sh", "-c", "promtool check metrics <metrics.prom"))
+        assertThat(LocalBinaries.run(resources, "sh", "-c", "promtool check metrics <metrics.prom"))
                 .isEmpty();
-        assertThat(LocalPrograms.run(resources, "promtool", "check", "rules", "../../../../../../docs/alerts.yml"))
+        assertThat(LocalBinaries.run(resources, "promtool", "check", "rules", "../../../../../../docs/alerts.yml"))
                 .contains("SUCCESS");
-        assertThat(LocalPrograms.run(resources, "promtool", "test", "rules", "alerts-test.yml"))
+        assertThat(LocalBinaries.run(resources, "promtool", "test", "rules", "alerts-test.yml"))
                 .contains("SUCCESS");
     }
 }

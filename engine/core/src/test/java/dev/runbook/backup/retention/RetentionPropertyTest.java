@@ -17,30 +17,30 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** What holds for any history of backups and any policy. */
+/** Tests the properties that must hold for every backup history and retention policy. */
 class RetentionPropertyTest {
     private static final Instant NOW = Instant.parse("2026-12-18T12:00:00Z");
 
     @Property(tries = 3000)
-    void theNewestGoodBackupsAreKept(
+    void keepsNewestUsableBackups(
             @ForAll("histories") List<StoredBackup> backups, @ForAll("policies") RetentionPolicy policy) {
-        var kept = kept(policy, backups);
-        for (var wanted : List.<Predicate<StoredBackup>>of(
+        var kept = retainedBackups(policy, backups);
+        for (var filter : List.<Predicate<StoredBackup>>of(
                 backup -> backup.condition() != Condition.INCOMPLETE,
                 backup -> backup.condition() == Condition.COMPLETE || backup.condition() == Condition.VERIFIED,
                 backup -> backup.condition() == Condition.VERIFIED)) {
             backups.stream()
                     .filter(backup -> !backup.name().taken().isAfter(NOW))
-                    .filter(wanted)
+                    .filter(filter)
                     .max(Comparator.comparing(backup -> backup.name().taken()))
                     .ifPresent(newest -> assertThat(kept).contains(newest));
         }
     }
 
     @Property(tries = 1000)
-    void whatIsNewOrOfTheFutureIsKept(
+    void keepsRecentUploadsAndFutureDatedBackups(
             @ForAll("histories") List<StoredBackup> backups, @ForAll("policies") RetentionPolicy policy) {
-        assertThat(kept(policy, backups))
+        assertThat(retainedBackups(policy, backups))
                 .containsAll(backups.stream()
                         .filter(backup -> backup.name().taken().isAfter(NOW)
                                 || (backup.condition() == Condition.INCOMPLETE
@@ -49,33 +49,35 @@ class RetentionPropertyTest {
     }
 
     @Property(tries = 3000)
-    void aSecondTimeRemovesNothing(
-            @ForAll("histories") List<StoredBackup> backups, @ForAll("policies") RetentionPolicy policy) {
-        var kept = kept(policy, backups);
-        assertThat(kept(policy, kept)).isEqualTo(kept);
+    void isIdempotent(@ForAll("histories") List<StoredBackup> backups, @ForAll("policies") RetentionPolicy policy) {
+        var kept = retainedBackups(policy, backups);
+        assertThat(retainedBackups(policy, kept)).isEqualTo(kept);
     }
 
     @Property(tries = 200)
-    void anEmptyPolicyRemovesNothing(@ForAll("histories") List<StoredBackup> backups) {
-        assertThat(kept(RetentionPolicy.EMPTY, backups)).containsExactlyInAnyOrderElementsOf(backups);
+    void keepsEverythingWithEmptyPolicy(@ForAll("histories") List<StoredBackup> backups) {
+        assertThat(retainedBackups(RetentionPolicy.EMPTY, backups)).containsExactlyInAnyOrderElementsOf(backups);
     }
 
     @Property(tries = 1000)
-    void eachBackupHasOneDecisionWithAReason(
+    void returnsOneDecisionWithReasonPerBackup(
             @ForAll("histories") List<StoredBackup> backups, @ForAll("policies") RetentionPolicy policy) {
         var decisions = Retention.decide(policy, backups, NOW);
         assertThat(decisions).extracting(Decision::backup).containsExactlyInAnyOrderElementsOf(backups);
         assertThat(decisions).extracting(Decision::reason).noneMatch(String::isBlank);
     }
 
-    private static List<StoredBackup> kept(RetentionPolicy policy, List<StoredBackup> backups) {
+    private static List<StoredBackup> retainedBackups(RetentionPolicy policy, List<StoredBackup> backups) {
         return Retention.decide(policy, backups, NOW).stream()
                 .filter(Decision::kept)
                 .map(Decision::backup)
                 .toList();
     }
 
-    /** From three years ago to the day after tomorrow, sparse and dense, and at most one in each half hour. */
+    /**
+     * Generates sparse and dense histories that range from three years in the past to one day in the future, with at
+     * most one backup per half hour.
+     */
     @Provide
     Arbitrary<List<StoredBackup>> histories() {
         var halfHoursAgo = Arbitraries.oneOf(
@@ -92,7 +94,7 @@ class RetentionPropertyTest {
     Arbitrary<RetentionPolicy> policies() {
         return Combinators.combine(
                         Arbitraries.maps(
-                                        Arbitraries.of(Interval.class),
+                                        Arbitraries.of(RetentionInterval.class),
                                         Arbitraries.integers().between(1, 12))
                                 .ofMaxSize(4),
                         Arbitraries.integers()

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A fixed history under single rules. */
+/** Tests individual retention rules against a fixed backup history. */
 class RetentionTest {
     private static final Instant NOW = Instant.parse("2026-12-18T12:00:00Z");
 
@@ -44,7 +44,10 @@ class RetentionTest {
         return new StoredBackup(new BackupName("prod", Instant.parse(time + ":00Z"), 7), 100, condition);
     }
 
-    /** What restic 0.18 keeps of the same history, with {@code forget --keep-INTERVAL COUNT --dry-run --json}. */
+    /**
+     * The expected values are the backups that restic 0.18 keeps from the same history with {@code forget
+     * --keep-INTERVAL COUNT --dry-run --json}.
+     */
     @ParameterizedTest
     @CsvSource({
         "LAST,     3, 12-17T14:59 12-18T02:00 12-18T02:30",
@@ -54,11 +57,12 @@ class RetentionTest {
         "MONTHLY,  3, 01-01T02:00 11-30T02:00 12-18T02:30",
         "YEARLY,   2, 2025-12-31T22:00 12-18T02:30",
         "YEARLY,   3, 2024-02-29T23:00 2025-12-31T22:00 12-18T02:30",
-        // The oldest one too, because an interval is left.
+        // The oldest backup is also kept, because one interval is unused.
         "YEARLY,   4, 2024-02-01T05:00 2024-02-29T23:00 2025-12-31T22:00 12-18T02:30"
     })
-    void aRuleKeepsWhatResticKeeps(Interval interval, int count, String times) {
-        assertThat(kept(new RetentionPolicy(Map.of(interval, count), Optional.empty(), Optional.empty()), HISTORY))
+    void keepsSameBackupsAsRestic(RetentionInterval interval, int count, String times) {
+        assertThat(formatRetained(
+                        new RetentionPolicy(Map.of(interval, count), Optional.empty(), Optional.empty()), HISTORY))
                 .isEqualTo(times);
     }
 
@@ -67,39 +71,43 @@ class RetentionTest {
         "P1D,   12-17T14:00 12-17T14:59 12-18T02:00 12-18T02:30",
         "PT12H, 12-17T14:59 12-18T02:00 12-18T02:30",
     })
-    void withinCountsFromTheNewest(Duration within, String times) {
+    void measuresKeepWithinFromNewestBackup(Duration within, String times) {
         var policy = new RetentionPolicy(Map.of(), Optional.of(within), Optional.empty());
-        assertThat(kept(policy, HISTORY)).isEqualTo(times);
+        assertThat(formatRetained(policy, HISTORY)).isEqualTo(times);
     }
 
     @Test
-    void rulesAddUp() {
+    void keepsUnionOfAllRules() {
         var policy = new RetentionPolicy(
-                Map.of(Interval.LAST, 1, Interval.WEEKLY, 2, Interval.YEARLY, 2), Optional.empty(), Optional.empty());
-        assertThat(kept(policy, HISTORY)).isEqualTo("2025-12-31T22:00 12-13T02:00 12-18T02:30");
+                Map.of(RetentionInterval.LAST, 1, RetentionInterval.WEEKLY, 2, RetentionInterval.YEARLY, 2),
+                Optional.empty(),
+                Optional.empty());
+        assertThat(formatRetained(policy, HISTORY)).isEqualTo("2025-12-31T22:00 12-13T02:00 12-18T02:30");
     }
 
     @Test
-    void theTotalSizeRemovesTheOldestFirst() {
-        var policy = new RetentionPolicy(Map.of(Interval.YEARLY, 4), Optional.empty(), Optional.of(250L));
-        assertThat(kept(policy, HISTORY)).isEqualTo("2025-12-31T22:00 12-18T02:30");
+    void deletesOldestBackupsToMeetSizeLimit() {
+        var policy = new RetentionPolicy(Map.of(RetentionInterval.YEARLY, 4), Optional.empty(), Optional.of(250L));
+        assertThat(formatRetained(policy, HISTORY)).isEqualTo("2025-12-31T22:00 12-18T02:30");
     }
 
-    /** One that cannot be read must not push a good one out, and a check that was wrong must remove nothing. */
+    /**
+     * A corrupt backup must not displace a good backup, and a check that failed by mistake must not cause a deletion.
+     */
     @Test
-    void aFailedCheckTakesNoPlaceOfAGoodBackup() {
-        var policy = new RetentionPolicy(Map.of(Interval.LAST, 1), Optional.empty(), Optional.empty());
+    void backupWithFailedCheckDoesNotDisplaceGoodBackup() {
+        var policy = new RetentionPolicy(Map.of(RetentionInterval.LAST, 1), Optional.empty(), Optional.empty());
         var history = List.of(
                 backup("2026-12-15T02:00", Condition.VERIFIED),
                 backup("2026-12-16T02:00", Condition.COMPLETE),
                 backup("2026-12-17T02:00", Condition.COMPLETE),
                 backup("2026-12-18T02:00", Condition.CHECK_FAILED));
-        assertThat(kept(policy, history)).isEqualTo("12-15T02:00 12-17T02:00 12-18T02:00");
+        assertThat(formatRetained(policy, history)).isEqualTo("12-15T02:00 12-17T02:00 12-18T02:00");
     }
 
     @Test
-    void everyDecisionHasItsReason() {
-        var policy = new RetentionPolicy(Map.of(Interval.DAILY, 2), Optional.empty(), Optional.of(350L));
+    void givesReasonForEveryDecision() {
+        var policy = new RetentionPolicy(Map.of(RetentionInterval.DAILY, 2), Optional.empty(), Optional.of(350L));
         var history = List.of(
                 backup("2026-12-10T02:00", Condition.INCOMPLETE),
                 backup("2026-12-15T02:00", Condition.VERIFIED),
@@ -122,12 +130,13 @@ class RetentionTest {
     }
 
     @Test
-    void aPolicyWithoutMeaningIsRefused() {
-        assertThatThrownBy(() -> new RetentionPolicy(Map.of(Interval.DAILY, 0), Optional.empty(), Optional.empty()))
+    void rejectsCountBelowOne() {
+        assertThatThrownBy(() ->
+                        new RetentionPolicy(Map.of(RetentionInterval.DAILY, 0), Optional.empty(), Optional.empty()))
                 .hasMessage("daily backups to keep: 0 is less than 1");
     }
 
-    private static String kept(RetentionPolicy policy, List<StoredBackup> history) {
+    private static String formatRetained(RetentionPolicy policy, List<StoredBackup> history) {
         return String.join(
                 " ",
                 Retention.decide(policy, history, NOW).reversed().stream()
@@ -136,7 +145,7 @@ class RetentionTest {
                         .toList());
     }
 
-    /** Without the year where it is that of {@link #NOW}. */
+    /** Returns the time of a backup, omitting the year if it is the year of {@link #NOW}. */
     private static String label(StoredBackup backup) {
         return backup.name().taken().toString().replace("2026-", "").replace(":00Z", "");
     }

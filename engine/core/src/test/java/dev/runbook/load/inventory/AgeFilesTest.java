@@ -3,8 +3,8 @@ package dev.runbook.load.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.load.age.AgeIdentities;
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.load.source.SudoPassword;
-import dev.runbook.load.source.Surroundings;
 import dev.runbook.model.Connection;
 import dev.runbook.model.Connection.Become;
 import dev.runbook.model.Problem;
@@ -21,21 +21,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An inventory whose files the code of SOPS 3.13 and age 1.1 have encrypted: some of their values, all of them, or the whole file. */
+/**
+ * Tests an inventory that was encrypted with SOPS 3.13 and age 1.1, covering some values, all values, and entire files.
+ */
 class AgeFilesTest {
     private static final Path FILES = Path.of("src/test/resources/load/age").toAbsolutePath();
     private static final String PUBLIC_KEY = "age14gwfud7lj7ddk3xt9qdfm2ef5ghadjcpj4yax8tlw7v2z597cyvqge2wf3";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<Problem> problems = new ArrayList<>();
 
     @BeforeEach
-    void copy() throws IOException {
+    void copyFixtures() throws IOException {
         try (var files = Files.walk(FILES)) {
             for (var file : files.filter(Files::isRegularFile).toList()) {
-                var copy = folder.resolve(FILES.relativize(file).toString());
+                var copy = directory.resolve(FILES.relativize(file).toString());
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy);
             }
@@ -43,7 +45,7 @@ class AgeFilesTest {
     }
 
     private Inventory load(AgeIdentities identities) {
-        var here = new Surroundings(folder, folder, "me").with(identities);
+        var here = new InvocationEnvironment(directory, directory, "me").with(identities);
         var inventory = new InventoryLoader(here, SudoPassword.NOT_GIVEN, Map.of(), problems::add)
                 .load(List.of(Path.of("hosts.yml")));
         assertThat(inventory.toString() + problems).doesNotContain("s3cret", "AGE-SECRET-KEY");
@@ -51,11 +53,12 @@ class AgeFilesTest {
     }
 
     private Inventory load() {
-        return load(() -> new AgeIdentities.Found(Identities.read(folder.resolve("key.txt")), List.of("key.txt")));
+        return load(() ->
+                new AgeIdentities.SearchResult(Identities.read(directory.resolve("key.txt")), List.of("key.txt")));
     }
 
     private void replace(String file, String from, String to) throws IOException {
-        var path = folder.resolve(file);
+        var path = directory.resolve(file);
         assertThat(path).content().contains(from);
         Files.writeString(path, Files.readString(path).replace(from, to));
     }
@@ -69,15 +72,15 @@ class AgeFilesTest {
     }
 
     @Test
-    void passwordsAreDecryptedAndNothingElse() {
+    void decryptsOnlyPasswords() {
         var inventory = load();
         assertThat(problems).isEmpty();
         assertThat(connection(inventory).password()).contains(new Secret("s3cret-login ü"));
         assertThat(connection(inventory).port()).isEqualTo(2222);
-        // A variable of the host counts before those of its groups.
+        // A host variable takes precedence over group variables.
         assertThat(sudoPassword(inventory)).isEqualTo(new Secret("s3cret-sudo"));
-        // It would be shown, and become an argument of ssh.
-        assertThat(inventory.hosts().get(1).reach())
+        // An encrypted user name is not decrypted, because it would be printed and passed to ssh as an argument.
+        assertThat(inventory.hosts().get(1).connectionSettings())
                 .isInstanceOfSatisfying(
                         HostConnection.Unusable.class,
                         unusable -> assertThat(unusable.problems().getFirst().summary())
@@ -86,14 +89,14 @@ class AgeFilesTest {
     }
 
     @Test
-    void aFileMayBeEncryptedAsAWhole() throws IOException {
-        Files.writeString(folder.resolve("hosts.yml"), "etcd: {hosts: {cp1: {ansible_become: yes}}}");
+    void readsFullyEncryptedVariablesFile() throws IOException {
+        Files.writeString(directory.resolve("hosts.yml"), "etcd: {hosts: {cp1: {ansible_become: yes}}}");
         assertThat(sudoPassword(load())).isEqualTo(new Secret("s3cret-age"));
 
-        var armored = folder.resolve("group_vars/etcd.yml.age");
+        var armored = directory.resolve("group_vars/etcd.yml.age");
         var lines = Files.readAllLines(armored);
         Files.write(
-                folder.resolve("group_vars/etcd.age"),
+                directory.resolve("group_vars/etcd.age"),
                 Base64.getDecoder().decode(String.join("", lines.subList(1, lines.size() - 1))));
         Files.delete(armored);
         assertThat(sudoPassword(load())).isEqualTo(new Secret("s3cret-age"));
@@ -101,8 +104,8 @@ class AgeFilesTest {
     }
 
     @Test
-    void withoutAnIdentityItIsSaidWhoseIsNeededAndWhereItWasLookedFor() {
-        load(() -> new AgeIdentities.Found(Identities.NONE, List.of("SOPS_AGE_KEY", "/home/me/keys.txt")));
+    void reportsRecipientAndSearchedLocationsWhenIdentityIsMissing() {
+        load(() -> new AgeIdentities.SearchResult(Identities.NONE, List.of("SOPS_AGE_KEY", "/home/me/keys.txt")));
         assertThat(problems).allSatisfy(problem -> assertThat(problem.isError()).isFalse());
         assertThat(problems).extracting(Problem::code).containsExactlyInAnyOrder("sops-key", "sops-key", "age-file");
         assertThat(problems)
@@ -114,9 +117,9 @@ class AgeFilesTest {
     }
 
     @Test
-    void whatWasChangedWithoutSopsIsRefused() throws IOException {
+    void rejectsFileModifiedOutsideSops() throws IOException {
         replace("hosts.yml", "192.0.2.1", "192.0.2.66");
-        assertThat(load().hosts().getFirst().reach()).isInstanceOf(HostConnection.Unusable.class);
+        assertThat(load().hosts().getFirst().connectionSettings()).isInstanceOf(HostConnection.Unusable.class);
         assertThat(problems).singleElement().satisfies(problem -> {
             assertThat(problem.code()).isEqualTo("sops-changed");
             assertThat(problem.isError()).isTrue();
@@ -134,9 +137,13 @@ class AgeFilesTest {
     }
 
     @Test
-    void anInventoryThatIsEncryptedAsAWholeIsRefused() throws IOException {
-        Files.copy(folder.resolve("group_vars/etcd.yml.age"), folder.resolve("all.age"));
-        new InventoryLoader(new Surroundings(folder, folder, "me"), SudoPassword.NOT_GIVEN, Map.of(), problems::add)
+    void rejectsFullyEncryptedInventory() throws IOException {
+        Files.copy(directory.resolve("group_vars/etcd.yml.age"), directory.resolve("all.age"));
+        new InventoryLoader(
+                        new InvocationEnvironment(directory, directory, "me"),
+                        SudoPassword.NOT_GIVEN,
+                        Map.of(),
+                        problems::add)
                 .load(List.of(Path.of("all.age")));
         assertThat(problems).extracting(Problem::code).contains("inventory-encrypted");
     }

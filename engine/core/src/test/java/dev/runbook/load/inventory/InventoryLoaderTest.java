@@ -2,8 +2,8 @@ package dev.runbook.load.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.load.source.SudoPassword;
-import dev.runbook.load.source.Surroundings;
 import dev.runbook.load.ssh.SshArguments;
 import dev.runbook.load.ssh.SshDestination;
 import dev.runbook.model.Problem;
@@ -23,12 +23,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class InventoryLoaderTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<Problem> problems = new ArrayList<>();
 
     @Test
-    void variablesHaveAnsiblesPrecedence() throws IOException {
+    void appliesAnsibleVariablePrecedence() throws IOException {
         write("hosts.yml", """
             all:
               vars: {v: all, a: all}
@@ -47,21 +47,21 @@ class InventoryLoaderTest {
         write("host_vars/h1", "v: host_vars\n");
         var inventory = load("hosts.yml");
         assertThat(problems).isEmpty();
-        assertThat(vars(inventory, "h1"))
+        assertThat(formatVariables(inventory, "h1"))
                 .isEqualTo("{v=host_vars, a=all, p=group_vars/all, both=zeta, ansible_group_priority=0,"
                         + " z=group_vars/zeta, f=host}");
-        assertThat(vars(inventory, "h2"))
+        assertThat(formatVariables(inventory, "h2"))
                 .isEqualTo("{v=zeta, a=all, p=group_vars/all, both=zeta, z=group_vars/zeta, f=group_vars/zeta}");
     }
 
     @Test
-    void laterInventoriesAddAndOverride() throws IOException {
+    void mergesInventoriesWithLaterOnesOverriding() throws IOException {
         write("one.yml", "etcd: {hosts: {cp2: {x: 1, y: 1}, cp1: }}\n");
         write("two.yml", "etcd: {hosts: {cp3: , cp2: {x: 2}}}\n");
         var inventory = load("one.yml", "two.yml");
         assertThat(inventory.hosts()).extracting(Host::name).containsExactly("cp2", "cp1", "cp3");
-        assertThat(vars(inventory, "cp2")).isEqualTo("{x=2, y=1}");
-        assertThat(inventory.inGroup("all")).hasSize(3);
+        assertThat(formatVariables(inventory, "cp2")).isEqualTo("{x=2, y=1}");
+        assertThat(inventory.hostsInGroup("all")).hasSize(3);
         assertThat(inventory.groups().get("ungrouped"))
                 .isEqualTo(new Group("ungrouped", List.of(), Set.of(), List.of()));
     }
@@ -78,7 +78,7 @@ class InventoryLoaderTest {
         assertThat(String.join(" ", HostRange.expand(name))).isEqualTo(expected);
     }
 
-    /** As ansible-inventory 2.19 shows them. */
+    /** The expected values match the output of ansible-inventory 2.19. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         cp1:2222       | cp1{ansible_port=2222}
@@ -87,13 +87,13 @@ class InventoryLoaderTest {
         fd00::1        | fd00::1{}
         n[1:2]:24      | n1{ansible_port=24} n2{ansible_port=24}
         """)
-    void aPortMayFollowAHostInEveryKindOfInventory(String entry, String expected) throws IOException {
+    void acceptsHostWithPortInEveryInventoryFormat(String entry, String expected) throws IOException {
         write("hosts.yml", "etcd: {hosts: {\"" + entry + "\": }}\n");
         write("hosts.ini", "[etcd]\n" + entry + "\n");
-        for (var given : List.of("hosts.yml", "hosts.ini", entry + ",")) {
-            var inventory = load(given);
-            assertThat(inventory.hosts().stream().map(host -> host.name() + vars(inventory, host.name())))
-                    .as(given)
+        for (var source : List.of("hosts.yml", "hosts.ini", entry + ",")) {
+            var inventory = load(source);
+            assertThat(inventory.hosts().stream().map(host -> host.name() + formatVariables(inventory, host.name())))
+                    .as(source)
                     .containsExactly(expected.split(" "));
         }
         assertThat(problems).isEmpty();
@@ -120,8 +120,9 @@ class InventoryLoaderTest {
                 .map(jump -> jump.user().map(user -> user + "@").orElse("") + jump.address() + ":"
                         + jump.port().orElse(22))
                 .toList();
-        var refused =
-                arguments.refused().stream().map(SshArguments.Refused::argument).toList();
+        var refused = arguments.rejected().stream()
+                .map(SshArguments.RejectedArgument::argument)
+                .toList();
         assertThat(jumps + " " + arguments.ignored() + " " + refused).isEqualTo(expected);
     }
 
@@ -138,17 +139,17 @@ class InventoryLoaderTest {
         -p 99999                            | refused -p 99999
         -o Port=                            | refused -o Port=
         """)
-    void readsWhatChoosesTheMachine(String line, String expected) {
+    void parsesPortUserKeysAndHostName(String line, String expected) {
         var arguments = SshArguments.parse(line);
-        var shown = new StringBuilder();
-        arguments.port().ifPresent(port -> shown.append(" port ").append(port));
-        arguments.user().ifPresent(user -> shown.append(" user ").append(user));
-        arguments.hostName().ifPresent(name -> shown.append(" name ").append(name));
+        var actual = new StringBuilder();
+        arguments.port().ifPresent(port -> actual.append(" port ").append(port));
+        arguments.user().ifPresent(user -> actual.append(" user ").append(user));
+        arguments.hostName().ifPresent(name -> actual.append(" name ").append(name));
         if (!arguments.identities().isEmpty()) {
-            shown.append(" keys ").append(String.join(" ", arguments.identities()));
+            actual.append(" keys ").append(String.join(" ", arguments.identities()));
         }
-        arguments.refused().forEach(refused -> shown.append(" refused ").append(refused.argument()));
-        assertThat(shown.toString().strip()).isEqualTo(expected);
+        arguments.rejected().forEach(refused -> actual.append(" refused ").append(refused.argument()));
+        assertThat(actual.toString().strip()).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -164,8 +165,8 @@ class InventoryLoaderTest {
         ssh://[::1]:2222             | - ::1 2222
         @m1                          | - @m1 -
         """)
-    void readsDestinationsAsSshDoes(String written, String expected) {
-        var read = SshDestination.ofHost(written);
+    void parsesDestinationsLikeOpenSsh(String destination, String expected) {
+        var read = SshDestination.ofHost(destination);
         assertThat(read.user().orElse("-") + " " + read.address() + " "
                         + read.port().map(String::valueOf).orElse("-"))
                 .isEqualTo(expected);
@@ -173,25 +174,25 @@ class InventoryLoaderTest {
 
     private Inventory load(String... names) {
         return new InventoryLoader(
-                        new Surroundings(folder, Path.of("/home/me"), "me"),
+                        new InvocationEnvironment(directory, Path.of("/home/me"), "me"),
                         SudoPassword.LATER,
                         Map.of(),
                         problems::add)
                 .load(List.of(names).stream().map(Path::of).toList());
     }
 
-    private static String vars(Inventory inventory, String host) {
-        var shown = new LinkedHashMap<String, String>();
+    private static String formatVariables(Inventory inventory, String host) {
+        var actual = new LinkedHashMap<String, String>();
         inventory
                 .host(host)
                 .orElseThrow()
                 .vars()
-                .forEach((name, value) -> shown.put(name, String.valueOf(value.plain())));
-        return shown.toString();
+                .forEach((name, value) -> actual.put(name, String.valueOf(value.toJavaValue())));
+        return actual.toString();
     }
 
     private void write(String name, String content) throws IOException {
-        var file = folder.resolve(name);
+        var file = directory.resolve(name);
         Files.createDirectories(Objects.requireNonNull(file.getParent()));
         Files.writeString(file, content);
     }

@@ -2,8 +2,8 @@ package dev.runbook.load.inventory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.load.source.InvocationEnvironment;
 import dev.runbook.load.source.SudoPassword;
-import dev.runbook.load.source.Surroundings;
 import dev.runbook.model.Connection;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Secret;
@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Values that ansible-vault 2.14 has encrypted with the password "open sesame". */
+/** Tests values that were encrypted by ansible-vault 2.14 with the password "open sesame". */
 class OpaqueValuesTest {
     private static final String INVENTORY = """
         all:
@@ -48,22 +48,22 @@ class OpaqueValuesTest {
         """;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final List<Problem> problems = new ArrayList<>();
 
     private Inventory load(String... passwords) throws IOException {
-        Files.writeString(folder.resolve("hosts.yml"), INVENTORY);
-        Files.createDirectories(folder.resolve("group_vars/all"));
-        Files.writeString(folder.resolve("group_vars/all/vault.yml"), FILE);
-        var here = new Surroundings(folder, folder, "me")
+        Files.writeString(directory.resolve("hosts.yml"), INVENTORY);
+        Files.createDirectories(directory.resolve("group_vars/all"));
+        Files.writeString(directory.resolve("group_vars/all/vault.yml"), FILE);
+        var here = new InvocationEnvironment(directory, directory, "me")
                 .with(_ -> List.of(passwords).stream().map(Secret::new).toList());
         return new InventoryLoader(here, SudoPassword.NOT_GIVEN, Map.of(), problems::add)
                 .load(List.of(Path.of("hosts.yml")));
     }
 
     @Test
-    void passwordsAreDecryptedAndNothingElse() throws IOException {
+    void decryptsOnlyPasswords() throws IOException {
         var inventory = load("wr0ng", "open sesame");
         var ssh = (Connection.Ssh) inventory.hosts().getFirst().connection();
         assertThat(ssh.password()).contains(new Secret("s3cret-file"));
@@ -74,8 +74,8 @@ class OpaqueValuesTest {
         assertThat(ssh.port()).isEqualTo(2222);
         assertThat(problems).isEmpty();
         assertThat(inventory.toString()).doesNotContain("s3cret", "ops");
-        // It would be shown, and become an argument of ssh.
-        assertThat(inventory.hosts().get(1).reach())
+        // An encrypted user name is not decrypted, because it would be printed and passed to ssh as an argument.
+        assertThat(inventory.hosts().get(1).connectionSettings())
                 .isInstanceOfSatisfying(
                         HostConnection.Unusable.class,
                         unusable -> assertThat(unusable.problems().getFirst().summary())
@@ -83,9 +83,9 @@ class OpaqueValuesTest {
     }
 
     @Test
-    void aPasswordThatDoesNotFitIsReported() throws IOException {
+    void reportsWrongVaultPassword() throws IOException {
         var inventory = load("wr0ng");
-        assertThat(inventory.hosts().getFirst().reach()).isInstanceOf(HostConnection.Unusable.class);
+        assertThat(inventory.hosts().getFirst().connectionSettings()).isInstanceOf(HostConnection.Unusable.class);
         assertThat(problems).extracting(Problem::code).containsOnly("vault-password", "vault-file");
         assertThat(problems.toString() + inventory).doesNotContain("wr0ng");
     }

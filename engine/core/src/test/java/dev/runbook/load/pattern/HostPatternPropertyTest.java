@@ -19,26 +19,27 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Properties of host patterns on any inventory. */
+/** Property-based tests for host patterns on random inventories. */
 @SuppressWarnings("NullAway") // Groups are looked up by names that were just put in.
 class HostPatternPropertyTest {
     private static final List<String> GROUPS = List.of("a", "b", "c");
 
     @Property
-    void anExcludedPatternSelectsNoHost(
+    void selectsNothingWhenPatternExcludesItself(
             @ForAll("inventories") Inventory inventory, @ForAll("patterns") String pattern) {
         assertThat(select(inventory, pattern + ":!" + pattern.replace(":", ":!")))
                 .isEmpty();
     }
 
     @Property
-    void aPatternAndItselfIsItself(@ForAll("inventories") Inventory inventory, @ForAll("groups") String group) {
+    void treatsUnionAndIntersectionAsIdempotent(
+            @ForAll("inventories") Inventory inventory, @ForAll("groups") String group) {
         assertThat(select(inventory, group + ":&" + group)).isEqualTo(select(inventory, group));
         assertThat(select(inventory, group + "," + group)).isEqualTo(select(inventory, group));
     }
 
     @Property
-    void groupsBehaveAsSets(
+    void appliesSetOperationsToGroups(
             @ForAll("inventories") Inventory inventory, @ForAll("groups") String left, @ForAll("groups") String right) {
         var lefts = inventory.groups().get(left).hosts();
         var rights = inventory.groups().get(right).hosts();
@@ -54,7 +55,7 @@ class HostPatternPropertyTest {
     }
 
     @Property
-    void theOrderIsTheInventorys(@ForAll("inventories") Inventory inventory, @ForAll("patterns") String pattern) {
+    void preservesInventoryOrder(@ForAll("inventories") Inventory inventory, @ForAll("patterns") String pattern) {
         var all = inventory.hosts().stream().map(Host::name).toList();
         assertThat(select(inventory, pattern))
                 .isEqualTo(all.stream()
@@ -63,7 +64,7 @@ class HostPatternPropertyTest {
     }
 
     @Property
-    void allPatternsForEveryHostAgree(@ForAll("inventories") Inventory inventory) {
+    void selectsAllHostsWithEveryMatchAllPattern(@ForAll("inventories") Inventory inventory) {
         var all = inventory.hosts().stream().map(Host::name).toList();
         for (var pattern : List.of("all", "*", "~h\\d", "h?,!nothing*", "!nothing*")) {
             assertThat(select(inventory, pattern)).as(pattern).isEqualTo(all);
@@ -92,7 +93,7 @@ class HostPatternPropertyTest {
                     Map<String, Set<String>> members = new LinkedHashMap<>();
                     GROUPS.forEach(group -> members.put(group, new HashSet<>()));
                     for (var i = 0; i < memberships.size(); i++) {
-                        // Names run against the order of the inventory, so that sorting would be noticed.
+                        // Name the hosts in descending order, so that the test detects accidental sorting.
                         var name = "h" + (9 - i);
                         var here =
                                 new HostConnection.Usable(new Connection.Local(new Connection.Become.No()), List.of());
@@ -121,7 +122,7 @@ class HostPatternPropertyTest {
         var parsed = new HostPatternParser(problem -> {
                     throw new AssertionError(problem.summary());
                 })
-                .parseCall(pattern)
+                .parseArgument(pattern)
                 .orElseThrow();
         return parsed.select(inventory).hosts().stream().map(Host::name).toList();
     }

@@ -1,4 +1,4 @@
-/** Tests of inventories and host patterns. */
+/** Tests for inventories and host patterns. */
 @NullMarked
 package dev.runbook.load.pattern;
 

@@ -27,9 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The node measures how long a defragmentation takes. */
 class DefragmentationPauseTest {
     @Test
-    void failsAfterAPauseThatExceedsItsLimit(@TempDir Path folder) throws Exception {
+    void failsWhenDefragmentationExceedsPauseLimit(@TempDir Path directory) throws Exception {
         var etcdctl = Files.writeString(
-                folder.resolve("etcdctl"), "#!/bin/sh\n[ ! -e \"$0.used\" ] || sleep 2\n: >\"$0.used\"\n");
+                directory.resolve("etcdctl"), "#!/bin/sh\n[ ! -e \"$0.used\" ] || sleep 2\n: >\"$0.used\"\n");
         Files.setPosixFilePermissions(etcdctl, PosixFilePermissions.fromString("rwx------"));
         var through = new Through(
                 new EtcdTool.OnHost("etcdctl", etcdctl.toString()),
@@ -38,16 +38,16 @@ class DefragmentationPauseTest {
         List<Action> actions = List.of(
                 new MaintenanceAction.Defragment(through, deadline, Optional.of(deadline)),
                 new MaintenanceAction.Defragment(through, deadline, Optional.of(Duration.ofSeconds(1))));
-        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        try (var node = new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())
-                .node("here", new Connection.Local(new Connection.Become.No()))) {
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        try (var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
+                .createNode("here", new Connection.Local(new Connection.Become.No()))) {
             node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
 
             var results =
-                    node.perform(new Batch("r1", 1, 1, actions), (_, _) -> {}).results();
+                    node.execute(new Batch("r1", 1, 1, actions), (_, _) -> {}).results();
 
             assertThat(results.getFirst()).isInstanceOf(ActionResult.Done.class);
-            assertThat(results.getLast().why().orElseThrow().summary())
+            assertThat(results.getLast().findFailure().orElseThrow().summary())
                     .containsPattern("paused for \\d+ s")
                     .contains("-e slow_disk=true");
         }

@@ -2,8 +2,8 @@ package dev.runbook.node.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.etcd.client.LocalBinaries;
 import dev.runbook.etcd.client.LocalEtcd;
-import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.etcd.client.TestPki;
 import dev.runbook.etcd.metrics.Metric;
 import dev.runbook.etcd.metrics.MetricsPage;
@@ -45,14 +45,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members through a tunnel, snapshots and restores, with a real etcd behind a real sshd. */
+/** Tests tunneled member access, snapshots and restores against a real etcd behind a real sshd. */
 @Timeout(90)
 @Tag("slow")
 class EtcdNodeTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private TestSshd sshd;
     private TestPki pki;
@@ -63,20 +63,21 @@ class EtcdNodeTest {
 
     @BeforeEach
     void start() throws Exception {
-        LocalPrograms.require("etcd", "etcdctl", "openssl");
-        sshd = TestSshd.start(folder.resolve("sshd"));
-        // As a login's profile has them, for people.
+        LocalBinaries.require("etcd", "etcdctl", "openssl");
+        sshd = TestSshd.start(directory.resolve("sshd"));
+        // Simulate the etcdctl variables that a login profile might set for interactive use.
         sshd.configure("SetEnv ETCDCTL_ENDPOINTS=localhost:2379 ETCDCTL_CACERT=/ca.crt ETCDCTL_WRITE_OUT=table");
-        pki = TestPki.create(folder);
+        pki = TestPki.create(directory);
         peerUrl = LocalEtcd.newPeerUrl();
         etcd = startEtcd("data", "before");
-        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        node = new NodeFactory(sshd.settings(), shell, new JetcdMembers()).node("cp1", sshd.connection());
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        node = new NodeFactory(sshd.settings(), shell, new JetcdMemberDialer()).createNode("cp1", sshd.connection());
         node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
-        done(new Await(new Probe.MemberIs(access(), ExpectedMember.anyone()), SOON, Direction.FORWARD));
+        assertSucceeds(
+                new Await(new Probe.MemberIs(access(), ExpectedMember.anyHealthyMember()), TIMEOUT, Direction.FORWARD));
     }
 
-    /** Where a program is missing nothing was started. */
+    /** Stops the processes that were started. The fields are null if a required binary was missing. */
     @AfterEach
     void stop() {
         Stream.of(node, etcd, sshd).filter(Objects::nonNull).forEach(EtcdNodeTest::close);
@@ -92,7 +93,7 @@ class EtcdNodeTest {
 
     private LocalEtcd startEtcd(String dataDir, String token) throws Exception {
         return LocalEtcd.start(
-                folder,
+                directory,
                 dataDir,
                 peerUrl,
                 token,
@@ -108,154 +109,156 @@ class EtcdNodeTest {
         return new EtcdAccess("127.0.0.1", etcd.clientPort, Optional.of(tls));
     }
 
-    private List<ActionResult> perform(Action... actions) {
+    private List<ActionResult> execute(Action... actions) {
         var batch = new Batch("r1", 1, number, List.of(actions));
         number += actions.length;
-        return node.perform(batch, (index, result) -> {}).results();
+        return node.execute(batch, (index, result) -> {}).results();
     }
 
-    private void done(Action... actions) {
-        assertThat(perform(actions))
+    private void assertSucceeds(Action... actions) {
+        assertThat(execute(actions))
                 .hasSize(actions.length)
                 .allSatisfy(ended ->
                         assertThat(ended.succeeded()).as(ended.toString()).isTrue());
     }
 
-    private String found(Probe probe) throws Exception {
-        return node.check(probe, SOON) instanceof ProbeResult.DoesNotHold(var found, var _) ? found : "it holds";
+    private String probeFailure(Probe probe) throws Exception {
+        return node.check(probe, TIMEOUT) instanceof ProbeResult.NotSatisfied(var found, var _) ? found : "it holds";
     }
 
-    private static ExpectedMember member(String id) {
+    private static ExpectedMember expectedMember(String id) {
         return new ExpectedMember(Optional.of(id), Optional.empty(), OptionalLong.empty(), Optional.empty(), true);
     }
 
     @Test
-    void aMemberListIsChangedOnce() throws Exception {
+    void appliesMembershipChangesIdempotently() throws Exception {
         try (var member = node.openMember(access())) {
             var through = new MembershipAction.Through(new EtcdTool.OnHost("etcdctl", ""), List.of(access()));
             MemberListContract.check(
-                    action -> perform(action).getFirst(),
+                    action -> execute(action).getFirst(),
                     through,
                     member.status().memberId());
         }
     }
 
     @Test
-    void membersAreAskedThroughTheTunnel() throws Exception {
+    void queriesMembersThroughTunnel() throws Exception {
         try (var member = node.openMember(access())) {
             var status = member.status();
-            assertThat(node.check(new Probe.MemberIs(access(), member(status.memberId())), SOON))
-                    .isEqualTo(new ProbeResult.Holds());
+            assertThat(node.check(new Probe.MemberIs(access(), expectedMember(status.memberId())), TIMEOUT))
+                    .isEqualTo(new ProbeResult.Satisfied());
             var hash = new Probe.HashAt(
                     status.revision(), member.hashAt(status.revision()).hash() + 1);
             var wrong = new ExpectedMember(
                     Optional.empty(), Optional.empty(), OptionalLong.empty(), Optional.of(hash), true);
-            assertThat(found(new Probe.MemberIs(access(), wrong))).contains("HashKV");
-            assertThat(found(new Probe.MemberIs(access(), member("1234")))).contains(status.memberId());
+            assertThat(probeFailure(new Probe.MemberIs(access(), wrong))).contains("HashKV");
+            assertThat(probeFailure(new Probe.MemberIs(access(), expectedMember("1234"))))
+                    .contains(status.memberId());
         }
-        assertThat(node.check(new Probe.MembersAgree(List.of(access(), access())), SOON))
-                .isEqualTo(new ProbeResult.Holds());
-        assertThat(node.check(new Probe.KeyPresence(access(), "/none", false), SOON))
-                .isEqualTo(new ProbeResult.Holds());
-        assertThat(found(new Probe.KeyPresence(access(), "/none", true))).contains("absent");
+        assertThat(node.check(new Probe.MembersAgree(List.of(access(), access())), TIMEOUT))
+                .isEqualTo(new ProbeResult.Satisfied());
+        assertThat(node.check(new Probe.KeyPresence(access(), "/none", false), TIMEOUT))
+                .isEqualTo(new ProbeResult.Satisfied());
+        assertThat(probeFailure(new Probe.KeyPresence(access(), "/none", true))).contains("absent");
     }
 
-    private Probe.WithinLimits within(String condition, boolean warn) {
+    private Probe.WithinLimits limitProbe(String condition, boolean warn) {
         return new Probe.WithinLimits(access(), Optional.empty(), List.of(new Probe.Limit(condition, warn)));
     }
 
     @Test
-    void metricsAreComparedWithLimits() throws Exception {
+    void comparesMetricsWithLimits() throws Exception {
         try (var member = node.openMember(access())) {
             var page = MetricsPage.parse(member.metrics());
-            // A member alone has no peers, and etcd has no metric for alarms.
+            // A single member has no peers, and etcd has no metric for alarms.
             assertThat(Stream.of(Metric.values())
-                            .filter(metric -> metric.in(page).isEmpty()))
+                            .filter(metric -> metric.readFrom(page).isEmpty()))
                     .containsExactly(Metric.PEER_RTT_P99, Metric.ALARMS);
         }
-        var good = within("db_in_use < 0.8 * quota && fsync_p99 < duration('1m') && alarms == 0", false);
-        assertThat(node.check(good, SOON)).isEqualTo(new ProbeResult.Holds());
+        var good = limitProbe("db_in_use < 0.8 * quota && fsync_p99 < duration('1m') && alarms == 0", false);
+        assertThat(node.check(good, TIMEOUT)).isEqualTo(new ProbeResult.Satisfied());
 
-        assertThat(found(within("fsync_p99 < duration('1us')", false)))
+        assertThat(probeFailure(limitProbe("fsync_p99 < duration('1us')", false)))
                 .matches("fsync_p99 < duration\\('1us'\\) does not hold: fsync_p99 is [\\d.]+ ms \\(the disk is .*");
-        assertThat(reservation(within("quota < 1.0", true))).contains("quota < 1.0 does not hold: quota is 2 GiB");
-        assertThat(reservation(within("peer_rtt_p99 < duration('1s')", false)))
+        assertThat(probeWarning(limitProbe("quota < 1.0", true))).contains("quota < 1.0 does not hold: quota is 2 GiB");
+        assertThat(probeWarning(limitProbe("peer_rtt_p99 < duration('1s')", false)))
                 .contains("is not checked: the member's metrics lack etcd_network_peer_round_trip_time_seconds");
     }
 
-    private String reservation(Probe probe) throws Exception {
-        return node.check(probe, SOON) instanceof ProbeResult.Holds(var reservation)
+    private String probeWarning(Probe probe) throws Exception {
+        return node.check(probe, TIMEOUT) instanceof ProbeResult.Satisfied(var reservation)
                 ? reservation.orElse("none")
                 : "it does not hold";
     }
 
     @Test
-    void aMemberServesItsPeersOrDoesNot() throws Exception {
+    void detectsWhetherPeerPortResponds() throws Exception {
         var peers = java.net.URI.create(peerUrl);
-        assertThat(found(new Probe.PeerServes(peers.getHost(), peers.getPort(), false)))
+        assertThat(probeFailure(new Probe.PeerServes(peers.getHost(), peers.getPort(), false)))
                 .isEqualTo("it holds");
-        // Its alert, because no client certificate comes, is an answer too.
-        assertThat(found(new Probe.PeerServes("127.0.0.1", etcd.clientPort, true)))
+        // The TLS alert for the missing client certificate also counts as a response.
+        assertThat(probeFailure(new Probe.PeerServes("127.0.0.1", etcd.clientPort, true)))
                 .isEqualTo("it holds");
         try (var silent = new java.net.ServerSocket(0, 5, java.net.InetAddress.getLoopbackAddress())) {
             for (var tls : List.of(true, false)) {
-                assertThat(found(new Probe.PeerServes("127.0.0.1", silent.getLocalPort(), tls)))
+                assertThat(probeFailure(new Probe.PeerServes("127.0.0.1", silent.getLocalPort(), tls)))
                         .contains("does not answer yet");
             }
         }
         for (var tls : List.of(true, false)) {
-            assertThat(found(new Probe.PeerServes("127.0.0.1", LocalEtcd.freePort(), tls)))
+            assertThat(probeFailure(new Probe.PeerServes("127.0.0.1", LocalEtcd.freePort(), tls)))
                     .containsIgnoringCase("refused");
         }
     }
 
     @Test
-    void aMemberHasStoppedOrNot() throws Exception {
+    void detectsWhetherMemberHasStopped() throws Exception {
         var peers = java.net.URI.create(peerUrl);
         var stopped = new Probe.PeerStopped(peers.getHost(), peers.getPort());
-        assertThat(found(stopped)).isEqualTo("its peer port is open");
+        assertThat(probeFailure(stopped)).isEqualTo("its peer port is open");
         etcd.kill();
-        done(new Await(stopped, SOON, Direction.FORWARD));
-        assertThat(found(new Probe.PeerStopped("127.0.0.1", LocalEtcd.freePort())))
+        assertSucceeds(new Await(stopped, TIMEOUT, Direction.FORWARD));
+        assertThat(probeFailure(new Probe.PeerStopped("127.0.0.1", LocalEtcd.freePort())))
                 .isEqualTo("it holds");
     }
 
     @Test
-    void aMemberThatIsDownIsNotedAndItsReturnToo() throws Exception {
+    void detectsMemberOutageAndRecovery() throws Exception {
         etcd.kill();
-        var probe = new Probe.MemberIs(access(), ExpectedMember.anyone());
-        assertThat(found(probe)).containsIgnoringCase("refused");
+        var probe = new Probe.MemberIs(access(), ExpectedMember.anyHealthyMember());
+        assertThat(probeFailure(probe)).containsIgnoringCase("refused");
         var back = LocalEtcd.freePort();
         assertThat(back).isPositive();
         etcd = startEtcd("data", "before");
-        done(new Await(new Probe.MemberIs(access(), ExpectedMember.anyone()), SOON, Direction.FORWARD));
+        assertSucceeds(
+                new Await(new Probe.MemberIs(access(), ExpectedMember.anyHealthyMember()), TIMEOUT, Direction.FORWARD));
     }
 
     @Test
-    void aSnapshotIsSavedRestoredAndServed() throws Exception {
-        var snapshot = folder + "/snap.db";
+    void savesAndRestoresSnapshotAndStartsMember() throws Exception {
+        var snapshot = directory + "/snap.db";
         var tool = new EtcdTool.OnHost("etcdctl", "etcdctl");
-        var save = new EtcdDataAction.SaveSnapshot(tool, access(), snapshot, SOON);
-        done(save, new TransferAction.StreamSnapshot(access(), folder.resolve("streamed.db"), SOON));
-        // The same action once more, as after a lost connection; and another one with the same target.
+        var save = new EtcdDataAction.SaveSnapshot(tool, access(), snapshot, TIMEOUT);
+        assertSucceeds(save, new TransferAction.StreamSnapshot(access(), directory.resolve("streamed.db"), TIMEOUT));
+        // Repeat the same action, as after a lost connection, and then run a new action with the same target.
         number -= 2;
-        assertThat(perform(save).getFirst()).isInstanceOf(ActionResult.AlreadyDone.class);
+        assertThat(execute(save).getFirst()).isInstanceOf(ActionResult.AlreadyDone.class);
         number += 1;
         var saved = Files.getLastModifiedTime(Path.of(snapshot));
-        assertThat(perform(save).getFirst()).isInstanceOf(ActionResult.Refused.class);
+        assertThat(execute(save).getFirst()).isInstanceOf(ActionResult.Refused.class);
         assertThat(Files.getLastModifiedTime(Path.of(snapshot))).isEqualTo(saved);
-        assertThat(Files.size(folder.resolve("streamed.db")) % 512).isEqualTo(32);
+        assertThat(Files.size(directory.resolve("streamed.db")) % 512).isEqualTo(32);
 
-        var restore = restore(tool, snapshot);
-        Files.createDirectories(folder.resolve("new.part/member"));
-        done(restore);
-        assertThat(perform(restore).getFirst()).isInstanceOf(ActionResult.AlreadyDone.class);
-        assertThat(folder.resolve("new.part")).doesNotExist();
-        assertThat(folder.resolve("wal")).isDirectory();
+        var restore = restoreAction(tool, snapshot);
+        Files.createDirectories(directory.resolve("new.part/member"));
+        assertSucceeds(restore);
+        assertThat(execute(restore).getFirst()).isInstanceOf(ActionResult.AlreadyDone.class);
+        assertThat(directory.resolve("new.part")).doesNotExist();
+        assertThat(directory.resolve("wal")).isDirectory();
 
         etcd.kill();
         etcd = LocalEtcd.start(
-                folder,
+                directory,
                 "new",
                 peerUrl,
                 "ignored",
@@ -263,12 +266,12 @@ class EtcdNodeTest {
                 "--key-file=" + pki.path("server.key"),
                 "--client-cert-auth",
                 "--trusted-ca-file=" + pki.path("ca.crt"),
-                "--wal-dir=" + folder + "/wal");
+                "--wal-dir=" + directory + "/wal");
         var id = restore.member().memberId();
-        done(new Await(new Probe.MemberIs(access(), member(id)), SOON, Direction.FORWARD));
+        assertSucceeds(new Await(new Probe.MemberIs(access(), expectedMember(id)), TIMEOUT, Direction.FORWARD));
     }
 
-    private EtcdDataAction.RestoreData restore(EtcdTool tool, String snapshot) {
+    private EtcdDataAction.RestoreData restoreAction(EtcdTool tool, String snapshot) {
         var cluster = dev.runbook.etcd.identity.InitialCluster.of(Map.of("m1", peerUrl));
         var spec = new MemberSpec(
                 "m1",
@@ -283,30 +286,30 @@ class EtcdNodeTest {
         return new EtcdDataAction.RestoreData(
                 tool,
                 snapshot,
-                folder + "/new",
-                Optional.of(folder + "/wal"),
+                directory + "/new",
+                Optional.of(directory + "/wal"),
                 spec,
-                Attributes.PRIVATE_FOLDER,
+                Attributes.PRIVATE_DIRECTORY,
                 false,
-                SOON);
+                TIMEOUT);
     }
 
     @Test
-    void aFolderThatIsThereIsNotRestoredInto() throws Exception {
-        Files.createDirectories(folder.resolve("new"));
-        Files.writeString(folder.resolve("snap.db"), "x");
-        var restore = restore(new EtcdTool.OnHost("etcdctl", "etcdctl"), folder + "/snap.db");
-        assertThat(perform(restore).getFirst()).isInstanceOf(ActionResult.Refused.class);
-        Files.delete(folder.resolve("new"));
-        assertThat(perform(restore).getFirst())
+    void rejectsRestoreIntoExistingDirectory() throws Exception {
+        Files.createDirectories(directory.resolve("new"));
+        Files.writeString(directory.resolve("snap.db"), "x");
+        var restore = restoreAction(new EtcdTool.OnHost("etcdctl", "etcdctl"), directory + "/snap.db");
+        assertThat(execute(restore).getFirst()).isInstanceOf(ActionResult.Refused.class);
+        Files.delete(directory.resolve("new"));
+        assertThat(execute(restore).getFirst())
                 .isInstanceOfSatisfying(
                         ActionResult.Failed.class,
                         failed -> assertThat(failed.failure().exitCode()).isPresent());
-        assertThat(folder.resolve("new")).doesNotExist();
+        assertThat(directory.resolve("new")).doesNotExist();
     }
 
     @Test
-    void aCertificateIsCheckedForTheAddressThatTheNodeDials() throws Exception {
+    void verifiesCertificateAgainstDialedAddress() throws Exception {
         var port = LocalEtcd.freePort();
         var server = new ProcessBuilder(
                         "openssl",
@@ -320,30 +323,32 @@ class EtcdNodeTest {
                         pki.path("server.key"),
                         "-www")
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("s_server.log").toFile())
+                .redirectOutput(directory.resolve("s_server.log").toFile())
                 .start();
         try {
             var ca = Optional.of(pki.path("ca.crt"));
-            done(new Await(new Probe.HttpsOk("127.0.0.1", port, "/", ca), SOON, Direction.FORWARD));
-            assertThat(found(new Probe.HttpsOk("localhost", port, "/", ca))).contains("localhost");
+            assertSucceeds(new Await(new Probe.HttpsOk("127.0.0.1", port, "/", ca), TIMEOUT, Direction.FORWARD));
+            assertThat(probeFailure(new Probe.HttpsOk("localhost", port, "/", ca)))
+                    .contains("localhost");
             var other = Optional.of(pki.path("other-ca.crt"));
-            assertThat(found(new Probe.HttpsOk("127.0.0.1", port, "/", other))).contains("PKIX");
-            assertThat(found(new Probe.HttpsOk("127.0.0.1", port, "/", Optional.of(folder + "/none"))))
+            assertThat(probeFailure(new Probe.HttpsOk("127.0.0.1", port, "/", other)))
+                    .contains("PKIX");
+            assertThat(probeFailure(new Probe.HttpsOk("127.0.0.1", port, "/", Optional.of(directory + "/none"))))
                     .contains("not there on cp1");
         } finally {
             server.destroy();
         }
-        assertThat(found(new Probe.HttpsOk("127.0.0.1", LocalEtcd.freePort(), "/", Optional.empty())))
+        assertThat(probeFailure(new Probe.HttpsOk("127.0.0.1", LocalEtcd.freePort(), "/", Optional.empty())))
                 .containsIgnoringCase("refused");
     }
 
     @Test
-    void thisMachineNeedsNoTunnel() throws Exception {
-        var shell = new ShellSettings(folder + "/local", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        try (var local = new NodeFactory(sshd.settings(), shell, new JetcdMembers())
-                .node("here", new Connection.Local(new Connection.Become.No()))) {
-            assertThat(local.check(new Probe.MemberIs(access(), ExpectedMember.anyone()), SOON))
-                    .isEqualTo(new ProbeResult.Holds());
+    void connectsWithoutTunnelOnLocalNode() throws Exception {
+        var shell = new ShellSettings(directory + "/local", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        try (var local = new NodeFactory(sshd.settings(), shell, new JetcdMemberDialer())
+                .createNode("here", new Connection.Local(new Connection.Become.No()))) {
+            assertThat(local.check(new Probe.MemberIs(access(), ExpectedMember.anyHealthyMember()), TIMEOUT))
+                    .isEqualTo(new ProbeResult.Satisfied());
         }
     }
 }

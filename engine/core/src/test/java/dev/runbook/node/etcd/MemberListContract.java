@@ -9,16 +9,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/** What every node does with changes of a member list: a state that is reached is a success, and changes nothing. */
+/**
+ * The contract for membership changes on every node type. If the desired state already exists, the action succeeds and
+ * changes nothing.
+ */
 public final class MemberListContract {
     private static final Duration SHORT = Duration.ofSeconds(1);
 
     private MemberListContract() {}
 
     /**
-     * Holds a node to it.
+     * Verifies that a node satisfies the membership contract.
      *
-     * @param leader hex ID of the member that leads
+     * @param leader the hexadecimal ID of the leader
      */
     public static void check(Function<MembershipAction, ActionResult> node, Through through, String leader) {
         var urls = List.of("http://127.0.0.1:1");

@@ -2,8 +2,8 @@ package dev.runbook.node.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.etcd.client.LocalBinaries;
 import dev.runbook.etcd.client.LocalEtcd;
-import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Connection;
 import dev.runbook.model.EtcdAccess;
@@ -25,30 +25,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases of Kubernetes in a real etcd. */
+/** Tests the check for Kubernetes lease renewals against a real etcd. */
 @Timeout(120)
 class RenewedLeasesTest {
-    private static final Duration SHORT = Duration.ofSeconds(1);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
     private static final List<String> RESTORED =
             List.of("minions/n1", "minions/gone", "leases/kube-node-lease/gone", "masterleases/10.0.0.1");
     private static final List<String> RENEWED =
             List.of("leases/kube-node-lease/n1", "leases/kube-system/kube-scheduler");
 
     @Test
-    void whatRenewsNoneIsReportedAndFailsNothing(@TempDir Path folder) throws Exception {
-        LocalPrograms.require("etcd", "etcdctl");
-        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        try (var etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "leases")
-                        .ready();
-                var node = new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())
-                        .node("here", new Connection.Local(new Connection.Become.No()))) {
+    void reportsStaleLeasesWithoutFailing(@TempDir Path directory) throws Exception {
+        LocalBinaries.require("etcd", "etcdctl");
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        try (var etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "leases")
+                        .awaitReady();
+                var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
+                        .createNode("here", new Connection.Local(new Connection.Become.No()))) {
             node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
             put(etcd, RESTORED);
             put(etcd, RENEWED);
             var access = new EtcdAccess("127.0.0.1", etcd.clientPort, Optional.empty());
-            var wait = new Await(new Probe.LeasesRenewed(access, 1 + RESTORED.size()), SHORT, Direction.FORWARD);
+            var wait =
+                    new Await(new Probe.LeasesRenewed(access, 1 + RESTORED.size()), SHORT_TIMEOUT, Direction.FORWARD);
 
-            var result = node.perform(new Batch("r1", 1, 1, List.of(wait)), (index, ended) -> {})
+            var result = node.execute(new Batch("r1", 1, 1, List.of(wait)), (index, ended) -> {})
                     .results()
                     .getFirst();
 
@@ -59,7 +60,8 @@ class RenewedLeasesTest {
                                     .startsWith("no lease renewed by nodes gone (restart")
                                     .contains("; API servers 10.0.0.1 (")
                                     .doesNotContain("controllers"));
-            assertThat(node.check(new Probe.LeasesRenewed(access, 1), SHORT)).isEqualTo(new ProbeResult.Holds());
+            assertThat(node.check(new Probe.LeasesRenewed(access, 1), SHORT_TIMEOUT))
+                    .isEqualTo(new ProbeResult.Satisfied());
         }
     }
 

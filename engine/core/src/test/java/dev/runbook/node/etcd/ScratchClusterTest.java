@@ -2,8 +2,8 @@ package dev.runbook.node.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.etcd.client.LocalBinaries;
 import dev.runbook.etcd.client.LocalEtcd;
-import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.etcd.client.TestPki;
 import dev.runbook.etcd.identity.InitialCluster;
 import dev.runbook.model.ActionResult;
@@ -14,7 +14,7 @@ import dev.runbook.model.EtcdTool;
 import dev.runbook.model.ExpectedMember;
 import dev.runbook.model.MemberSpec;
 import dev.runbook.model.Probe;
-import dev.runbook.model.ScratchFolder;
+import dev.runbook.model.ScratchDirectory;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
@@ -44,55 +44,55 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Throw-away clusters of the real etcd on this machine. */
+/** Tests temporary clusters with a real local etcd binary. */
 @Timeout(120)
 class ScratchClusterTest {
-    private static final Duration SOON = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final long MEMORY = 1L << 30;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Node node;
-    private ScratchFolder scratch = new ScratchFolder("", "");
+    private ScratchDirectory scratch = new ScratchDirectory("", "");
     private long number = 1;
 
     @BeforeEach
     void open() throws Exception {
-        LocalPrograms.require("etcd", "etcdctl", "openssl");
-        scratch = new ScratchFolder(folder.toString(), "r1");
-        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        node = new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())
-                .node("here", new Connection.Local(new Connection.Become.No()));
+        LocalBinaries.require("etcd", "etcdctl", "openssl");
+        scratch = new ScratchDirectory(directory.toString(), "r1");
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
+                .createNode("here", new Connection.Local(new Connection.Become.No()));
         node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
     }
 
     @AfterEach
     void remove() {
-        perform(new ScratchAction.RemoveScratch(scratch));
+        execute(new ScratchAction.RemoveScratch(scratch));
         node.close();
     }
 
-    private ActionResult perform(Action... actions) {
+    private ActionResult execute(Action... actions) {
         var batch = new Batch("r1", 1, number, List.of(actions));
         number += actions.length;
-        return node.perform(batch, (index, result) -> {}).results().getLast();
+        return node.execute(batch, (index, result) -> {}).results().getLast();
     }
 
-    private void done(Action... actions) {
-        var last = perform(actions);
+    private void assertSucceeds(Action... actions) {
+        var last = execute(actions);
         assertThat(last.succeeded()).as(last.toString()).isTrue();
     }
 
-    private String refused(Action action) {
-        return perform(action).why().orElseThrow().summary();
+    private String failureSummary(Action action) {
+        return execute(action).findFailure().orElseThrow().summary();
     }
 
-    private MakeScratch make(long disk, long memory, List<Integer> ports) {
+    private MakeScratch createScratchAction(long disk, long memory, List<Integer> ports) {
         return new MakeScratch(scratch, disk, memory, ports, Optional.empty());
     }
 
-    private StartScratchMember member(String name, Optional<EtcdAccess.TlsFiles> tls) throws IOException {
+    private StartScratchMember startMemberAction(String name, Optional<EtcdAccess.TlsFiles> tls) throws IOException {
         var etcd = new EtcdTool.Gentle(new EtcdTool.OnHost("etcd", "etcd"), MEMORY);
         return new StartScratchMember(
                 scratch,
@@ -107,7 +107,7 @@ class ScratchClusterTest {
                 false);
     }
 
-    private EtcdDataAction.RestoreData restore(StartScratchMember member, List<StartScratchMember> members) {
+    private EtcdDataAction.RestoreData restoreAction(StartScratchMember member, List<StartScratchMember> members) {
         var urls = new TreeMap<String, String>();
         members.forEach(each -> urls.put(each.name(), each.peerUrl()));
         var spec = new MemberSpec(
@@ -126,44 +126,45 @@ class ScratchClusterTest {
                 scratch.path() + "/" + member.name(),
                 Optional.empty(),
                 spec,
-                Attributes.PRIVATE_FOLDER,
+                Attributes.PRIVATE_DIRECTORY,
                 false,
-                SOON);
+                TIMEOUT);
     }
 
-    /** Each is told of the other by the restored data alone, and demands a certificate of its clients. */
+    /** Each member discovers its peer only from the restored data, and requires client certificates. */
     @Test
-    void itServesAndIsGone() throws Exception {
-        var pki = TestPki.create(folder);
+    void startsTemporaryClusterAndRemovesIt() throws Exception {
+        var pki = TestPki.create(directory);
         var identity = new EtcdAccess.Identity(pki.path("server.crt"), pki.path("server.key"));
         var tls = Optional.of(new EtcdAccess.TlsFiles(Optional.of(pki.path("ca.crt")), Optional.of(identity)));
-        var members = List.of(member("one", tls), member("two", tls));
-        done(make(1, 1, List.of()));
-        try (var etcd = LocalEtcd.start(folder, "live", LocalEtcd.newPeerUrl(), "live")) {
+        var members = List.of(startMemberAction("one", tls), startMemberAction("two", tls));
+        assertSucceeds(createScratchAction(1, 1, List.of()));
+        try (var etcd = LocalEtcd.start(directory, "live", LocalEtcd.newPeerUrl(), "live")) {
             var live = new EtcdAccess("127.0.0.1", etcd.clientPort, Optional.empty());
-            done(new Await(new Probe.MemberIs(live, ExpectedMember.anyone()), SOON, Direction.FORWARD));
-            done(new EtcdDataAction.SaveSnapshot(
-                    new EtcdTool.OnHost("etcdctl", "etcdctl"), live, scratch.path() + "/snapshot.db", SOON));
+            assertSucceeds(
+                    new Await(new Probe.MemberIs(live, ExpectedMember.anyHealthyMember()), TIMEOUT, Direction.FORWARD));
+            assertSucceeds(new EtcdDataAction.SaveSnapshot(
+                    new EtcdTool.OnHost("etcdctl", "etcdctl"), live, scratch.path() + "/snapshot.db", TIMEOUT));
         }
         for (var member : members) {
-            done(restore(member, members));
+            assertSucceeds(restoreAction(member, members));
         }
         var actions = new ArrayList<Action>(members);
-        actions.add(new ScratchAction.AwaitScratchMembers(scratch, List.of("one", "two"), SOON));
+        actions.add(new ScratchAction.AwaitScratchMembers(scratch, List.of("one", "two"), TIMEOUT));
         var access = members.stream()
                 .map(member -> new EtcdAccess(ScratchAction.LOOPBACK, member.clientPort(), tls))
                 .toList();
-        actions.add(new Await(new Probe.MembersAgree(access), SOON, Direction.FORWARD));
-        actions.add(new Await(new Probe.KeyCount(access.getFirst(), 1, 0), SOON, Direction.FORWARD));
-        done(actions.toArray(Action[]::new));
-        assertThat(processes()).isNotEmpty();
+        actions.add(new Await(new Probe.MembersAgree(access), TIMEOUT, Direction.FORWARD));
+        actions.add(new Await(new Probe.KeyCount(access.getFirst(), 1, 0), TIMEOUT, Direction.FORWARD));
+        assertSucceeds(actions.toArray(Action[]::new));
+        assertThat(findScratchProcesses()).isNotEmpty();
 
-        done(new ScratchAction.RemoveScratch(scratch));
+        assertSucceeds(new ScratchAction.RemoveScratch(scratch));
         assertThat(Path.of(scratch.path())).doesNotExist();
-        assertThat(processes()).isEmpty();
+        assertThat(findScratchProcesses()).isEmpty();
     }
 
-    private List<String> processes() {
+    private List<String> findScratchProcesses() {
         return ProcessHandle.allProcesses()
                 .flatMap(process -> process.info().commandLine().stream())
                 .filter(command -> command.contains(scratch.path()))
@@ -171,23 +172,25 @@ class ScratchClusterTest {
     }
 
     @Test
-    void etcdThatDoesNotStartIsAFailureInItsOwnWords() throws Exception {
-        var member = member("one", Optional.empty());
-        done(make(1, 1, List.of()));
+    void reportsEtcdOutputWhenStartupFails() throws Exception {
+        var member = startMemberAction("one", Optional.empty());
+        assertSucceeds(createScratchAction(1, 1, List.of()));
         Files.createDirectories(Path.of(scratch.path(), "one/member/snap"));
         Files.createDirectories(Path.of(scratch.path(), "one/member/wal"));
         Files.writeString(Path.of(scratch.path(), "one/member/snap/db"), "x".repeat(40_000));
-        done(member);
-        assertThat(refused(new ScratchAction.AwaitScratchMembers(scratch, List.of("one"), SOON)))
+        assertSucceeds(member);
+        assertThat(failureSummary(new ScratchAction.AwaitScratchMembers(scratch, List.of("one"), TIMEOUT)))
                 .contains("one ended: etcd does not start on its data", "invalid database");
     }
 
     @Test
-    void itIsNotBegunWhereItDoesNotFit() throws Exception {
-        assertThat(refused(make(1L << 60, 1, List.of()))).contains("MiB free", "1099511627776 MiB are needed");
-        assertThat(refused(make(1, 1L << 60, List.of()))).contains("of memory are available");
+    void rejectsHostWithoutEnoughDiskMemoryOrFreePorts() throws Exception {
+        assertThat(failureSummary(createScratchAction(1L << 60, 1, List.of())))
+                .contains("MiB free", "1099511627776 MiB are needed");
+        assertThat(failureSummary(createScratchAction(1, 1L << 60, List.of()))).contains("of memory are available");
         try (var busy = new java.net.ServerSocket(0)) {
-            assertThat(refused(make(1, 1, List.of(busy.getLocalPort())))).contains("port " + busy.getLocalPort());
+            assertThat(failureSummary(createScratchAction(1, 1, List.of(busy.getLocalPort()))))
+                    .contains("port " + busy.getLocalPort());
         }
         assertThat(Path.of(scratch.path())).doesNotExist();
     }

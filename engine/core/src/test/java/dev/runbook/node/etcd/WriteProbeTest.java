@@ -25,23 +25,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The write check against a real etcd. */
+/** Tests the write probe against a real etcd. */
 @Timeout(120)
 class WriteProbeTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void leavesNoKeyLeaseOrRevisionBehind() throws Exception {
         try (var etcd = start();
-                var node = node()) {
+                var node = createNode()) {
             etcd.etcdctl("put", "/registry/a", "1");
             var before = etcd.etcdctl("endpoint", "hashkv", "-w", "json");
 
             assertThat(node.check(new Probe.AcceptsWrites(access(etcd), List.of()), TIMEOUT))
-                    .isEqualTo(new ProbeResult.Holds());
+                    .isEqualTo(new ProbeResult.Satisfied());
 
             assertThat(etcd.etcdctl("endpoint", "hashkv", "-w", "json")).isEqualTo(before);
             assertThat(etcd.etcdctl("lease", "list")).contains("found 0 leases");
@@ -51,12 +51,12 @@ class WriteProbeTest {
     @Test
     void findsAFullDatabaseThatHasNoAlarmYet() throws Exception {
         try (var etcd = start("--quota-backend-bytes=4096");
-                var node = node()) {
+                var node = createNode()) {
             assertThat(etcd.etcdctl("alarm", "list")).isBlank();
             node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
             var wait = new Await(new Probe.AcceptsWrites(access(etcd), List.of()), TIMEOUT, Direction.FORWARD);
 
-            var result = node.perform(new Batch("r1", 1, 1, List.of(wait)), (_, _) -> {})
+            var result = node.execute(new Batch("r1", 1, 1, List.of(wait)), (_, _) -> {})
                     .results()
                     .getFirst();
 
@@ -66,27 +66,27 @@ class WriteProbeTest {
                             failed -> assertThat(failed.failure().summary())
                                     .startsWith("etcd rejects writes because alarm NOSPACE")
                                     .contains("runbook apply make-room"));
-            assertThat(reservation(node, new Probe.AcceptsWrites(access(etcd), List.of("NOSPACE"))))
+            assertThat(probeWarning(node, new Probe.AcceptsWrites(access(etcd), List.of("NOSPACE"))))
                     .startsWith("etcd still rejects writes");
-            assertThat(reservation(node, new Probe.LeasesRenewed(access(etcd), 1)))
+            assertThat(probeWarning(node, new Probe.LeasesRenewed(access(etcd), 1)))
                     .startsWith("no lease can be renewed because alarm NOSPACE")
                     .doesNotContain("kubelet");
         }
     }
 
-    private static String reservation(Node node, Probe probe) throws Exception {
-        return ((ProbeResult.Holds) node.check(probe, TIMEOUT)).reservation().orElseThrow();
+    private static String probeWarning(Node node, Probe probe) throws Exception {
+        return ((ProbeResult.Satisfied) node.check(probe, TIMEOUT)).warning().orElseThrow();
     }
 
     private LocalEtcd start(String... flags) throws Exception {
-        return LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "writes", flags)
-                .ready();
+        return LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "writes", flags)
+                .awaitReady();
     }
 
-    private Node node() {
-        var shell = new ShellSettings(folder + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
-        return new NodeFactory(SshSettings.usual(folder), shell, new JetcdMembers())
-                .node("here", new Connection.Local(new Connection.Become.No()));
+    private Node createNode() {
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        return new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
+                .createNode("here", new Connection.Local(new Connection.Become.No()));
     }
 
     private static EtcdAccess access(LocalEtcd etcd) {

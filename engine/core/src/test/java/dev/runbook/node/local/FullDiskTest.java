@@ -16,9 +16,9 @@ import dev.runbook.node.Batch;
 import dev.runbook.node.Claim;
 import dev.runbook.node.Hashes;
 import dev.runbook.node.Node;
-import dev.runbook.node.shell.NoMembers;
-import dev.runbook.node.shell.Pauses;
 import dev.runbook.node.shell.ShellNode;
+import dev.runbook.node.shell.TestWaits;
+import dev.runbook.node.shell.UnreachableMemberDialer;
 import dev.runbook.node.shell.script.ShellSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -38,10 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose disk has 2 MiB, which a live member may need: its data, and what runs keep there. */
+/** Tests a node on a 2 MiB disk, which holds both the data of a live member and the files of each run. */
 @Timeout(60)
 class FullDiskTest {
-    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Attributes PRIVATE = new Attributes("0700", 0, 0);
     private static final MemberSpec MEMBER = new MemberSpec(
             "etcd1",
@@ -77,7 +77,8 @@ class FullDiskTest {
 
     private Node connect() {
         var settings = new ShellSettings(disk + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(3));
-        return new ShellNode("cp1", "root", new Become.No(), LocalTransport::new, settings, NoMembers.INSTANCE);
+        return new ShellNode(
+                "cp1", "root", new Become.No(), LocalTransport::new, settings, UnreachableMemberDialer.INSTANCE);
     }
 
     @AfterEach
@@ -92,8 +93,8 @@ class FullDiskTest {
         assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
     }
 
-    private ActionResult perform(Action action) {
-        return node.perform(new Batch("r1", 1, ++number, List.of(action)), (index, result) -> {})
+    private ActionResult execute(Action action) {
+        return node.execute(new Batch("r1", 1, ++number, List.of(action)), (index, result) -> {})
                 .results()
                 .getFirst();
     }
@@ -103,10 +104,10 @@ class FullDiskTest {
                 .isInstanceOfSatisfying(
                         Compensation.By.class,
                         by -> by.actions()
-                                .forEach(undo -> assertThat(perform(undo)).isInstanceOf(ActionResult.Done.class)));
+                                .forEach(undo -> assertThat(execute(undo)).isInstanceOf(ActionResult.Done.class)));
     }
 
-    private void fill() throws IOException {
+    private void fillDisk() throws IOException {
         try (var out = Files.newOutputStream(disk.resolve("fill"))) {
             while (true) {
                 out.write(new byte[4096]);
@@ -116,12 +117,12 @@ class FullDiskTest {
         }
     }
 
-    private static Action program(String script) {
+    private static Action shellCommandAction(String script) {
         return new RunProgram(
-                List.of("sh", "-c", script), Optional.empty(), SOON, new RunProgram.ProgramEffect.Irreversible());
+                List.of("sh", "-c", script), Optional.empty(), TIMEOUT, new RunProgram.ProgramEffect.Irreversible());
     }
 
-    private Action restore(String tool) throws IOException {
+    private Action restoreAction(String tool) throws IOException {
         var etcdutl = temporary.resolve("etcdutl");
         Files.writeString(etcdutl, """
             #!/bin/sh
@@ -138,18 +139,18 @@ class FullDiskTest {
                 MEMBER,
                 PRIVATE,
                 false,
-                SOON);
+                TIMEOUT);
     }
 
     @Test
-    void whatFilledTheDiskIsDeletedByTheUndo() throws Exception {
+    void deletesFilesThatFilledDiskOnRollback() throws Exception {
         var source = Files.write(temporary.resolve("source"), new byte[3_000_000]);
         var send = new TransferAction.SendFile(
                 source, work + "/sent", 3_000_000, Hashes.sha256(new byte[3_000_000]), PRIVATE);
-        assertThat(perform(send)).isInstanceOf(ActionResult.Failed.class);
+        assertThat(execute(send)).isInstanceOf(ActionResult.Failed.class);
         undo(send);
-        var restore = restore("exec dd if=/dev/zero of=\"$data/member/snap/db\" bs=4k");
-        assertThat(perform(restore))
+        var restore = restoreAction("exec dd if=/dev/zero of=\"$data/member/snap/db\" bs=4k");
+        assertThat(execute(restore))
                 .isInstanceOfSatisfying(
                         ActionResult.Failed.class,
                         failed -> assertThat(failed.failure().stderr()).contains("the disk of " + disk));
@@ -159,9 +160,9 @@ class FullDiskTest {
     }
 
     @Test
-    void onlyWhatWasRestoredIsDeleted() throws Exception {
-        var restore = restore("echo new >\"$data/member/snap/db\"");
-        assertThat(perform(restore)).isInstanceOf(ActionResult.Done.class);
+    void deletesOnlyRestoredDataOnRollback() throws Exception {
+        var restore = restoreAction("echo new >\"$data/member/snap/db\"");
+        assertThat(execute(restore)).isInstanceOf(ActionResult.Done.class);
         Files.move(work.resolve("new"), disk.resolve("etcd"));
         Files.createDirectories(work.resolve("new/member/snap"));
         undo(restore);
@@ -170,22 +171,22 @@ class FullDiskTest {
         assertThat(work.resolve("new-wal")).doesNotExist();
     }
 
-    /** A run of 500 steps that is undone, and more: what it needs is allocated when it begins. */
+    /** Journal space is preallocated when a run starts, and is enough to roll back a run of more than 500 steps. */
     @Test
-    void aFullDiskDoesNotLimitTheJournal() throws Exception {
+    void writesJournalWhenDiskIsFull() throws Exception {
         node.release(new Claim("r1", 1, "me@here", Instant.EPOCH));
         node.claim(new Claim("r2", 1, "me@here", Instant.EPOCH), 100, Optional.empty());
-        // As many as 512 steps leave that were done and undone.
+        // Write as many records as executing and undoing 512 steps would produce.
         try (var journal = new RandomAccessFile(disk + "/state/runs/r2/journal", "rw")) {
             for (int record = 0; record < 1024; record++) {
                 journal.write("%-255s\n".formatted("1 note " + record).getBytes(StandardCharsets.US_ASCII));
             }
         }
-        fill();
+        fillDisk();
         node.close();
         node = connect();
-        var programs = Collections.nCopies(3, program("exit 0"));
-        assertThat(node.perform(new Batch("r2", 1, 1, programs), (index, result) -> {})
+        var programs = Collections.nCopies(3, shellCommandAction("exit 0"));
+        assertThat(node.execute(new Batch("r2", 1, 1, programs), (index, result) -> {})
                         .results())
                 .hasSize(3)
                 .allMatch(ActionResult::succeeded);
@@ -193,20 +194,21 @@ class FullDiskTest {
     }
 
     @Test
-    void aFullDiskStopsNeitherProgramsNorTheirCancel() throws Exception {
-        fill();
-        assertThat(perform(program("echo said"))).isInstanceOf(ActionResult.Done.class);
-        assertThat(perform(program("echo said; exit 7"))).isInstanceOfSatisfying(ActionResult.Failed.class, failed -> {
-            assertThat(failed.failure().exitCode()).hasValue(7);
-            assertThat(failed.failure().stderr()).contains("the disk of " + disk);
-        });
-        assertThat(node.readJournal("r1").programs()).containsEntry(2L, 7);
+    void runsAndCancelsCommandsWhenDiskIsFull() throws Exception {
+        fillDisk();
+        assertThat(execute(shellCommandAction("echo said"))).isInstanceOf(ActionResult.Done.class);
+        assertThat(execute(shellCommandAction("echo said; exit 7")))
+                .isInstanceOfSatisfying(ActionResult.Failed.class, failed -> {
+                    assertThat(failed.failure().exitCode()).hasValue(7);
+                    assertThat(failed.failure().stderr()).contains("the disk of " + disk);
+                });
+        assertThat(node.readJournal("r1").exitStatuses()).containsEntry(2L, 7);
         var begun = temporary.resolve("begun");
         var cancel = Thread.ofVirtual().start(() -> {
-            Pauses.until(() -> Files.exists(begun));
+            TestWaits.waitUntil(() -> Files.exists(begun));
             node.cancel();
         });
-        assertThat(perform(program("touch " + begun + "; sleep 15")))
+        assertThat(execute(shellCommandAction("touch " + begun + "; sleep 15")))
                 .isInstanceOfSatisfying(
                         ActionResult.Failed.class,
                         failed -> assertThat(failed.failure().summary()).contains("cancelled"));

@@ -4,7 +4,7 @@ import dev.runbook.node.shell.ShellNodeContractTest;
 import dev.runbook.node.shell.wire.Transport;
 import org.junit.jupiter.api.Tag;
 
-/** With this machine's own sh: as a node over SSH has it too, see SshNodeTest. */
+/** Runs the node contract with the local sh. SshNodeTest runs the same contract over SSH. */
 @Tag("thorough")
 class LocalNodeTest extends ShellNodeContractTest {
     @Override

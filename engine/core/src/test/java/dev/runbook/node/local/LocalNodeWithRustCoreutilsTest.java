@@ -1,7 +1,7 @@
 package dev.runbook.node.local;
 
-import dev.runbook.etcd.client.LocalPrograms;
-import dev.runbook.node.shell.FirstInPath;
+import dev.runbook.etcd.client.LocalBinaries;
+import dev.runbook.node.shell.PathPrependingTransport;
 import dev.runbook.node.shell.ShellNodeContractTest;
 import dev.runbook.node.shell.wire.Transport;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 class LocalNodeWithRustCoreutilsTest extends ShellNodeContractTest {
     @Override
     protected Transport.Opener opener() throws IOException {
-        var coreutils = LocalPrograms.fromDebian("coreutils", "forky");
-        return () -> new FirstInPath(coreutils, new LocalTransport());
+        var coreutils = LocalBinaries.fromDebian("coreutils", "forky");
+        return () -> new PathPrependingTransport(coreutils, new LocalTransport());
     }
 }

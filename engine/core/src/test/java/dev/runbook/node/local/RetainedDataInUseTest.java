@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.runbook.model.Connection.Become;
 import dev.runbook.node.Claim;
 import dev.runbook.node.Node;
-import dev.runbook.node.shell.NoMembers;
 import dev.runbook.node.shell.ShellNode;
+import dev.runbook.node.shell.UnreachableMemberDialer;
 import dev.runbook.node.shell.script.ShellSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,8 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Live data in the folder of a finished run, as {@code strategy: repoint} leaves it. The member is stopped, so that nothing but its settings
- * says whose the data is. The host has an /etc, an /opt and a /var/lib of its own.
+ * Tests that cleanup preserves live data in the directory of a finished run, as left by {@code strategy: repoint}. The
+ * member is stopped, so only its configuration shows that the data is in use. The test host has private /etc, /opt and
+ * /var/lib directories.
  */
 @Timeout(120)
 class RetainedDataInUseTest {
@@ -43,8 +44,8 @@ class RetainedDataInUseTest {
         assertThat(Files.isWritable(Path.of("/proc/1/mem")))
                 .as("only root may make a mount namespace")
                 .isTrue();
-        for (var folder : List.of("etc", "opt", "var")) {
-            Files.createDirectory(host.resolve(folder));
+        for (var directory : List.of("etc", "opt", "var")) {
+            Files.createDirectory(host.resolve(directory));
         }
         var become = host.resolve("become");
         Files.writeString(become, """
@@ -62,7 +63,7 @@ class RetainedDataInUseTest {
                 new Become.Sudo("root", Optional.empty(), List.of(become.toString())),
                 LocalTransport::new,
                 settings,
-                NoMembers.INSTANCE);
+                UnreachableMemberDialer.INSTANCE);
         var claim = new Claim(RUN, 1, "me@here", Instant.EPOCH);
         node.claim(claim);
         node.release(claim);
@@ -76,13 +77,13 @@ class RetainedDataInUseTest {
         }
     }
 
-    private Path there(String path) {
+    private Path toLocalPath(String path) {
         return host.resolve(path.replaceFirst("^/var/lib/", "var/").replaceFirst("^/", ""));
     }
 
     private void write(String path, String text) throws IOException {
-        Files.createDirectories(there(path).getParent());
-        Files.writeString(there(path), text);
+        Files.createDirectories(toLocalPath(path).getParent());
+        Files.writeString(toLocalPath(path), text);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -93,29 +94,29 @@ class RetainedDataInUseTest {
         /etc/kubernetes/manifests/etcd.yaml               | {hostPath: {path: DATA/new}}
         /etc/fstab                                        | DATA/new /var/lib/etcd none bind 0 0
         """)
-    void dataThatSettingsNameStays(String file, String text) throws Exception {
+    void keepsDataReferencedByConfigurationFile(String file, String text) throws Exception {
         write(file, text.replace("DATA", DATA));
-        assertStays(file);
+        assertRetained(file);
     }
 
     @Test
-    void dataThatSettingsOfSettingsNameStays() throws Exception {
+    void keepsDataReferencedByNestedConfigurationFile() throws Exception {
         write(
                 "/etc/systemd/system/etcd.service",
                 "[Service]\nEnvironmentFile=-/opt/etcd/env\nExecStart=/opt/etcd/start\n");
         write("/opt/etcd/env", "OPTIONS=--config-file=/opt/etcd/settings\n");
         write("/opt/etcd/settings", "data-dir: /srv/etcd.runbook-" + RUN + "/new\n");
-        assertStays("/opt/etcd/settings");
+        assertRetained("/opt/etcd/settings");
     }
 
     @Test
-    void dataBehindALinkStays() throws Exception {
-        Files.createSymbolicLink(there("/var/lib/etcd"), Path.of("etcd.runbook-" + RUN + "/new"));
-        assertStays("/etcd");
+    void keepsDataReferencedBySymbolicLink() throws Exception {
+        Files.createSymbolicLink(toLocalPath("/var/lib/etcd"), Path.of("etcd.runbook-" + RUN + "/new"));
+        assertRetained("/etcd");
     }
 
     @Test
-    void dataThatIsMountedElsewhereStays() throws Exception {
+    void keepsDataThatIsMountedElsewhere() throws Exception {
         var mounted = new ProcessBuilder(
                         "unshare",
                         "-m",
@@ -123,29 +124,32 @@ class RetainedDataInUseTest {
                         "-c",
                         "mount --bind \"$1\" /mnt; echo; exec sleep 60",
                         "sh",
-                        there(DATA) + "/new")
+                        toLocalPath(DATA) + "/new")
                 .start();
         try {
             assertThat(mounted.getInputStream().read()).isEqualTo('\n');
-            assertStays("process " + mounted.pid());
+            assertRetained("process " + mounted.pid());
         } finally {
             mounted.destroy();
         }
     }
 
     @Test
-    void whatOnlyTheRunItselfNamesIsRemoved() throws Exception {
+    void removesDataReferencedOnlyByTheRunsOwnFiles() throws Exception {
         write("/etc/kubernetes/.runbook-" + RUN + "/etcd.yaml", "{hostPath: {path: " + DATA + "/new}}");
         assertThat(node.clean(RUN, List.of(DATA, "/etc/kubernetes/.runbook-" + RUN)))
                 .isEmpty();
-        assertThat(there(DATA)).doesNotExist();
+        assertThat(toLocalPath(DATA)).doesNotExist();
     }
 
-    private void assertStays(String user) throws Exception {
-        assertThat(node.remains(RUN, List.of(DATA)).getFirst().user().orElseThrow())
+    private void assertRetained(String user) throws Exception {
+        assertThat(node.listRetainedDirectories(RUN, List.of(DATA))
+                        .getFirst()
+                        .usedBy()
+                        .orElseThrow())
                 .endsWith(user);
-        assertThat(node.clean(RUN, List.of(DATA)).getFirst().user().orElseThrow())
+        assertThat(node.clean(RUN, List.of(DATA)).getFirst().usedBy().orElseThrow())
                 .endsWith(user);
-        assertThat(there(DATA + "/new/member/snap/db")).hasContent("live");
+        assertThat(toLocalPath(DATA + "/new/member/snap/db")).hasContent("live");
     }
 }

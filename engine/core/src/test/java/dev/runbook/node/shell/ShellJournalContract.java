@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.runbook.model.ActionResult;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.Connection.Become;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import dev.runbook.model.action.Await;
 import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.FileAction;
@@ -20,8 +20,8 @@ import dev.runbook.node.Hashes;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeContractTest;
 import dev.runbook.node.NodeSet;
-import dev.runbook.node.NodeUnreachable;
-import dev.runbook.node.RetainedFolder;
+import dev.runbook.node.NodeUnreachableException;
+import dev.runbook.node.RetainedDirectory;
 import dev.runbook.node.shell.script.ShellSettings;
 import dev.runbook.node.shell.wire.Transport;
 import java.io.IOException;
@@ -37,12 +37,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node journal and programs of every node with a shell, seen on the disk of the machine that it is on: this one. */
+/**
+ * Contract tests for the journal and command execution of shell-based nodes. The node runs locally, so the tests can
+ * inspect its files directly.
+ */
 public abstract class ShellJournalContract extends NodeContractTest {
     @TempDir
     protected Path temporary;
 
-    /** An empty folder of that machine; set before a node is opened. */
+    /** An empty working directory on the node. Set before a node is opened. */
     protected Path work = Path.of("/nonexistent");
 
     protected abstract Transport.Opener opener() throws Exception;
@@ -53,9 +56,9 @@ public abstract class ShellJournalContract extends NodeContractTest {
         return openAnother();
     }
 
-    /** Another controller's way to the same machine. */
+    /** Opens a second connection to the same host, as another controller would. */
     protected Node openAnother() throws Exception {
-        return new ShellNode("cp1", "root", new Become.No(), opener(), settings(), NoMembers.INSTANCE);
+        return new ShellNode("cp1", "root", new Become.No(), opener(), settings(), UnreachableMemberDialer.INSTANCE);
     }
 
     protected ShellSettings settings() {
@@ -63,19 +66,19 @@ public abstract class ShellJournalContract extends NodeContractTest {
     }
 
     @Override
-    protected String folder() {
+    protected String directory() {
         return work.toString();
     }
 
     @Override
-    protected Attributes file(String mode) {
+    protected Attributes fileAttributes(String mode) {
         var system = new com.sun.security.auth.module.UnixSystem();
         return new Attributes(mode, (int) system.getUid(), (int) system.getGid());
     }
 
-    protected List<String> journal() throws IOException {
+    protected List<String> readJournalLines() throws IOException {
         var text = Files.readString(temporary.resolve("state/runs/" + RUN + "/journal"));
-        // The blank rest of the journal is for later records.
+        // Skip the blank space that is preallocated for later records.
         return text.replace("\0", "")
                 .lines()
                 .map(String::strip)
@@ -83,49 +86,49 @@ public abstract class ShellJournalContract extends NodeContractTest {
                 .toList();
     }
 
-    protected static RunProgram program(Duration deadline, String... argv) {
+    protected static RunProgram commandAction(Duration deadline, String... argv) {
         return new RunProgram(List.of(argv), Optional.empty(), deadline, new ProgramEffect.Irreversible());
     }
 
     @Test
-    void retainedArtifactsAreRemovedOnceUnused() throws Exception {
-        var kept = work.resolve("data.runbook-" + RUN);
-        done(new FileAction.MakeFolder(kept.toString(), file("0700")));
-        Files.writeString(kept.resolve("db"), "x".repeat(100_000));
-        var folders = List.of(kept.toString(), work + "/gone.runbook-" + RUN);
-        assertThatThrownBy(() -> node.clean(RUN, folders)).hasMessageContaining("still holds the lock");
+    void removesRetainedArtifactsOnlyWhenUnused() throws Exception {
+        var retained = work.resolve("data.runbook-" + RUN);
+        assertDone(new FileAction.MakeFolder(retained.toString(), fileAttributes("0700")));
+        Files.writeString(retained.resolve("db"), "x".repeat(100_000));
+        var directories = List.of(retained.toString(), work + "/gone.runbook-" + RUN);
+        assertThatThrownBy(() -> node.clean(RUN, directories)).hasMessageContaining("still holds the lock");
         node.release(claim(1, "me@here"));
-        assertThatThrownBy(() -> node.clean(RUN, List.of(folder()))).hasMessageContaining("is no folder of run");
+        assertThatThrownBy(() -> node.clean(RUN, List.of(directory()))).hasMessageContaining("is no folder of run");
 
-        try (var _ = Files.newInputStream(kept.resolve("db"))) {
-            assertThat(node.clean(RUN, folders).getFirst().user())
+        try (var _ = Files.newInputStream(retained.resolve("db"))) {
+            assertThat(node.clean(RUN, directories).getFirst().usedBy())
                     .contains("process " + ProcessHandle.current().pid());
         }
-        assertThat(kept.resolve("db")).exists();
+        assertThat(retained.resolve("db")).exists();
 
-        var remains = node.remains(RUN, folders);
+        var remains = node.listRetainedDirectories(RUN, directories);
         assertThat(remains)
-                .extracting(RetainedFolder::path)
-                .containsExactly(kept.toString(), temporary + "/state/runs/" + RUN);
+                .extracting(RetainedDirectory::path)
+                .containsExactly(retained.toString(), temporary + "/state/runs/" + RUN);
         assertThat(remains.getFirst().bytes()).isBetween(100_000L, 200_000L);
-        assertThat(remains.getFirst().user()).isEmpty();
-        assertThat(node.clean(RUN, folders)).isEmpty();
-        assertThat(kept).doesNotExist();
+        assertThat(remains.getFirst().usedBy()).isEmpty();
+        assertThat(node.clean(RUN, directories)).isEmpty();
+        assertThat(retained).doesNotExist();
         assertThat(node.runs()).isEmpty();
         assertThat(work).exists();
     }
 
     @Test
-    void theNodeKeepsAJournalOfItsOwn() throws Exception {
-        done(
-                new FileAction.MakeFolder(folder() + "/a", file("0700")),
-                new Await(new Probe.PathPresent(folder() + "/a"), SOON, Direction.FORWARD),
-                new RunProgram(List.of("uname"), Optional.empty(), SOON, new ProgramEffect.ReadOnly()),
-                program(SOON, "rmdir", folder() + "/a"),
-                new FileAction.MakeFolder(folder() + "/a", file("0700")));
-        perform(new FileAction.MovePath(folder() + "/none", folder() + "/nowhere"));
-        node.record(claim(1, "me@here"), "commit");
-        assertThat(journal())
+    void recordsActionsInNodeJournal() throws Exception {
+        assertDone(
+                new FileAction.MakeFolder(directory() + "/a", fileAttributes("0700")),
+                new Await(new Probe.PathPresent(directory() + "/a"), TIMEOUT, Direction.FORWARD),
+                new RunProgram(List.of("uname"), Optional.empty(), TIMEOUT, new ProgramEffect.ReadOnly()),
+                commandAction(TIMEOUT, "rmdir", directory() + "/a"),
+                new FileAction.MakeFolder(directory() + "/a", fileAttributes("0700")));
+        execute(new FileAction.MovePath(directory() + "/none", directory() + "/nowhere"));
+        node.appendJournalNote(claim(1, "me@here"), "commit");
+        assertThat(readJournalLines())
                 .containsExactly(
                         "1 started 1 MakeFolder",
                         "1 done 1, started 4 RunProgram",
@@ -140,52 +143,52 @@ public abstract class ShellJournalContract extends NodeContractTest {
     }
 
     @Test
-    void theOldFileIsKeptAsTheVeryInode() throws Exception {
-        make(folder() + "/file", "old\n");
+    void retainsOriginalInodeOfReplacedFile() throws Exception {
+        createFile(directory() + "/file", "old\n");
         Files.setPosixFilePermissions(work.resolve("file"), PosixFilePermissions.fromString("rw-r-----"));
         var inode = Files.getAttribute(work.resolve("file"), "unix:ino");
         var modified = Files.getLastModifiedTime(work.resolve("file"));
-        var replace = replace("old\n", "new\n");
-        done(replace);
+        var replace = replaceFileAction("old\n", "new\n");
+        assertDone(replace);
         assertThat(Files.getAttribute(work.resolve("kept"), "unix:ino")).isEqualTo(inode);
-        done(undo(replace));
+        assertDone(compensationFor(replace));
         assertThat(Files.getAttribute(work.resolve("file"), "unix:ino")).isEqualTo(inode);
         assertThat(Files.getLastModifiedTime(work.resolve("file"))).isEqualTo(modified);
         assertThat(Files.getPosixFilePermissions(work.resolve("file"))).contains(PosixFilePermission.GROUP_READ);
-        assertThat(ask(new Query.ListFolder(folder()))).isEqualTo(new Answer.Names(List.of("file")));
+        assertThat(query(new Query.ListFolder(directory()))).isEqualTo(new QueryResult.Names(List.of("file")));
     }
 
     @Test
-    void aReplacementCutOffAfterItsLinkIsContinuedOrUndone() throws Exception {
-        make(folder() + "/file", "old\n");
+    void resumesOrUndoesReplacementInterruptedAfterLinking() throws Exception {
+        createFile(directory() + "/file", "old\n");
         Files.createLink(work.resolve("kept"), work.resolve("file"));
-        var replace = replace("old\n", "new\n");
-        done(undo(replace));
-        assertThat(ask(new Query.ListFolder(folder()))).isEqualTo(new Answer.Names(List.of("file")));
+        var replace = replaceFileAction("old\n", "new\n");
+        assertDone(compensationFor(replace));
+        assertThat(query(new Query.ListFolder(directory()))).isEqualTo(new QueryResult.Names(List.of("file")));
         Files.createLink(work.resolve("kept"), work.resolve("file"));
-        done(replace);
-        assertThat(read(folder() + "/file")).isEqualTo("new\n");
-        assertThat(read(folder() + "/kept")).isEqualTo("old\n");
+        assertDone(replace);
+        assertThat(read(directory() + "/file")).isEqualTo("new\n");
+        assertThat(read(directory() + "/kept")).isEqualTo("old\n");
     }
 
     @Test
-    void aLinkLeadsToItsPlace() throws Exception {
+    void resolvesSymbolicLinks() throws Exception {
         Files.createDirectories(work.resolve("disk/etcd"));
         Files.createSymbolicLink(work.resolve("etcd"), work.resolve("disk/etcd"));
-        make(folder() + "/disk/etcd/file", "1\n");
-        var etcd = new Answer.Place(work.toRealPath() + "/disk/etcd", Optional.empty());
-        var file = new Answer.Place(work.toRealPath() + "/disk/etcd/file", Optional.empty());
-        assertThat(ask(new Query.Place(folder() + "/etcd"))).isEqualTo(etcd);
-        assertThat(ask(new Query.Place(folder() + "/etcd/file"))).isEqualTo(file);
-        assertThat(ask(new Query.Place(folder() + "/disk")))
-                .isEqualTo(new Answer.Place(folder() + "/disk", Optional.empty()));
-        assertThat(ask(new Query.Place(folder() + "/none"))).isEqualTo(new Answer.Missing());
+        createFile(directory() + "/disk/etcd/file", "1\n");
+        var etcd = new QueryResult.Place(work.toRealPath() + "/disk/etcd", Optional.empty());
+        var file = new QueryResult.Place(work.toRealPath() + "/disk/etcd/file", Optional.empty());
+        assertThat(query(new Query.Place(directory() + "/etcd"))).isEqualTo(etcd);
+        assertThat(query(new Query.Place(directory() + "/etcd/file"))).isEqualTo(file);
+        assertThat(query(new Query.Place(directory() + "/disk")))
+                .isEqualTo(new QueryResult.Place(directory() + "/disk", Optional.empty()));
+        assertThat(query(new Query.Place(directory() + "/none"))).isEqualTo(new QueryResult.Missing());
     }
 
     @Test
-    void aFailedProgramReportsItsCodeAndItsLastOutput() {
-        var ended = perform(program(SOON, "sh", "-c", "echo said; printf 'bad \\001 thing' >&2; exit 7"));
-        assertThat(ended.getLast()).isInstanceOfSatisfying(ActionResult.Failed.class, failed -> {
+    void reportsExitCodeAndOutputOfFailedCommand() {
+        var results = execute(commandAction(TIMEOUT, "sh", "-c", "echo said; printf 'bad \\001 thing' >&2; exit 7"));
+        assertThat(results.getLast()).isInstanceOfSatisfying(ActionResult.Failed.class, failed -> {
             assertThat(failed.failure().exitCode()).hasValue(7);
             assertThat(failed.failure().summary()).isEqualTo("sh ended with status 7");
             assertThat(failed.failure().stderr()).isEqualTo("said\nbad \001 thing");
@@ -195,78 +198,82 @@ public abstract class ShellJournalContract extends NodeContractTest {
     }
 
     @Test
-    void noOutputOfAProgramIsTakenForOurs() throws Exception {
+    void doesNotMistakeCommandOutputForProtocolFrames() throws Exception {
         var bytes = new byte[100_000];
         new Random(1).nextBytes(bytes);
         Files.write(work.resolve("noise"), bytes);
-        var ended = perform(program(SOON, "sh", "-c", "cat " + folder() + "/noise; exit 1"));
-        assertThat(ended.getLast())
+        var results = execute(commandAction(TIMEOUT, "sh", "-c", "cat " + directory() + "/noise; exit 1"));
+        assertThat(results.getLast())
                 .isInstanceOfSatisfying(
                         ActionResult.Failed.class,
                         failed -> assertThat(failed.failure().stderr().length()).isBetween(1000, 4096));
-        assertThat(ask(new Query.ReadText(folder() + "/noise", 1 << 20))).isInstanceOf(Answer.Refused.class);
-        assertThat(ask(new Query.Digest(folder() + "/noise"))).isEqualTo(new Answer.Text(Hashes.sha256(bytes)));
+        assertThat(query(new Query.ReadText(directory() + "/noise", 1 << 20))).isInstanceOf(QueryResult.Refused.class);
+        assertThat(query(new Query.Digest(directory() + "/noise")))
+                .isEqualTo(new QueryResult.Text(Hashes.sha256(bytes)));
     }
 
     @Test
-    void aProgramIsEndedAtItsDeadline() {
-        var ended = perform(program(Duration.ofSeconds(1), "sleep", "30"));
-        assertThat(ended.getLast()).isInstanceOfSatisfying(ActionResult.Failed.class, failed -> {
+    void terminatesCommandOnTimeout() {
+        var results = execute(commandAction(Duration.ofSeconds(1), "sleep", "30"));
+        assertThat(results.getLast()).isInstanceOfSatisfying(ActionResult.Failed.class, failed -> {
             assertThat(failed.failure().summary()).contains("sleep did not end within 1 s");
             assertThat(failed.took()).isLessThan(Duration.ofSeconds(3));
         });
-        done(new FileAction.MakeFolder(folder() + "/after", file("0700")));
+        assertDone(new FileAction.MakeFolder(directory() + "/after", fileAttributes("0700")));
     }
 
     @Test
-    void theSameProgramUnderTheSameNumberRunsOnce() throws Exception {
-        var action = program(SOON, "sh", "-c", "echo ran >>" + folder() + "/count");
+    void runsCommandOnlyOncePerActionNumber() throws Exception {
+        var action = commandAction(TIMEOUT, "sh", "-c", "echo ran >>" + directory() + "/count");
         var batch = new dev.runbook.node.Batch(RUN, 1, 70, List.of(action));
-        node.perform(batch, (index, result) -> {});
-        assertThat(node.perform(batch, (index, result) -> {}).results().getFirst())
+        node.execute(batch, (index, result) -> {});
+        assertThat(node.execute(batch, (index, result) -> {}).results().getFirst())
                 .isInstanceOf(ActionResult.AlreadyDone.class);
         assertThat(Files.readString(work.resolve("count"))).isEqualTo("ran\n");
     }
 
     @Test
-    void cancelEndsTheProgramAndBeginsNoMore() throws Exception {
+    void terminatesCommandAndSkipsRemainingActionsOnCancel() throws Exception {
         var started = System.nanoTime();
         var cancel = Thread.ofVirtual().start(() -> {
-            Pauses.until(() -> Files.exists(work.resolve("begun")));
+            TestWaits.waitUntil(() -> Files.exists(work.resolve("begun")));
             node.cancel();
         });
-        var ended = perform(
-                program(SOON, "sh", "-c", "touch " + folder() + "/begun; sleep 30"),
-                new FileAction.MakeFolder(folder() + "/after", file("0700")));
+        var results = execute(
+                commandAction(TIMEOUT, "sh", "-c", "touch " + directory() + "/begun; sleep 30"),
+                new FileAction.MakeFolder(directory() + "/after", fileAttributes("0700")));
         cancel.join();
-        assertThat(ended).hasSize(1);
-        assertThat(ended.getLast())
+        assertThat(results).hasSize(1);
+        assertThat(results.getLast())
                 .isInstanceOfSatisfying(
                         ActionResult.Failed.class,
                         failed -> assertThat(failed.failure().summary()).contains("cancelled"));
         assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(Duration.ofSeconds(8));
-        assertThat(there(folder() + "/after")).isFalse();
-        // The next batch is another matter.
-        done(new FileAction.MakeFolder(folder() + "/after", file("0700")));
+        assertThat(exists(directory() + "/after")).isFalse();
+        // Cancellation does not affect the next batch.
+        assertDone(new FileAction.MakeFolder(directory() + "/after", fileAttributes("0700")));
     }
 
     @Test
-    void cancelEndsAWait() {
+    void stopsWaitingOnCancel() {
         Thread.ofVirtual().start(() -> {
-            Pauses.of(Duration.ofMillis(500));
+            TestWaits.sleep(Duration.ofMillis(500));
             node.cancel();
         });
-        var ended = perform(new Await(new Probe.PathAbsent(folder()), SOON, Direction.FORWARD));
-        assertThat(ended.getLast()).isInstanceOf(ActionResult.Failed.class);
-        assertThat(ended.getLast().took()).isLessThan(Duration.ofSeconds(5));
+        var results = execute(new Await(new Probe.PathAbsent(directory()), TIMEOUT, Direction.FORWARD));
+        assertThat(results.getLast()).isInstanceOf(ActionResult.Failed.class);
+        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(5));
     }
 
     @Test
-    void aTakeoverEndsWhatTheOlderControllerLeftRunning() throws Exception {
+    void terminatesCommandOfPreviousControllerOnTakeover() throws Exception {
         var older = Thread.ofVirtual()
-                .start(() -> perform(program(
-                        SOON, "sh", "-c", "touch " + folder() + "/begun; sleep 19; touch " + folder() + "/late")));
-        Pauses.until(() -> Files.exists(work.resolve("begun")));
+                .start(() -> execute(commandAction(
+                        TIMEOUT,
+                        "sh",
+                        "-c",
+                        "touch " + directory() + "/begun; sleep 19; touch " + directory() + "/late")));
+        TestWaits.waitUntil(() -> Files.exists(work.resolve("begun")));
         try (var newer = openAnother()) {
             newer.claim(claim(2, "you@there"));
             older.join(Duration.ofSeconds(5));
@@ -275,14 +282,18 @@ public abstract class ShellJournalContract extends NodeContractTest {
         assertThat(work.resolve("late")).doesNotExist();
     }
 
-    /** A free node has no lock that they could wait for: each renames a folder of its own, and one rename succeeds. */
+    /**
+     * An unlocked node has no lock to wait for. Each run tries to rename its own directory into place, and only one
+     * rename succeeds.
+     */
     @Test
-    void oneOfTwoRunsThatClaimAtOnceGetsTheNode() throws Exception {
+    void grantsLockToOnlyOneOfTwoConcurrentRuns() throws Exception {
         node.release(claim(1, "me@here"));
         try (var other = openAnother()) {
             for (int round = 0; round < 10; round++) {
-                var runs = List.of(run("one-" + round), run("other-" + round));
-                var results = NodeSet.onEach(runs, run -> claimed(run.equals(runs.getFirst()) ? node : other, run));
+                var runs = List.of(claimForRun("one-" + round), claimForRun("other-" + round));
+                var results =
+                        NodeSet.runInParallel(runs, run -> tryClaim(run.equals(runs.getFirst()) ? node : other, run));
                 assertThat(results.values()).containsOnlyOnce(new ClaimResult.Granted());
                 for (var run : runs) {
                     node.release(run);
@@ -291,14 +302,14 @@ public abstract class ShellJournalContract extends NodeContractTest {
         }
     }
 
-    private static Claim run(String name) {
+    private static Claim claimForRun(String name) {
         return new Claim(name, 1, "me@here", Instant.EPOCH);
     }
 
-    private static ClaimResult claimed(Node by, Claim claim) {
+    private static ClaimResult tryClaim(Node by, Claim claim) {
         try {
             return by.claim(claim);
-        } catch (NodeUnreachable e) {
+        } catch (NodeUnreachableException e) {
             throw new IllegalStateException(e);
         }
     }

@@ -17,15 +17,15 @@ class KnownHostsLockTest {
         var inode = ":" + Files.getAttribute(file, "unix:ino") + " ";
 
         new KnownHosts(List.of(file)).append(() -> {
-            assertThat(kernelLocks()).contains(inode);
+            assertThat(readKernelLocks()).contains(inode);
             return "# added\n";
         });
 
         assertThat(file).hasContent("# no line break\n# added\n");
-        assertThat(kernelLocks()).doesNotContain(inode);
+        assertThat(readKernelLocks()).doesNotContain(inode);
     }
 
-    private static String kernelLocks() {
+    private static String readKernelLocks() {
         try {
             return Files.readString(Path.of("/proc/locks"));
         } catch (IOException e) {

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.runbook.model.Connection;
 import dev.runbook.model.Connection.Become;
 import dev.runbook.model.Query;
-import dev.runbook.node.LoginRefused;
+import dev.runbook.node.LoginRejectedException;
 import dev.runbook.node.local.LocalTransport;
-import dev.runbook.node.shell.NoMembers;
 import dev.runbook.node.shell.ShellNode;
+import dev.runbook.node.shell.UnreachableMemberDialer;
 import dev.runbook.node.shell.script.ShellSettings;
 import dev.runbook.node.shell.wire.Transport;
 import java.io.IOException;
@@ -26,34 +26,38 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Since OpenSSH 9.8, sshd answers an address in one line for a while after failed logins, and closes the connection. */
+/**
+ * Tests rejected logins. Since OpenSSH 9.8, sshd temporarily answers an address with a single line after failed logins
+ * and then closes the connection.
+ */
 @Timeout(30)
 class LoginRefusedTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void whatTheServerSaysIsShownAndThatWaitingHelps() throws Exception {
-        TestSshd.keygen(folder.resolve("id"), "ed25519", "");
+    void reportsServerMessageAndSuggestsWaiting() throws Exception {
+        TestSshd.generateKey(directory.resolve("id"), "ed25519", "");
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            var host = ssh(server.getLocalPort(), List.of());
-            var refused = refused(server, host);
+            var host = connectionTo(server.getLocalPort(), List.of());
+            var refused = captureRejection(server, host);
             assertThat(refused).hasMessageContaining("refuses this machine for now: \"Not allowed at this time\"");
-            assertThat(refused.next()).startsWith("wait a minute, then try once");
-            assertThat(refused.byTheNode()).isTrue();
+            assertThat(refused.advice()).startsWith("wait a minute, then try once");
+            assertThat(refused.isRejectedByNode()).isTrue();
 
-            // A jump host's refusal does not tell whether the node is up.
-            assertThat(refused(server, ssh(1, List.of(host))).byTheNode()).isFalse();
+            // A rejection by a jump host does not show whether the node is up.
+            assertThat(captureRejection(server, connectionTo(1, List.of(host))).isRejectedByNode())
+                    .isFalse();
         }
     }
 
-    private static LoginRefused refused(ServerSocket server, Connection.Ssh host) {
-        Thread.ofVirtual().start(() -> refuse(server));
-        return Objects.requireNonNull(
-                catchThrowableOfType(LoginRefused.class, () -> new SshConnector(settings()).connect("cp1", host)));
+    private static LoginRejectedException captureRejection(ServerSocket server, Connection.Ssh host) {
+        Thread.ofVirtual().start(() -> rejectConnection(server));
+        return Objects.requireNonNull(catchThrowableOfType(
+                LoginRejectedException.class, () -> new SshConnector(settings()).connect("cp1", host)));
     }
 
-    private static void refuse(ServerSocket server) {
+    private static void rejectConnection(ServerSocket server) {
         try (var socket = server.accept()) {
             socket.getOutputStream().write("Not allowed at this time\r\n".getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
@@ -66,36 +70,39 @@ class LoginRefusedTest {
                 List.of(), false, Duration.ofSeconds(5), Duration.ofSeconds(1), List.of(), Optional.empty());
     }
 
-    private Connection.Ssh ssh(int port, List<Connection.Ssh> jumps) {
+    private Connection.Ssh connectionTo(int port, List<Connection.Ssh> jumps) {
         return new Connection.Ssh(
                 "127.0.0.1",
                 port,
                 "root",
-                List.of(folder.resolve("id")),
+                List.of(directory.resolve("id")),
                 Optional.empty(),
                 Optional.empty(),
                 jumps,
                 new Become.No());
     }
 
-    /** A host that went away is dialled once a second until it is back; one that is back and refuses is not. */
+    /**
+     * A disconnected host is retried once per second until it returns, but a host that returns and rejects the login is
+     * not retried.
+     */
     @Test
-    void aHostThatRefusesIsNotDialledAgainAndAgain() throws Exception {
-        var dialled = new AtomicInteger();
+    void doesNotRetryHostThatRejectsLogin() throws Exception {
+        var attempts = new AtomicInteger();
         Transport.Opener opener = () -> {
-            if (dialled.getAndIncrement() == 0) {
+            if (attempts.getAndIncrement() == 0) {
                 return new LocalTransport();
             }
-            throw new LoginRefused("cp1 does not let root in", "");
+            throw new LoginRejectedException("cp1 does not let root in", "");
         };
         var settings = new ShellSettings(
-                folder + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(4));
-        var node = new ShellNode("cp1", "root", new Become.No(), opener, settings, NoMembers.INSTANCE);
-        var question = List.<Query>of(new Query.WhoAmI());
-        node.ask(question, Duration.ofSeconds(5));
+                directory + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(1), Duration.ofSeconds(4));
+        var node = new ShellNode("cp1", "root", new Become.No(), opener, settings, UnreachableMemberDialer.INSTANCE);
+        var query = List.<Query>of(new Query.WhoAmI());
+        node.ask(query, Duration.ofSeconds(5));
         node.close();
-        assertThat(catchThrowableOfType(LoginRefused.class, () -> node.ask(question, Duration.ofSeconds(5))))
+        assertThat(catchThrowableOfType(LoginRejectedException.class, () -> node.ask(query, Duration.ofSeconds(5))))
                 .isNotNull();
-        assertThat(dialled).hasValue(2);
+        assertThat(attempts).hasValue(2);
     }
 }

@@ -3,7 +3,7 @@ package dev.runbook.node.ssh;
 import dev.runbook.model.Connection;
 import org.junit.jupiter.api.Tag;
 
-/** The same contract with the system's {@code ssh}. */
+/** Runs the node contract tests with the system's {@code ssh}. */
 @Tag("thorough")
 class OpenSshNodeTest extends SshNodeTest {
     @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.load.ssh.ShellWords;
 import dev.runbook.model.Connection;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
@@ -15,98 +15,111 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hosts that only ssh's own settings describe, against real sshds: one is the host, two are jump hosts. */
-class OpenSshSettingsTest extends ConfiguredHosts {
+/**
+ * Tests hosts that are described only in an OpenSSH configuration file, using three real sshd servers: a host and two
+ * jump hosts.
+ */
+class OpenSshSettingsTest extends SshConfigTestBase {
     OpenSshSettingsTest() {
         super(Connection.Ssh.Client.BUILT_IN);
     }
 
     @Test
-    void aHostIsFoundByItsAlias() throws Exception {
-        known("cp1", host);
-        Files.writeString(config, block("cp1", host));
-        connects("cp1");
-        connects("-F " + config + " cp1");
-        assertThat(refused("-p 1 cp1")).contains("127.0.0.1 port 1");
-        assertThat(refused("-l daemon cp1")).contains("does not let daemon in");
-        host.newHostKey("ed25519");
-        assertThat(refused("cp1")).contains("cp1 shows another host key");
+    void resolvesHostByAlias() throws Exception {
+        trustHostKey("cp1", host);
+        Files.writeString(config, hostConfigBlock("cp1", host));
+        assertConnects("cp1");
+        assertConnects("-F " + config + " cp1");
+        assertThat(captureConnectError("-p 1 cp1")).contains("127.0.0.1 port 1");
+        assertThat(captureConnectError("-l daemon cp1")).contains("does not let daemon in");
+        host.replaceHostKey("ed25519");
+        assertThat(captureConnectError("cp1")).contains("cp1 shows another host key");
     }
 
     @Test
-    void severalJumpHostsAreCheckedEach() throws Exception {
-        known("cp1", host);
-        known("one", first);
-        known("two", second);
+    void verifiesHostKeyOfEachJumpHost() throws Exception {
+        trustHostKey("cp1", host);
+        trustHostKey("one", first);
+        trustHostKey("two", second);
         Files.writeString(
-                config, block("cp1", host) + "ProxyJump one,two\n" + block("one", first) + block("two", second));
-        connects("cp1");
-        Files.writeString(config, block("cp1", host) + block("one", first) + block("two", second) + "ProxyJump one\n");
-        connects("-J two cp1");
-        connects("-o ProxyJump=two cp1");
+                config,
+                hostConfigBlock("cp1", host) + "ProxyJump one,two\n" + hostConfigBlock("one", first)
+                        + hostConfigBlock("two", second));
+        assertConnects("cp1");
+        Files.writeString(
+                config,
+                hostConfigBlock("cp1", host) + hostConfigBlock("one", first) + hostConfigBlock("two", second)
+                        + "ProxyJump one\n");
+        assertConnects("-J two cp1");
+        assertConnects("-o ProxyJump=two cp1");
         first.stop();
-        assertThat(refused("-J two cp1")).contains("jump host 127.0.0.1 of cp1");
-        first.startAgain();
+        assertThat(captureConnectError("-J two cp1")).contains("jump host 127.0.0.1 of cp1");
+        first.restart();
         for (var entry : Map.of("one", first, "two", second, "cp1", host).entrySet()) {
             var changed = entry.getValue();
-            changed.newHostKey("ed25519");
-            assertThat(refused("-J two cp1")).contains("shows another host key", changed.knownHosts() + ":1");
-            known(entry.getKey(), changed);
+            changed.replaceHostKey("ed25519");
+            assertThat(captureConnectError("-J two cp1"))
+                    .contains("shows another host key", changed.knownHosts() + ":1");
+            trustHostKey(entry.getKey(), changed);
         }
-        connects("-J two cp1");
+        assertConnects("-J two cp1");
     }
 
     @Test
-    void aCircleIsReported() throws Exception {
+    void reportsJumpHostCycle() throws Exception {
         Files.writeString(config, "Host a\nProxyJump b\nHost b\nProxyJump a\n");
-        assertThat(refused("a")).contains("circle");
+        assertThat(captureConnectError("a")).contains("circle");
     }
 
     @Test
-    void aProgramMayBeTheWay() throws Exception {
-        known("cp1", host);
+    void connectsThroughProxyCommand() throws Exception {
+        trustHostKey("cp1", host);
         var program = Files.writeString(
-                folder.resolve("proxy"), "exec 3<>\"/dev/tcp/$1/$2\" || exit 1\ncat <&3 &\ncat >&3\nkill $!\n");
-        Files.writeString(config, block("cp1", host) + "ProxyCommand bash " + program + " %h %p\n");
-        connects("cp1");
-        assertThat(refused("-p 1 cp1")).contains("ProxyCommand said", "refused");
-        assertThat(refused("-o 'ProxyCommand=echo no way >&2; false' cp1")).contains("ProxyCommand said: no way");
-        host.newHostKey("ed25519");
-        assertThat(refused("cp1")).contains("shows another host key");
+                directory.resolve("proxy"), "exec 3<>\"/dev/tcp/$1/$2\" || exit 1\ncat <&3 &\ncat >&3\nkill $!\n");
+        Files.writeString(config, hostConfigBlock("cp1", host) + "ProxyCommand bash " + program + " %h %p\n");
+        assertConnects("cp1");
+        assertThat(captureConnectError("-p 1 cp1")).contains("ProxyCommand said", "refused");
+        assertThat(captureConnectError("-o 'ProxyCommand=echo no way >&2; false' cp1"))
+                .contains("ProxyCommand said: no way");
+        host.replaceHostKey("ed25519");
+        assertThat(captureConnectError("cp1")).contains("shows another host key");
     }
 
-    /** The way that the refusal names is the operator's choice: none is taken without it. */
+    /** The error suggests a workaround, but the workaround is used only if the operator configures it. */
     @Test
-    void aJumpHostThatForwardsNothingIsNamedWithAWayAroundIt() throws Exception {
-        known("cp1", host);
-        known("one", first);
-        var programs = Files.createDirectories(folder.resolve("programs"));
+    void suggestsWorkaroundWhenJumpHostProhibitsForwarding() throws Exception {
+        trustHostKey("cp1", host);
+        trustHostKey("one", first);
+        var binDirectory = Files.createDirectories(directory.resolve("programs"));
         var netcat = Files.writeString(
-                programs.resolve("nc"),
+                binDirectory.resolve("nc"),
                 "#!/bin/bash\nexec 3<>\"/dev/tcp/$1/$2\" || exit 1\ncat <&3 &\ncat >&3\nkill $!\n");
         assertThat(netcat.toFile().setExecutable(true)).isTrue();
-        first.configure("AllowTcpForwarding no", "SetEnv HOME=" + folder + " PATH=" + programs + ":/usr/bin:/bin");
-        // The command of the refusal has the address and the port, as for a jump host without an alias.
-        Files.writeString(config, block("cp1", host) + block("one", first) + block("127.0.0.1", first));
-        Files.writeString(first.knownHosts(), first.hostLine("one") + first.hostLine("127.0.0.1"));
+        first.configure(
+                "AllowTcpForwarding no", "SetEnv HOME=" + directory + " PATH=" + binDirectory + ":/usr/bin:/bin");
+        // The suggested command refers to the jump host by address and port instead of by alias.
+        Files.writeString(
+                config,
+                hostConfigBlock("cp1", host) + hostConfigBlock("one", first) + hostConfigBlock("127.0.0.1", first));
+        Files.writeString(first.knownHosts(), first.knownHostsLine("one") + first.knownHostsLine("127.0.0.1"));
 
-        var refusal = catchThrowableOfType(NodeUnreachable.class, () -> connects("-J one cp1"));
+        var refusal = catchThrowableOfType(NodeUnreachableException.class, () -> assertConnects("-J one cp1"));
 
         assertThat(refusal)
                 .hasMessageContaining("cp1: no SSH connection to 127.0.0.1 port %d through 127.0.0.1", host.port())
                 .hasMessageContaining("sshd on that jump host refuses TCP forwarding");
-        assertThat(refusal.next()).startsWith("allow it there (AllowTcpForwarding");
-        var argument = refusal.next().split("`", -1)[1];
-        connects(argument.replace("=\"ssh ", "=\"ssh -F " + config + " ") + " cp1");
+        assertThat(refusal.advice()).startsWith("allow it there (AllowTcpForwarding");
+        var argument = refusal.advice().split("`", -1)[1];
+        assertConnects(argument.replace("=\"ssh ", "=\"ssh -F " + config + " ") + " cp1");
     }
 
     @Test
-    void whatSshRefusesIsReportedInItsWords() throws Exception {
+    void reportsSshErrorForInvalidConfiguration() throws Exception {
         Files.writeString(config, "Host a\nPort nonsense\n");
-        assertThat(refused("a")).contains("ssh refuses its own settings for a", "line 2");
+        assertThat(captureConnectError("a")).contains("ssh refuses its own settings for a", "line 2");
     }
 
-    /** Where ssh is not installed its files are read here. */
+    /** The configuration files are parsed directly if ssh is not installed. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -120,7 +133,7 @@ class OpenSshSettingsTest extends ConfiguredHosts {
                 "-o HostName=%h.net -o 'Port 7' cp-c",
                 "ssh://you@cp-a:99"
             })
-    void theFilesSayTheSameWithoutSsh(String words) throws Exception {
+    void resolvesSameSettingsWithoutSshBinary(String commandLine) throws Exception {
         Files.writeString(config, """
             IdentitiesOnly yes
             Host cp-* !cp-c
@@ -138,22 +151,23 @@ class OpenSshSettingsTest extends ConfiguredHosts {
                 HostKeyAlias all
                 IdentityFile /k/all
             """);
-        Files.createDirectories(folder.resolve(".ssh"));
-        Files.writeString(folder.resolve(".ssh/more"), "User included\nHost gate\nUserKnownHostsFile /kh\n");
-        var arguments = ShellWords.split(words);
+        Files.createDirectories(directory.resolve(".ssh"));
+        Files.writeString(directory.resolve(".ssh/more"), "User included\nHost gate\nUserKnownHostsFile /kh\n");
+        var arguments = ShellWords.split(commandLine);
         Files.writeString(
-                config, Files.readString(config).replace("Include more", "Include " + folder.resolve(".ssh/more")));
-        var asked = settings("ssh", arguments);
-        var read = settings("no-such-ssh", arguments);
-        for (var name : read.keySet()) {
-            assertThat(read.get(name)).as(name).isEqualTo(asked.get(name));
+                config, Files.readString(config).replace("Include more", "Include " + directory.resolve(".ssh/more")));
+        var fromSsh = resolveSettings("ssh", arguments);
+        var fromFiles = resolveSettings("no-such-ssh", arguments);
+        for (var name : fromFiles.keySet()) {
+            assertThat(fromFiles.get(name)).as(name).isEqualTo(fromSsh.get(name));
         }
-        assertThat(asked.get("port")).isEqualTo(read.getOrDefault("port", List.of("22")));
-        assertThat(asked.get("proxyjump")).isEqualTo(read.get("proxyjump"));
+        assertThat(fromSsh.get("port")).isEqualTo(fromFiles.getOrDefault("port", List.of("22")));
+        assertThat(fromSsh.get("proxyjump")).isEqualTo(fromFiles.get("proxyjump"));
     }
 
-    private Map<String, List<String>> settings(String program, List<String> arguments) throws NodeUnreachable {
-        var settings = new HashMap<>(new OpenSshSettings(folder, Optional.of(config), program).of(arguments));
+    private Map<String, List<String>> resolveSettings(String program, List<String> arguments)
+            throws NodeUnreachableException {
+        var settings = new HashMap<>(new OpenSshSettings(directory, Optional.of(config), program).resolve(arguments));
         settings.values().removeIf(values -> values.equals(List.of("none")));
         return settings;
     }

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import net.schmizz.sshj.common.Buffer;
 
-/** An ssh-agent with one FIDO key, which signs as the hardware does (PROTOCOL.u2f): sshd cannot tell it from a touched one. */
+/**
+ * An ssh-agent with one simulated FIDO key. The agent signs like real hardware (PROTOCOL.u2f), so sshd treats the key
+ * as touched.
+ */
 final class SecurityKeyAgent implements AutoCloseable {
     private static final String TYPE = "sk-ssh-ed25519@openssh.com";
     private static final String APPLICATION = "ssh:";
@@ -29,18 +32,18 @@ final class SecurityKeyAgent implements AutoCloseable {
     private final KeyPair pair;
     private final ServerSocketChannel listener;
     private final List<Exception> failures = new CopyOnWriteArrayList<>();
-    private volatile byte[] held;
-    private int uses;
+    private volatile byte[] offeredKey;
+    private int signatureCount;
 
     SecurityKeyAgent(Path socket) throws IOException, GeneralSecurityException {
         pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
-        held = blob();
+        offeredKey = encodePublicKey();
         listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         listener.bind(UnixDomainSocketAddress.of(socket));
         Thread.ofVirtual().start(this::serve);
     }
 
-    private byte[] blob() {
+    private byte[] encodePublicKey() {
         var encoded = pair.getPublic().getEncoded();
         return new Buffer.PlainBuffer()
                 .putString(TYPE)
@@ -49,19 +52,22 @@ final class SecurityKeyAgent implements AutoCloseable {
                 .getCompactData();
     }
 
-    /** A line of authorized_keys. */
+    /** Returns the public key as an authorized_keys line. */
     String publicKey() {
-        return TYPE + " " + Base64.getEncoder().encodeToString(blob()) + " token\n";
+        return TYPE + " " + Base64.getEncoder().encodeToString(encodePublicKey()) + " token\n";
     }
 
-    /** Has a certificate of the key from now on, and no longer the key by itself. */
-    void hold(Path certificate) {
-        held = SshKeys.read(certificate).orElseThrow();
+    /** Makes the agent offer a certificate for the key instead of the plain key. */
+    void useCertificate(Path certificate) {
+        offeredKey = SshKeys.read(certificate).orElseThrow();
     }
 
-    /** The file that ssh-keygen writes for it, with the handle by which the hardware knows its key. */
+    /**
+     * Returns the private key file as ssh-keygen writes it, including the handle that identifies the key to the
+     * hardware.
+     */
     String privateKey() {
-        var secret = new Buffer.PlainBuffer().putUInt32(7).putUInt32(7).putRawBytes(blob());
+        var secret = new Buffer.PlainBuffer().putUInt32(7).putUInt32(7).putRawBytes(encodePublicKey());
         secret.putByte(TOUCHED).putString("handle").putString("").putString("token");
         for (byte pad = 1; secret.available() % 8 != 0; pad++) {
             secret.putByte(pad);
@@ -72,7 +78,7 @@ final class SecurityKeyAgent implements AutoCloseable {
                 .putString("none")
                 .putString("")
                 .putUInt32(1)
-                .putString(blob())
+                .putString(encodePublicKey())
                 .putString(secret.getCompactData())
                 .getCompactData();
         return "-----BEGIN OPENSSH PRIVATE KEY-----\n"
@@ -85,10 +91,10 @@ final class SecurityKeyAgent implements AutoCloseable {
             try (var channel = listener.accept()) {
                 var in = new DataInputStream(Channels.newInputStream(channel));
                 var request = new Buffer.PlainBuffer(in.readNBytes(in.readInt()));
-                var answer = request.readByte() == 11 ? identities() : signature(request);
-                channel.write(ByteBuffer.allocate(4 + answer.length)
-                        .putInt(answer.length)
-                        .put(answer)
+                var response = request.readByte() == 11 ? buildIdentitiesResponse() : buildSignResponse(request);
+                channel.write(ByteBuffer.allocate(4 + response.length)
+                        .putInt(response.length)
+                        .put(response)
                         .flip());
             } catch (IOException | GeneralSecurityException e) {
                 failures.add(e);
@@ -96,30 +102,30 @@ final class SecurityKeyAgent implements AutoCloseable {
         }
     }
 
-    private byte[] identities() {
+    private byte[] buildIdentitiesResponse() {
         return new Buffer.PlainBuffer()
                 .putByte((byte) 12)
                 .putUInt32(1)
-                .putString(held)
+                .putString(offeredKey)
                 .putString("token")
                 .getCompactData();
     }
 
-    private byte[] signature(Buffer.PlainBuffer request) throws IOException, GeneralSecurityException {
+    private byte[] buildSignResponse(Buffer.PlainBuffer request) throws IOException, GeneralSecurityException {
         request.readBytes();
         var data = request.readBytes();
-        uses++;
+        signatureCount++;
         var signer = Signature.getInstance("Ed25519");
         signer.initSign(pair.getPrivate());
         signer.update(sha256(APPLICATION.getBytes(StandardCharsets.UTF_8)));
         signer.update(TOUCHED);
-        signer.update(ByteBuffer.allocate(4).putInt(uses).flip());
+        signer.update(ByteBuffer.allocate(4).putInt(signatureCount).flip());
         signer.update(sha256(data));
         var signature = new Buffer.PlainBuffer()
                 .putString(TYPE)
                 .putString(signer.sign())
                 .putByte(TOUCHED)
-                .putUInt32(uses)
+                .putUInt32(signatureCount)
                 .getCompactData();
         return new Buffer.PlainBuffer().putByte((byte) 14).putString(signature).getCompactData();
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.model.Connection;
-import dev.runbook.node.NodeUnreachable;
-import dev.runbook.node.shell.Pauses;
+import dev.runbook.node.NodeUnreachableException;
+import dev.runbook.node.shell.TestWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,19 +19,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a refused connection advises, done as it says. */
+/** Runs the commands that connection errors suggest and checks that they fix the problem. */
 @Timeout(60)
 class SshHintsTest {
     private static final Pattern COMMAND = Pattern.compile("`([^`]+)`");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private TestSshd sshd;
 
     @BeforeEach
     void start() throws IOException {
-        sshd = TestSshd.start(folder.resolve("sshd"));
+        sshd = TestSshd.start(directory.resolve("sshd"));
     }
 
     @AfterEach
@@ -39,56 +39,58 @@ class SshHintsTest {
         sshd.close();
     }
 
-    private static void connects(SshSettings settings, Connection.Ssh ssh) throws NodeUnreachable {
+    private static void assertConnects(SshSettings settings, Connection.Ssh ssh) throws NodeUnreachableException {
         new SshConnector(settings).connect("cp1", ssh).close();
     }
 
-    private static String next(SshSettings settings, Connection.Ssh ssh) {
-        var thrown = catchThrowableOfType(NodeUnreachable.class, () -> connects(settings, ssh));
+    private static String captureHint(SshSettings settings, Connection.Ssh ssh) {
+        var thrown = catchThrowableOfType(NodeUnreachableException.class, () -> assertConnects(settings, ssh));
         assertThat(thrown).as("it was let in").isNotNull();
-        return thrown.next();
+        return thrown.advice();
     }
 
-    private static List<String> commands(String next) {
-        return COMMAND.matcher(next).results().map(found -> found.group(1)).toList();
+    private static List<String> extractCommands(String hint) {
+        return COMMAND.matcher(hint).results().map(found -> found.group(1)).toList();
     }
 
-    /** ssh-keygen takes one file, and a host has several keys. */
+    /** ssh-keygen accepts only one file, but a host has several keys. */
     @ParameterizedTest
     @ValueSource(strings = {"ed25519", "ecdsa", "rsa"})
-    void anUnknownHostIsComparedAndAdded(String type) throws Exception {
-        sshd.newHostKey(type);
+    void suggestsCommandsToVerifyAndAddUnknownHost(String type) throws Exception {
+        sshd.replaceHostKey(type);
         sshd.write(sshd.knownHosts(), "# no host\n");
-        var commands = commands(next(sshd.settings(), sshd.connection()));
+        var commands = extractCommands(captureHint(sshd.settings(), sshd.connection()));
         assertThat(commands.getFirst()).isEqualTo("ssh-keygen -lf /etc/ssh/ssh_host_" + type + "_key.pub");
         TestSshd.run("sh", "-c", commands.getLast());
-        connects(sshd.settings(), sshd.connection());
+        assertConnects(sshd.settings(), sshd.connection());
     }
 
     @Test
-    void aChangedKeyIsRemovedByTheCommandThatIsNamed() throws Exception {
-        sshd.newHostKey("ed25519");
+    void suggestsCommandThatRemovesChangedHostKey() throws Exception {
+        sshd.replaceHostKey("ed25519");
         TestSshd.run(
-                "sh", "-c", commands(next(sshd.settings(), sshd.connection())).getFirst());
+                "sh",
+                "-c",
+                extractCommands(captureHint(sshd.settings(), sshd.connection())).getFirst());
         assertThat(Files.readString(sshd.knownHosts())).isEmpty();
     }
 
-    /** ssh-keyscan and ssh would dial directly. */
+    /** The suggested commands must use the jump host, because ssh-keyscan and ssh would otherwise connect directly. */
     @Test
-    void behindAJumpHostTheCommandsGoThroughIt() throws Exception {
-        sshd.write(sshd.knownHosts(), sshd.hostLine(sshd.name()));
+    void routesSuggestedCommandsThroughJumpHost() throws Exception {
+        sshd.write(sshd.knownHosts(), sshd.knownHostsLine(sshd.name()));
         var jump = sshd.connection();
-        var way = "root@127.0.0.1:" + sshd.port();
-        assertThat(commands(next(sshd.settings(), behind(jump, "localhost", sshd.port()))))
+        var jumpAddress = "root@127.0.0.1:" + sshd.port();
+        assertThat(extractCommands(captureHint(sshd.settings(), connectionThrough(jump, "localhost", sshd.port()))))
                 .last()
                 .asString()
                 .startsWith("ssh -p " + sshd.port() + " root@127.0.0.1 ssh-keyscan -p " + sshd.port() + " localhost");
-        assertThat(commands(next(sshd.settings(), behind(jump, "127.0.0.1", 1))))
-                .containsExactly("ssh -J " + way + " -p 1 root@127.0.0.1");
+        assertThat(extractCommands(captureHint(sshd.settings(), connectionThrough(jump, "127.0.0.1", 1))))
+                .containsExactly("ssh -J " + jumpAddress + " -p 1 root@127.0.0.1");
     }
 
-    private Connection.Ssh behind(Connection.Ssh jump, String address, int port) {
-        var through = sshd.through(jump);
+    private Connection.Ssh connectionThrough(Connection.Ssh jump, String address, int port) {
+        var through = sshd.connectionThrough(jump);
         return new Connection.Ssh(
                 address,
                 port,
@@ -101,39 +103,42 @@ class SshHintsTest {
     }
 
     @Test
-    void aKeyWithAPassphraseIsLoadedIntoTheAgent() throws Exception {
-        var key = folder.resolve("locked");
-        TestSshd.keygen(key, "ed25519", "open sesame");
-        sshd.write(folder.resolve("sshd/authorized_keys"), Files.readString(folder.resolve("locked.pub")));
-        var socket = folder.resolve("agent");
+    void suggestsAddingEncryptedKeyToAgent() throws Exception {
+        var key = directory.resolve("locked");
+        TestSshd.generateKey(key, "ed25519", "open sesame");
+        sshd.write(directory.resolve("sshd/authorized_keys"), Files.readString(directory.resolve("locked.pub")));
+        var socket = directory.resolve("agent");
         var settings = sshd.settings().withAgent(socket);
         var agent = new ProcessBuilder("ssh-agent", "-D", "-a", socket.toString()).start();
         try {
-            Pauses.until(() -> Files.exists(socket));
-            var command = commands(next(settings, sshd.connection(key, null))).getFirst();
+            TestWaits.waitUntil(() -> Files.exists(socket));
+            var command = extractCommands(captureHint(settings, sshd.connection(key, null)))
+                    .getFirst();
             assertThat(command).isEqualTo("ssh-add " + key);
-            var ask = Files.writeString(folder.resolve("ask"), "#!/bin/sh\necho open sesame\n");
-            assertThat(ask.toFile().setExecutable(true)).isTrue();
+            var askpassScript = Files.writeString(directory.resolve("ask"), "#!/bin/sh\necho open sesame\n");
+            assertThat(askpassScript.toFile().setExecutable(true)).isTrue();
             TestSshd.run(
                     "env",
                     "SSH_AUTH_SOCK=" + socket,
                     "SSH_ASKPASS_REQUIRE=force",
-                    "SSH_ASKPASS=" + ask,
+                    "SSH_ASKPASS=" + askpassScript,
                     "sh",
                     "-c",
                     command);
-            connects(settings, sshd.connection(key, null));
+            assertConnects(settings, sshd.connection(key, null));
         } finally {
             agent.destroy();
         }
     }
 
     @Test
-    void aKeyThatIsOpenToOthersIsClosed() throws Exception {
-        var key = sshd.folder().resolve("id");
+    void suggestsChmodForKeyReadableByOthers() throws Exception {
+        var key = sshd.directory().resolve("id");
         TestSshd.run("chmod", "644", key.toString());
         TestSshd.run(
-                "sh", "-c", commands(next(sshd.settings(), sshd.connection())).getFirst());
-        connects(sshd.settings(), sshd.connection());
+                "sh",
+                "-c",
+                extractCommands(captureHint(sshd.settings(), sshd.connection())).getFirst());
+        assertConnects(sshd.settings(), sshd.connection());
     }
 }

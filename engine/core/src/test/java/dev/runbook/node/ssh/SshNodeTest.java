@@ -13,9 +13,9 @@ import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.RunProgram.ProgramEffect;
 import dev.runbook.model.action.TransferAction;
 import dev.runbook.node.Hashes;
-import dev.runbook.node.NodeUnreachable;
-import dev.runbook.node.shell.Pauses;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.shell.ShellNodeContractTest;
+import dev.runbook.node.shell.TestWaits;
 import dev.runbook.node.shell.wire.Transport;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -33,18 +33,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The contract over a real sshd, and what happens when that is cut. One class after the other has the server. */
+/**
+ * Runs the node contract tests against a real sshd, and tests dropped connections. Only one test class uses the server
+ * at a time.
+ */
 @ResourceLock("the sshd of SshNodeTest")
 @Tag("slow")
 class SshNodeTest extends ShellNodeContractTest {
     @TempDir
-    static Path folder;
+    static Path serverDirectory;
 
     private static TestSshd sshd;
 
     @BeforeAll
     static void start() throws Exception {
-        sshd = TestSshd.start(folder.resolve("sshd"));
+        sshd = TestSshd.start(serverDirectory.resolve("sshd"));
     }
 
     @AfterAll
@@ -55,7 +58,7 @@ class SshNodeTest extends ShellNodeContractTest {
     @Override
     protected Transport.Opener opener() {
         var connector = new SshConnector(sshd.settings());
-        return () -> connector.connect("cp1", sshd.connection().by(client()));
+        return () -> connector.connect("cp1", sshd.connection().withClient(client()));
     }
 
     protected Connection.Ssh.Client client() {
@@ -63,28 +66,28 @@ class SshNodeTest extends ShellNodeContractTest {
     }
 
     @Test
-    void aLinkThatIsCutLeavesTheActionInDoubtAndTheNextCallConnectsAnew() throws Exception {
+    void leavesActionInDoubtAndReconnectsAfterConnectionDrops() throws Exception {
         Thread.ofVirtual().start(() -> {
-            Pauses.until(() -> Files.exists(work.resolve("first")));
-            Pauses.of(Duration.ofMillis(300));
-            sshd.cutSessions();
+            TestWaits.waitUntil(() -> Files.exists(work.resolve("first")));
+            TestWaits.sleep(Duration.ofMillis(300));
+            sshd.killSessions();
         });
-        var ended = perform(
-                new FileAction.MakeFolder(folder() + "/first", file("0700")),
-                new Await(new Probe.PathPresent(folder() + "/never"), SOON, Direction.FORWARD),
-                new FileAction.MakeFolder(folder() + "/after", file("0700")));
-        assertThat(ended).hasSize(2);
-        assertThat(ended.getFirst().succeeded()).isTrue();
-        assertThat(ended.getLast()).isInstanceOf(ActionResult.InDoubt.class);
-        assertThat(ended.getLast().took()).isLessThan(Duration.ofSeconds(5));
-        done(new FileAction.MakeFolder(folder() + "/again", file("0700")));
+        var results = execute(
+                new FileAction.MakeFolder(directory() + "/first", fileAttributes("0700")),
+                new Await(new Probe.PathPresent(directory() + "/never"), TIMEOUT, Direction.FORWARD),
+                new FileAction.MakeFolder(directory() + "/after", fileAttributes("0700")));
+        assertThat(results).hasSize(2);
+        assertThat(results.getFirst().succeeded()).isTrue();
+        assertThat(results.getLast()).isInstanceOf(ActionResult.InDoubt.class);
+        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(5));
+        assertDone(new FileAction.MakeFolder(directory() + "/again", fileAttributes("0700")));
         assertThat(work.resolve("after")).doesNotExist();
     }
 
     @Test
-    void aLinkThatFallsSilentIsGivenUpLongBeforeTheDeadline() throws Exception {
+    void abandonsUnresponsiveConnectionLongBeforeDeadline() throws Exception {
         Thread.ofVirtual().start(() -> {
-            Pauses.of(Duration.ofMillis(500));
+            TestWaits.sleep(Duration.ofMillis(500));
             try {
                 sshd.freezeSessions();
             } catch (IOException e) {
@@ -92,64 +95,64 @@ class SshNodeTest extends ShellNodeContractTest {
             }
         });
         var minutes = Duration.ofMinutes(3);
-        var ended = perform(new Await(new Probe.PathPresent(folder() + "/never"), minutes, Direction.FORWARD));
-        assertThat(ended.getLast()).isInstanceOf(ActionResult.InDoubt.class);
-        assertThat(ended.getLast().took()).isLessThan(Duration.ofSeconds(15));
-        done(new FileAction.MakeFolder(folder() + "/again", file("0700")));
-        sshd.cutSessions();
+        var results = execute(new Await(new Probe.PathPresent(directory() + "/never"), minutes, Direction.FORWARD));
+        assertThat(results.getLast()).isInstanceOf(ActionResult.InDoubt.class);
+        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(15));
+        assertDone(new FileAction.MakeFolder(directory() + "/again", fileAttributes("0700")));
+        sshd.killSessions();
     }
 
     @Test
-    void aTransferCanBeCancelled() throws Exception {
+    void cancelsRunningTransfer() throws Exception {
         var source = temporary.resolve("large");
         try (var file = new RandomAccessFile(source.toFile(), "rw")) {
             file.setLength(2_000_000_000L);
         }
         Thread.ofVirtual().start(() -> {
-            Pauses.until(() -> Files.exists(work.resolve("sent.part")));
+            TestWaits.waitUntil(() -> Files.exists(work.resolve("sent.part")));
             node.cancel();
         });
-        var ended = perform(
-                new TransferAction.SendFile(source, folder() + "/sent", 2_000_000_000L, "0".repeat(64), file("0600")));
-        assertThat(ended.getLast()).isInstanceOf(ActionResult.Failed.class);
-        assertThat(ended.getLast().took()).isLessThan(Duration.ofSeconds(10));
-        done(new FileAction.MakeFolder(folder() + "/after", file("0700")));
+        var results = execute(new TransferAction.SendFile(
+                source, directory() + "/sent", 2_000_000_000L, "0".repeat(64), fileAttributes("0600")));
+        assertThat(results.getLast()).isInstanceOf(ActionResult.Failed.class);
+        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(10));
+        assertDone(new FileAction.MakeFolder(directory() + "/after", fileAttributes("0700")));
     }
 
-    /** The run does the same action again: then the node has all that came before the link was cut. */
+    /** When the run retries the action, the node still has the data that arrived before the connection was dropped. */
     @Test
-    void aFileWhoseLinkIsCutIsSentFromThere() throws Exception {
+    void resumesUploadAfterConnectionDrops() throws Exception {
         var bytes = new byte[60_000_000];
         new Random(3).nextBytes(bytes);
         var source = Files.write(temporary.resolve("large"), bytes);
         var send = new TransferAction.SendFile(
-                source, folder() + "/sent", bytes.length, Hashes.sha256(bytes), file("0600"));
+                source, directory() + "/sent", bytes.length, Hashes.sha256(bytes), fileAttributes("0600"));
         var part = work.resolve("sent.part");
         Thread.ofVirtual().start(() -> {
-            Pauses.until(() -> part.toFile().length() > 5_000_000);
-            sshd.cutSessions();
+            TestWaits.waitUntil(() -> part.toFile().length() > 5_000_000);
+            sshd.killSessions();
         });
-        assertThat(perform(send).getLast()).isInstanceOf(ActionResult.InDoubt.class);
+        assertThat(execute(send).getLast()).isInstanceOf(ActionResult.InDoubt.class);
         assertThat(part.toFile().length()).isBetween(5_000_000L, bytes.length - 1L);
-        moved.clear();
-        done(send);
-        assertThat(moved.getFirst()).isGreaterThan(4_000_000);
+        transferredBytes.clear();
+        assertDone(send);
+        assertThat(transferredBytes.getFirst()).isGreaterThan(4_000_000);
         assertThat(work.resolve("sent")).hasBinaryContent(bytes);
     }
 
     @Test
-    void aProgramContinuesWithoutTheConnectionAndIsNotRepeated() throws Exception {
-        var script = "echo ran >>" + folder() + "/count; sleep 2; echo ended >>" + folder() + "/count";
-        var action =
-                new RunProgram(List.of("sh", "-c", script), Optional.empty(), SOON, new ProgramEffect.Irreversible());
+    void runsCommandToCompletionOnlyOnceDespiteDisconnect() throws Exception {
+        var script = "echo ran >>" + directory() + "/count; sleep 2; echo ended >>" + directory() + "/count";
+        var action = new RunProgram(
+                List.of("sh", "-c", script), Optional.empty(), TIMEOUT, new ProgramEffect.Irreversible());
         var batch = new dev.runbook.node.Batch(RUN, 1, 90, List.of(action));
         Thread.ofVirtual().start(() -> {
-            Pauses.until(() -> Files.exists(work.resolve("count")));
-            sshd.cutSessions();
+            TestWaits.waitUntil(() -> Files.exists(work.resolve("count")));
+            sshd.killSessions();
         });
-        assertThat(node.perform(batch, (index, result) -> {}).results().getLast())
+        assertThat(node.execute(batch, (index, result) -> {}).results().getLast())
                 .isInstanceOf(ActionResult.InDoubt.class);
-        assertThat(node.perform(batch, (index, result) -> {})
+        assertThat(node.execute(batch, (index, result) -> {})
                         .results()
                         .getLast()
                         .succeeded())
@@ -158,20 +161,21 @@ class SshNodeTest extends ShellNodeContractTest {
     }
 
     @Test
-    void aLostServerIsReportedAndItsReturnNoticed() throws Exception {
+    void reportsStoppedServerAndReconnectsAfterRestart() throws Exception {
         sshd.stop();
         try {
-            var thrown = catchThrowableOfType(NodeUnreachable.class, () -> ask(new dev.runbook.model.Query.WhoAmI()));
+            var thrown = catchThrowableOfType(
+                    NodeUnreachableException.class, () -> query(new dev.runbook.model.Query.WhoAmI()));
             assertThat(thrown).isNotNull();
-            var refused = perform(new FileAction.MakeFolder(folder() + "/late", file("0700")))
+            var refused = execute(new FileAction.MakeFolder(directory() + "/late", fileAttributes("0700")))
                     .getLast();
             assertThat(refused)
                     .isInstanceOfSatisfying(
                             ActionResult.Barred.class,
                             failed -> assertThat(failed.failure().summary()).contains("cp1", "127.0.0.1"));
         } finally {
-            sshd.startAgain();
+            sshd.restart();
         }
-        done(new FileAction.MakeFolder(folder() + "/late", file("0700")));
+        assertDone(new FileAction.MakeFolder(directory() + "/late", fileAttributes("0700")));
     }
 }

@@ -3,8 +3,8 @@ package dev.runbook.node.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.model.Connection;
-import dev.runbook.node.shell.Pauses;
-import dev.runbook.node.shell.wire.ProgramEnd;
+import dev.runbook.node.shell.TestWaits;
+import dev.runbook.node.shell.wire.ProcessTermination;
 import dev.runbook.node.shell.wire.Transport;
 import dev.runbook.node.shell.wire.Tunnel;
 import java.io.IOException;
@@ -20,20 +20,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections through an SSH connection must never harm it. */
+/** Tests that tunneled connections never break the underlying SSH connection. */
 @Timeout(60)
 class SshTunnelTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private TestSshd sshd;
     private Transport transport;
 
     @BeforeEach
     void start() throws Exception {
-        sshd = TestSshd.start(folder.resolve("sshd"));
+        sshd = TestSshd.start(directory.resolve("sshd"));
         transport = new SshConnector(sshd.settings())
-                .connect("cp1", sshd.connection().by(client()));
+                .connect("cp1", sshd.connection().withClient(client()));
     }
 
     protected Connection.Ssh.Client client() {
@@ -46,35 +46,35 @@ class SshTunnelTest {
         sshd.close();
     }
 
-    private static Socket through(Tunnel tunnel) throws IOException {
+    private static Socket connectThrough(Tunnel tunnel) throws IOException {
         return new Socket(tunnel.host(), tunnel.port());
     }
 
     private void assertAlive() throws Exception {
         try (var channel = transport.start("exit 7", false)) {
-            assertThat(channel.ending(Duration.ofSeconds(5))).isEqualTo(new ProgramEnd.Exited(7));
+            assertThat(channel.awaitTermination(Duration.ofSeconds(5))).isEqualTo(new ProcessTermination.Exited(7));
         }
     }
 
     @Test
-    void hangingUpOnAServerThatTalksHarmsNothing() throws Exception {
-        var ended = new AtomicInteger();
+    void survivesClientDisconnectWhileServerIsSending() throws Exception {
+        var disconnects = new AtomicInteger();
         try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> talk(server, ended));
+            Thread.ofVirtual().start(() -> streamToClients(server, disconnects));
             var tunnel = transport.tunnel("127.0.0.1", server.getLocalPort());
             for (var count = 0; count < 20; count++) {
-                try (var socket = through(tunnel)) {
+                try (var socket = connectThrough(tunnel)) {
                     assertThat(socket.getInputStream().read()).isZero();
                 }
             }
             assertAlive();
-            Pauses.until(() -> ended.get() == 20);
+            TestWaits.waitUntil(() -> disconnects.get() == 20);
             assertAlive();
         }
     }
 
-    /** To everyone, until they hang up. */
-    private static void talk(ServerSocket server, AtomicInteger ended) {
+    /** Sends data to every client until the client disconnects. */
+    private static void streamToClients(ServerSocket server, AtomicInteger disconnects) {
         while (!server.isClosed()) {
             try {
                 var socket = server.accept();
@@ -83,8 +83,8 @@ class SshTunnelTest {
                         while (true) {
                             socket.getOutputStream().write(new byte[8192]);
                         }
-                    } catch (IOException hungUp) {
-                        ended.incrementAndGet();
+                    } catch (IOException disconnected) {
+                        disconnects.incrementAndGet();
                     }
                 });
             } catch (IOException closed) {
@@ -94,21 +94,21 @@ class SshTunnelTest {
     }
 
     @Test
-    void aMissingServerIsReportedAndDialledAgainNextTime() throws Exception {
+    void reportsRefusedConnectionAndRetriesOnNextUse() throws Exception {
         int port;
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
         var tunnel = transport.tunnel("127.0.0.1", port);
-        try (var socket = through(tunnel)) {
+        try (var socket = connectThrough(tunnel)) {
             assertThat(socket.getInputStream().read()).isNegative();
         }
-        assertThat(tunnel.trouble())
-                .hasValueSatisfying(why -> assertThat(why.text()).containsIgnoringCase("refused"));
-        var ended = new AtomicInteger();
+        assertThat(tunnel.lastFailure())
+                .hasValueSatisfying(error -> assertThat(error.message()).containsIgnoringCase("refused"));
+        var disconnects = new AtomicInteger();
         try (var server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> talk(server, ended));
-            try (var socket = through(tunnel)) {
+            Thread.ofVirtual().start(() -> streamToClients(server, disconnects));
+            try (var socket = connectThrough(tunnel)) {
                 assertThat(socket.getInputStream().read()).isZero();
             }
         }

@@ -2,11 +2,11 @@ package dev.runbook.node.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.etcd.client.LocalBinaries;
 import dev.runbook.etcd.client.LocalEtcd;
-import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.model.Connection;
 import dev.runbook.model.Secret;
-import dev.runbook.node.shell.Pauses;
+import dev.runbook.node.shell.TestWaits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,46 +18,46 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** OpenSSH's own server on a port of the loopback, with keys of its own, for as long as a test runs. */
+/** A real OpenSSH server with its own keys that listens on a loopback port for the duration of a test. */
 public final class TestSshd implements AutoCloseable {
     static final Path INSTALLED = Path.of("/usr/sbin/sshd");
 
-    private final Path program;
-    private final Path folder;
+    private final Path binary;
+    private final Path directory;
     private final int port;
     private Process server;
     private boolean certified;
-    private String more = "";
-    private List<String> around = List.of();
+    private String extraConfig = "";
+    private List<String> wrapperCommand = List.of();
 
-    private TestSshd(Path program, Path folder, int port) throws IOException {
-        this.program = program;
-        this.folder = folder;
+    private TestSshd(Path binary, Path directory, int port) throws IOException {
+        this.binary = binary;
+        this.directory = directory;
         this.port = port;
         this.server = launch();
     }
 
-    /** Starts the installed server, or the server of the Debian release that {@code -Dsshd.release} names. */
-    public static TestSshd start(Path folder) throws IOException {
+    /** Starts the installed server, or the server from the Debian release specified by {@code -Dsshd.release}. */
+    public static TestSshd start(Path directory) throws IOException {
         var release = System.getProperty("sshd.release");
-        return start(folder, release == null ? INSTALLED : LocalPrograms.fromDebian("sshd", release));
+        return start(directory, release == null ? INSTALLED : LocalBinaries.fromDebian("sshd", release));
     }
 
-    static TestSshd start(Path folder, Path program) throws IOException {
-        assertThat(program).as("sshd is installed").isExecutable();
+    static TestSshd start(Path directory, Path binary) throws IOException {
+        assertThat(binary).as("sshd is installed").isExecutable();
         Files.createDirectories(Path.of("/run/sshd"));
-        Files.createDirectories(folder);
-        keygen(folder.resolve("host"), "ed25519", "");
-        keygen(folder.resolve("id"), "ed25519", "");
-        Files.copy(folder.resolve("id.pub"), folder.resolve("authorized_keys"));
-        var sshd = new TestSshd(program, folder, LocalEtcd.freePort());
-        sshd.write(sshd.knownHosts(), sshd.hostLine("[127.0.0.1]:" + sshd.port));
+        Files.createDirectories(directory);
+        generateKey(directory.resolve("host"), "ed25519", "");
+        generateKey(directory.resolve("id"), "ed25519", "");
+        Files.copy(directory.resolve("id.pub"), directory.resolve("authorized_keys"));
+        var sshd = new TestSshd(binary, directory, LocalEtcd.freePort());
+        sshd.write(sshd.knownHosts(), sshd.knownHostsLine("[127.0.0.1]:" + sshd.port));
         return sshd;
     }
 
     private Process launch() throws IOException {
         Files.writeString(
-                folder.resolve("config"),
+                directory.resolve("config"),
                 """
                 ListenAddress 127.0.0.1
                 Port %d
@@ -66,23 +66,23 @@ public final class TestSshd implements AutoCloseable {
                 PidFile none
                 StrictModes no
                 PermitRootLogin yes
-                """.formatted(port, folder.resolve("host"), folder.resolve("authorized_keys"))
-                        + more
+                """.formatted(port, directory.resolve("host"), directory.resolve("authorized_keys"))
+                        + extraConfig
                         + "PasswordAuthentication no\nUsePAM no\n"
-                        + (certified ? "HostCertificate " + folder.resolve("host-cert.pub") + "\n" : "")
-                        // The start-up files of a shell on this machine are none of a test's business.
-                        + "SetEnv HOME=" + folder + "\n");
-        var command = new ArrayList<>(around);
-        command.addAll(List.of(program.toString(), "-D", "-e", "-f", folder + "/config"));
+                        + (certified ? "HostCertificate " + directory.resolve("host-cert.pub") + "\n" : "")
+                        // Isolate the test from the local user's shell startup files.
+                        + "SetEnv HOME=" + directory + "\n");
+        var command = new ArrayList<>(wrapperCommand);
+        command.addAll(List.of(binary.toString(), "-D", "-e", "-f", directory + "/config"));
         var process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("log").toFile())
+                .redirectOutput(directory.resolve("log").toFile())
                 .start();
-        Pauses.until(this::answers);
+        TestWaits.waitUntil(this::isListening);
         return process;
     }
 
-    private boolean answers() {
+    private boolean isListening() {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 500);
             return true;
@@ -91,7 +91,7 @@ public final class TestSshd implements AutoCloseable {
         }
     }
 
-    static void keygen(Path path, String type, String passphrase, String... more) throws IOException {
+    static void generateKey(Path path, String type, String passphrase, String... extraArguments) throws IOException {
         var command = new ArrayList<>(List.of(
                 "ssh-keygen",
                 "-q",
@@ -103,23 +103,23 @@ public final class TestSshd implements AutoCloseable {
                 path.getFileName().toString(),
                 "-f",
                 path.toString()));
-        command.addAll(List.of(more));
+        command.addAll(List.of(extraArguments));
         run(command.toArray(String[]::new));
     }
 
     static void run(String... command) throws IOException {
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        var said = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
+        var output = new String(process.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
         try {
             if (process.waitFor() != 0) {
-                throw new IOException(String.join(" ", command) + ": " + said);
+                throw new IOException(String.join(" ", command) + ": " + output);
             }
         } catch (InterruptedException e) {
             throw new IOException(e);
         }
     }
 
-    /** Every session that runs now falls silent, as behind a network that lost the way. */
+    /** Suspends all current sessions to simulate a network partition. */
     void freezeSessions() throws IOException {
         for (var session : sessions()) {
             run("kill", "-STOP", Long.toString(session.pid()));
@@ -132,73 +132,73 @@ public final class TestSshd implements AutoCloseable {
                 .toList();
     }
 
-    /** Every session that runs now is cut, as by a crash; the server continues. */
-    void cutSessions() {
+    /** Kills all current sessions to simulate a crash. The server keeps running. */
+    void killSessions() {
         sessions().forEach(ProcessHandle::destroyForcibly);
     }
 
     void stop() {
-        cutSessions();
+        killSessions();
         server.destroyForcibly()
                 .onExit()
                 .orTimeout(5, java.util.concurrent.TimeUnit.SECONDS)
                 .join();
     }
 
-    void startAgain() throws IOException {
+    void restart() throws IOException {
         server = launch();
     }
 
-    void newHostKey(String type) throws IOException {
+    void replaceHostKey(String type) throws IOException {
         stop();
-        Files.delete(folder.resolve("host"));
-        Files.delete(folder.resolve("host.pub"));
-        keygen(folder.resolve("host"), type, "");
-        startAgain();
+        Files.delete(directory.resolve("host"));
+        Files.delete(directory.resolve("host.pub"));
+        generateKey(directory.resolve("host"), type, "");
+        restart();
     }
 
-    /** Starts it again with more lines in its configuration. */
+    /** Restarts the server with additional configuration lines. */
     public void configure(String... lines) throws IOException {
         stop();
-        more = String.join("\n", lines) + "\n";
-        startAgain();
+        extraConfig = String.join("\n", lines) + "\n";
+        restart();
     }
 
-    /** From its next start on it is started by this command. */
-    void startUnder(String... command) {
-        around = List.of(command);
+    /** Sets a wrapper command that launches the server from the next start onward. */
+    void setWrapperCommand(String... command) {
+        wrapperCommand = List.of(command);
     }
 
     /**
-     * Starts it again so that root can log in with a password. The machine's own stay as they are: the server alone sees other
-     * files in their places.
+     * Restarts the server so that root can log in with a password. The system's password and PAM files are unchanged,
+     * because the replacement files are mounted only for the server.
      */
-    void takePasswords(String way, String password) throws IOException {
-        var shadow = folder.resolve("shadow");
-        var pam = folder.resolve("pam");
+    void enablePasswordLogin(String authMethod, String password) throws IOException {
+        var shadow = directory.resolve("shadow");
+        var pam = directory.resolve("pam");
         Files.writeString(
                 pam, "auth required pam_unix.so\naccount required pam_permit.so\nsession required pam_permit.so\n");
-        var script = Files.writeString(folder.resolve("around"), """
+        var script = Files.writeString(directory.resolve("around"), """
             set -eu
             echo "root:$(echo '%s' | openssl passwd -6 -stdin):19000:0:99999:7:::" > %2$s
             mount --bind %2$s /etc/shadow
             mount --bind %3$s /etc/pam.d/sshd
             exec "$@"
             """.formatted(password, shadow, pam));
-        around = List.of("unshare", "-m", "sh", script.toString());
-        configure("UsePAM yes", way + " yes");
+        wrapperCommand = List.of("unshare", "-m", "sh", script.toString());
+        configure("UsePAM yes", authMethod + " yes");
     }
 
-    /** Has the host key signed for a name, and shows the certificate from now on. */
-    void certify(Path authority, String principal) throws IOException {
+    /** Signs the host key for a principal and restarts the server so that it presents the certificate. */
+    void certifyHostKey(Path caKey, String principal) throws IOException {
         stop();
-        run("ssh-keygen", "-q", "-s", authority.toString(), "-I", "test", "-h", "-n", principal, folder + "/host.pub");
+        run("ssh-keygen", "-q", "-s", caKey.toString(), "-I", "test", "-h", "-n", principal, directory + "/host.pub");
         certified = true;
-        startAgain();
+        restart();
     }
 
-    String hostLine(String name) throws IOException {
-        return name + " " + Files.readString(folder.resolve("host.pub"));
+    String knownHostsLine(String name) throws IOException {
+        return name + " " + Files.readString(directory.resolve("host.pub"));
     }
 
     void write(Path path, String text) throws IOException {
@@ -213,12 +213,12 @@ public final class TestSshd implements AutoCloseable {
         return "[127.0.0.1]:" + port;
     }
 
-    Path folder() {
-        return folder;
+    Path directory() {
+        return directory;
     }
 
     Path knownHosts() {
-        return folder.resolve("known_hosts");
+        return directory.resolve("known_hosts");
     }
 
     public SshSettings settings() {
@@ -232,7 +232,7 @@ public final class TestSshd implements AutoCloseable {
     }
 
     public Connection.Ssh connection() {
-        return connection(folder.resolve("id"), null);
+        return connection(directory.resolve("id"), null);
     }
 
     Connection.Ssh connection(Path key, @org.jspecify.annotations.Nullable String passphrase) {
@@ -247,7 +247,7 @@ public final class TestSshd implements AutoCloseable {
                 new Connection.Become.No());
     }
 
-    Connection.Ssh through(Connection.Ssh jump) {
+    Connection.Ssh connectionThrough(Connection.Ssh jump) {
         var direct = connection();
         return new Connection.Ssh(
                 direct.address(),

@@ -18,17 +18,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The name of a host in a backup. */
+/** Tests how the {@code backup-pki} step validates host names and stores, and that backups are signed. */
 class BackupPkiTest {
     @TempDir
-    private Path folder;
+    private Path tempDirectory;
 
     @Test
-    void aHostWithTheNameOfTheSnapshotsPartIsRefused() throws Exception {
+    void rejectsHostNamedLikeSnapshotPart() throws Exception {
         var facts = new ClusterFacts(
                 new LinkedHashMap<>(Map.of("db", SampleFacts.stacked().of("cp1"))), Map.of("etcd", List.of("db")));
-        var plan = new SamplePlans(folder, facts)
-                .steps("- backup-pki: {to: /srv/backups/prod, encrypt_to:"
+        var plan = new SamplePlans(tempDirectory, facts)
+                .planSteps("- backup-pki: {to: /srv/backups/prod, encrypt_to:"
                         + " [age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p]}\n");
         assertThat(plan)
                 .isInstanceOfSatisfying(
@@ -38,11 +38,11 @@ class BackupPkiTest {
     }
 
     @Test
-    void offsiteBackupSignsEveryPartAndAcceptsDirectoryAsStore(@TempDir Path directory) throws IOException {
+    void signsEveryPartOfOffsiteBackupToDirectoryStore(@TempDir Path directory) throws IOException {
         var key = Files.createFile(directory.resolve("signing.key"));
 
-        var plan = SamplePlans.planned(new SamplePlans(directory, SampleFacts.stacked())
-                .shipped(
+        var plan = SamplePlans.requirePlan(new SamplePlans(directory, SampleFacts.stacked())
+                .planBundled(
                         "backup-offsite.yml",
                         "to=/srv/backups/prod/",
                         "encrypt_to=age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq",
@@ -61,7 +61,7 @@ class BackupPkiTest {
     @Test
     void reportsWrongStoreOnceForAllHosts(@TempDir Path directory) throws IOException {
         var result = new SamplePlans(directory, SampleFacts.stacked())
-                .shipped(
+                .planBundled(
                         "backup-offsite.yml",
                         "to=relative/prod",
                         "encrypt_to=age1qyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqszqgpqyqs3290gq");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.store.Store;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StoresTest {
-    private final Stores stores = new Stores(place -> {
-        throw new IllegalStateException("dialled " + place);
+    private final Stores stores = new Stores(location -> {
+        throw new IllegalStateException("dialled " + location);
     });
 
     @ParameterizedTest
@@ -41,11 +41,11 @@ class StoresTest {
         sftp://host:99999/backups                     | 65535
         sftp://host/my backups                        | %20
         """)
-    void aMistakeInAUrlIsExplainedWithoutItsSecrets(String url, String next) {
-        var failure = catchThrowableOfType(StoreFailure.class, () -> stores.open(url));
-        assertThat(failure.kind()).isEqualTo(StoreFailure.Kind.INVALID);
-        assertThat(failure.next()).contains(next);
-        assertThat(failure.getMessage() + failure.next()).doesNotContain("SECRET");
+    void explainsInvalidUrlWithoutRevealingSecrets(String url, String hint) {
+        var failure = catchThrowableOfType(StoreException.class, () -> stores.open(url));
+        assertThat(failure.kind()).isEqualTo(StoreException.Kind.INVALID);
+        assertThat(failure.hint()).contains(hint);
+        assertThat(failure.getMessage() + failure.hint()).doesNotContain("SECRET");
     }
 
     @ParameterizedTest
@@ -57,23 +57,23 @@ class StoresTest {
         "sftp://me@host:2222/backups/prod/, sftp://me@host:2222/backups/prod",
         "sftp://[::1]/backups, sftp://[::1]/backups"
     })
-    void aStoreSaysWhereItIs(String url, String shown) throws StoreFailure {
+    void reportsNormalizedUrl(String url, String shown) throws StoreException {
         try (var store = stores.open(url)) {
             assertThat(store.url()).isEqualTo(shown);
         }
     }
 
-    /** Loads this project's classes anew, and notes which others they need. */
-    private static final class Recorder extends ClassLoader {
-        private final List<String> needed = new ArrayList<>();
+    /** A class loader that reloads this project's classes and records every class that they request. */
+    private static final class RecordingClassLoader extends ClassLoader {
+        private final List<String> requestedClasses = new ArrayList<>();
 
-        Recorder() {
+        RecordingClassLoader() {
             super(StoresTest.class.getClassLoader());
         }
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            needed.add(name);
+            requestedClasses.add(name);
             if (!name.startsWith("dev.runbook.")) {
                 return super.loadClass(name, resolve);
             }
@@ -91,27 +91,27 @@ class StoresTest {
         }
     }
 
-    /** Opens a folder and lists it; run with classes of its own. */
-    public static final class Listing implements Runnable {
+    /** Opens and lists a directory store. Runs in a separate class loader. */
+    public static final class DirectoryListingTask implements Runnable {
         @Override
         public void run() {
-            try (Store store = new Stores(place -> {
+            try (Store store = new Stores(location -> {
                         throw new IllegalStateException();
                     })
                     .open(System.getProperty("java.io.tmpdir"))) {
                 store.list("none/");
-            } catch (StoreFailure e) {
+            } catch (StoreException e) {
                 throw new IllegalStateException(e);
             }
         }
     }
 
     @Test
-    void theSdkIsLoadedForS3Alone() throws Exception {
-        var recorder = new Recorder();
-        var listing = recorder.loadClass(Listing.class.getName());
+    void loadsAwsSdkOnlyForS3() throws Exception {
+        var recorder = new RecordingClassLoader();
+        var listing = recorder.loadClass(DirectoryListingTask.class.getName());
         ((Runnable) listing.getDeclaredConstructor().newInstance()).run();
-        assertThat(recorder.needed).contains("dev.runbook.store.folder.FolderStore");
-        assertThat(recorder.needed).noneMatch(name -> name.startsWith("software.amazon"));
+        assertThat(recorder.requestedClasses).contains("dev.runbook.store.folder.FolderStore");
+        assertThat(recorder.requestedClasses).noneMatch(name -> name.startsWith("software.amazon"));
     }
 }

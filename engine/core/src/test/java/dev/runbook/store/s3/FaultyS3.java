@@ -15,19 +15,19 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** As much of S3 as a store needs, in memory, with faults on demand. */
+/** An in-memory fake of the S3 operations that a store uses, with fault injection. */
 final class FaultyS3 implements AutoCloseable {
-    /** An object, with the mark of its upload. */
+    /** A stored object and the ID of the upload that created it. */
     static final class Content {
         private final byte[] bytes;
-        private final String mark;
+        private final String uploadMarker;
 
-        Content(byte[] bytes, String mark) {
+        Content(byte[] bytes, String uploadMarker) {
             this.bytes = bytes;
-            this.mark = mark;
+            this.uploadMarker = uploadMarker;
         }
 
-        String tag() {
+        String etag() {
             return '"' + S3Md5.of(bytes, bytes.length).hex() + '"';
         }
 
@@ -36,22 +36,26 @@ final class FaultyS3 implements AutoCloseable {
         }
     }
 
-    /** Answers a request in the server's place, or lets it. */
+    /** An injected fault that may respond to a request instead of the fake server. */
     interface Fault {
-        /** Returns whether the request is answered. */
-        boolean answer(HttpExchange exchange) throws IOException;
+        /** Returns whether the fault has responded to the request. */
+        boolean respond(HttpExchange exchange) throws IOException;
     }
 
-    /** A fault for requests whose method and query begin like this, so many times. */
-    private record Planned(String request, AtomicInteger times, Fault fault) {}
+    /** A fault that applies a given number of times to requests whose method and query start with a prefix. */
+    private record ScheduledFault(String request, AtomicInteger times, Fault fault) {}
 
     final Map<String, Content> objects = new ConcurrentSkipListMap<>();
     final Map<String, Map<Integer, byte[]>> uploads = new ConcurrentSkipListMap<>();
     final CopyOnWriteArrayList<String> requests = new CopyOnWriteArrayList<>();
-    private final CopyOnWriteArrayList<Planned> faults = new CopyOnWriteArrayList<>();
+    private final CopyOnWriteArrayList<ScheduledFault> faults = new CopyOnWriteArrayList<>();
     private final HttpServer server;
 
-    /** @param server not started */
+    /**
+     * Starts the fake on the given HTTP server.
+     *
+     * @param server a server that has not been started yet
+     */
     FaultyS3(HttpServer server) {
         this.server = server;
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
@@ -63,9 +67,14 @@ final class FaultyS3 implements AutoCloseable {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** @param request such as {@code PUT}, {@code PUT partNumber=2} or {@code GET list-type} */
-    void fail(String request, int times, Fault fault) {
-        faults.add(new Planned(request, new AtomicInteger(times), fault));
+    /**
+     * Injects a fault into matching requests.
+     *
+     * @param request a prefix of the method and query, such as {@code PUT}, {@code PUT partNumber=2} or {@code GET
+     *     list-type}
+     */
+    void injectFault(String request, int times, Fault fault) {
+        faults.add(new ScheduledFault(request, new AtomicInteger(times), fault));
     }
 
     long count(String request) {
@@ -79,7 +88,7 @@ final class FaultyS3 implements AutoCloseable {
         for (var planned : faults) {
             if (request.startsWith(planned.request())
                     && planned.times().getAndDecrement() > 0
-                    && planned.fault().answer(exchange)) {
+                    && planned.fault().respond(exchange)) {
                 return;
             }
         }
@@ -90,7 +99,7 @@ final class FaultyS3 implements AutoCloseable {
             case "DELETE" -> {
                 uploads.remove(query);
                 objects.remove(query.isEmpty() ? key : "");
-                answer(exchange, 204, "");
+                respond(exchange, 204, "");
             }
             default -> get(exchange, key, query);
         }
@@ -101,25 +110,25 @@ final class FaultyS3 implements AutoCloseable {
         exchange.getResponseHeaders()
                 .set("ETag", '"' + S3Md5.of(bytes, bytes.length).hex() + '"');
         if (query.isEmpty()) {
-            publish(exchange, key, new Content(bytes, mark(exchange)));
+            publish(exchange, key, new Content(bytes, uploadMarker(exchange)));
         } else {
             var part = Integer.parseInt(query.replaceAll(".*partNumber=(\\d+).*", "$1"));
             parts(query.replaceAll(".*(uploadId=[^&]+).*", "$1")).put(part, bytes);
-            answer(exchange, 200, "");
+            respond(exchange, 200, "");
         }
     }
 
     private void post(HttpExchange exchange, String key, String query) throws IOException {
         if (query.startsWith("uploads")) {
-            var upload = mark(exchange);
-            // Two parts arrive at once.
+            var upload = uploadMarker(exchange);
+            // The map must be thread-safe, because two parts can arrive concurrently.
             uploads.put("uploadId=" + upload, new ConcurrentSkipListMap<>());
-            answer(exchange, 200, "<R><UploadId>" + upload + "</UploadId></R>");
+            respond(exchange, 200, "<R><UploadId>" + upload + "</UploadId></R>");
         } else if (uploads.containsKey(query)) {
-            publish(exchange, key, assembled(query));
+            publish(exchange, key, assembleParts(query));
             uploads.remove(query);
         } else {
-            error(404, "NoSuchUpload", "").answer(exchange);
+            error(404, "NoSuchUpload", "").respond(exchange);
         }
     }
 
@@ -127,11 +136,11 @@ final class FaultyS3 implements AutoCloseable {
         return Objects.requireNonNull(uploads.get(upload), upload);
     }
 
-    /** An object of the parts of an upload. */
-    Content assembled(String upload) {
-        var whole = new ByteArrayOutputStream();
-        parts(upload).values().forEach(whole::writeBytes);
-        return new Content(whole.toByteArray(), upload.replace("uploadId=", ""));
+    /** Returns the object that results from joining the parts of an upload. */
+    Content assembleParts(String upload) {
+        var content = new ByteArrayOutputStream();
+        parts(upload).values().forEach(content::writeBytes);
+        return new Content(content.toByteArray(), upload.replace("uploadId=", ""));
     }
 
     Content object(String key) {
@@ -141,10 +150,10 @@ final class FaultyS3 implements AutoCloseable {
     private void publish(HttpExchange exchange, String key, Content content) throws IOException {
         exchange.getRequestBody().readAllBytes();
         if (exchange.getRequestHeaders().containsKey("If-None-Match") && objects.containsKey(key)) {
-            error(412, "PreconditionFailed", "").answer(exchange);
+            error(412, "PreconditionFailed", "").respond(exchange);
         } else {
             objects.put(key, content);
-            answer(exchange, 200, "<R><ETag>x</ETag></R>");
+            respond(exchange, 200, "<R><ETag>x</ETag></R>");
         }
     }
 
@@ -155,24 +164,24 @@ final class FaultyS3 implements AutoCloseable {
                     .filter(name -> name.startsWith(prefix))
                     .map(name -> "<Contents><Key>" + name + "</Key></Contents>")
                     .collect(Collectors.joining());
-            answer(exchange, 200, "<ListBucketResult>" + keys + "</ListBucketResult>");
+            respond(exchange, 200, "<ListBucketResult>" + keys + "</ListBucketResult>");
             return;
         }
         var found = objects.get(key);
         if (found == null) {
-            error(404, "NoSuchKey", "").answer(exchange);
+            error(404, "NoSuchKey", "").respond(exchange);
             return;
         }
         var condition = exchange.getRequestHeaders().getFirst("If-Match");
-        if (condition != null && !condition.equals(found.tag())) {
-            error(412, "PreconditionFailed", "").answer(exchange);
+        if (condition != null && !condition.equals(found.etag())) {
+            error(412, "PreconditionFailed", "").respond(exchange);
             return;
         }
         var range = exchange.getRequestHeaders().getFirst("Range");
         var from = range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", ""));
         var length = found.bytes.length - from;
-        exchange.getResponseHeaders().set("ETag", found.tag());
-        exchange.getResponseHeaders().set("x-amz-meta-runbook-upload", found.mark);
+        exchange.getResponseHeaders().set("ETag", found.etag());
+        exchange.getResponseHeaders().set("x-amz-meta-runbook-upload", found.uploadMarker);
         if (exchange.getRequestMethod().equals("HEAD")) {
             exchange.getResponseHeaders().set("Content-Length", String.valueOf(length));
             exchange.sendResponseHeaders(200, -1);
@@ -183,29 +192,31 @@ final class FaultyS3 implements AutoCloseable {
         exchange.close();
     }
 
-    private static String mark(HttpExchange exchange) {
+    private static String uploadMarker(HttpExchange exchange) {
         return exchange.getRequestHeaders().getFirst("x-amz-meta-runbook-upload");
     }
 
-    static void answer(HttpExchange exchange, int status, String body) throws IOException {
+    static void respond(HttpExchange exchange, int status, String body) throws IOException {
         var bytes = body.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();
     }
 
-    /** Refuses, in S3's form. */
+    /** Returns a fault that responds with an S3 error document. */
     static Fault error(int status, String code, String message) {
         return exchange -> {
             exchange.getRequestBody().readAllBytes();
             var body = "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>";
-            answer(exchange, status, exchange.getRequestMethod().equals("HEAD") ? "" : body);
+            respond(exchange, status, exchange.getRequestMethod().equals("HEAD") ? "" : body);
             return true;
         };
     }
 
-    /** Reads so much of the request, then closes the connection without an answer. */
-    static Fault cutAfter(int bytes) {
+    /**
+     * Returns a fault that reads the given number of request bytes and then closes the connection without a response.
+     */
+    static Fault disconnectAfter(int bytes) {
         return exchange -> {
             exchange.getRequestBody().readNBytes(bytes);
             exchange.close();
@@ -213,13 +224,16 @@ final class FaultyS3 implements AutoCloseable {
         };
     }
 
-    /** Sends the head of an answer and so many bytes of a longer body, then closes the connection. */
-    Fault cutAnswerAfter(String key, int bytes) {
+    /**
+     * Returns a fault that sends the response headers and the given number of body bytes, and then closes the
+     * connection.
+     */
+    Fault truncateResponseAfter(String key, int bytes) {
         return exchange -> {
-            var whole = object(key);
-            exchange.getResponseHeaders().set("ETag", whole.tag());
-            exchange.sendResponseHeaders(200, whole.size());
-            exchange.getResponseBody().write(whole.bytes, 0, bytes);
+            var content = object(key);
+            exchange.getResponseHeaders().set("ETag", content.etag());
+            exchange.sendResponseHeaders(200, content.size());
+            exchange.getResponseBody().write(content.bytes, 0, bytes);
             exchange.getResponseBody().flush();
             exchange.close();
             return true;

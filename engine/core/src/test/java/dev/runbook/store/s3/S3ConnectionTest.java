@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.runbook.store.StoreContractTest;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,20 +23,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is said where no server answers, or one that is not trusted. */
+/** Tests the error messages for servers that are unreachable or untrusted. */
 @Timeout(60)
 class S3ConnectionTest {
     private static final char[] PASSWORD = "changeit".toCharArray();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeEach
-    void credentials() {
+    void setUpCredentials() {
         S3Server.useCredentials();
     }
 
-    private static StoreFailure fails(String options) throws Exception {
+    private static StoreException assertUnreachable(String options) throws Exception {
         var limits = new S3Limits(
                 2,
                 Duration.ofMillis(10),
@@ -45,45 +45,46 @@ class S3ConnectionTest {
                 Duration.ofSeconds(20),
                 1 << 20);
         try (var store = S3Store.open("s3://backups/prod?endpoint=" + options, limits)) {
-            var failure = catchThrowableOfType(StoreFailure.class, () -> store.list(""));
-            assertThat(failure.kind()).isEqualTo(StoreFailure.Kind.UNREACHABLE);
+            var failure = catchThrowableOfType(StoreException.class, () -> store.list(""));
+            assertThat(failure.kind()).isEqualTo(StoreException.Kind.UNREACHABLE);
             return failure;
         }
     }
 
     @Test
-    void aServerThatDoesNotRunIsNamed() throws Exception {
+    void namesUnreachableServer() throws Exception {
         int port;
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
         }
-        assertThat(fails("http://127.0.0.1:" + port)).hasMessageContaining("no connection to http://127.0.0.1:" + port);
-        assertThat(fails("http://no-such-host.invalid")).hasMessageContaining("no-such-host.invalid");
+        assertThat(assertUnreachable("http://127.0.0.1:" + port))
+                .hasMessageContaining("no connection to http://127.0.0.1:" + port);
+        assertThat(assertUnreachable("http://no-such-host.invalid")).hasMessageContaining("no-such-host.invalid");
     }
 
     @Test
-    void aCertificateOfAnAuthorityOfOnesOwnIsTrustedWhereTheUrlNamesIt() throws Exception {
-        var certificate = folder.resolve("ca.pem");
-        try (var server = new FaultyS3(secure(certificate))) {
+    void trustsPrivateCaGivenInUrl() throws Exception {
+        var certificate = directory.resolve("ca.pem");
+        try (var server = new FaultyS3(createSelfSignedServer(certificate))) {
             var url = "https://" + server.endpoint();
-            assertThat(fails(url).next()).contains("ca=/path/ca.pem");
+            assertThat(assertUnreachable(url).hint()).contains("ca=/path/ca.pem");
             try (var store = S3Store.open("s3://backups/prod?endpoint=" + url + "&ca=" + certificate)) {
                 StoreContractTest.write(store, "name", "text");
                 assertThat(store.read("name")).hasContent("text");
             }
         }
         assertThat(catchThrowableOfType(
-                                StoreFailure.class,
-                                () -> S3Store.open("s3://backups?endpoint=https://localhost&ca=" + folder + "/none"))
+                                StoreException.class,
+                                () -> S3Store.open("s3://backups?endpoint=https://localhost&ca=" + directory + "/none"))
                         .kind())
-                .isEqualTo(StoreFailure.Kind.INVALID);
+                .isEqualTo(StoreException.Kind.INVALID);
     }
 
-    /** A server with a certificate that it signed itself, which goes to a file, too. */
-    private HttpsServer secure(Path certificate) throws Exception {
-        var file = folder.resolve("keys");
+    /** Creates a server with a self-signed certificate, and writes the certificate to a file. */
+    private HttpsServer createSelfSignedServer(Path certificate) throws Exception {
+        var file = directory.resolve("keys");
         var keytool = Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        var made = new ProcessBuilder(
+        var exitCode = new ProcessBuilder(
                         keytool,
                         "-genkeypair",
                         "-keyalg",
@@ -99,7 +100,7 @@ class S3ConnectionTest {
                 .inheritIO()
                 .start()
                 .waitFor();
-        assertThat(made).isZero();
+        assertThat(exitCode).isZero();
         var keys = KeyStore.getInstance(file.toFile(), PASSWORD);
         var encoded = keys.getCertificate(keys.aliases().nextElement()).getEncoded();
         Files.writeString(
@@ -110,10 +111,10 @@ class S3ConnectionTest {
         managers.init(keys, PASSWORD);
         var context = SSLContext.getInstance("TLS");
         context.init(managers.getKeyManagers(), null, null);
-        return server(context);
+        return createHttpsServer(context);
     }
 
-    private static HttpsServer server(SSLContext context) throws IOException {
+    private static HttpsServer createHttpsServer(SSLContext context) throws IOException {
         var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context));
         return server;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.runbook.store.StoreContractTest;
-import dev.runbook.store.StoreFailure;
-import dev.runbook.store.StoreFailure.Kind;
+import dev.runbook.store.StoreException;
+import dev.runbook.store.StoreException.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,13 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever a server does, no half object has a name, and the message says what to do. */
+/** Tests that no server fault leaves a partial object visible, and that each error message includes a hint. */
 @Timeout(60)
 class S3FaultsTest {
     private static final int PART = 256 << 10;
     private static final int ATTEMPTS = 3;
 
-    /** More than two parts, and less than one. */
+    /** The large object spans more than two parts, and the small object fits into one part. */
     private static final int LARGE = 3 * PART - 5;
 
     private static final int SMALL = 1000;
@@ -58,39 +58,39 @@ class S3FaultsTest {
 
     private void upload(String name, int length) throws IOException {
         try (var upload = store.create(name)) {
-            StoreContractTest.copy(StoreContractTest.random(length, length), upload.bytes());
+            StoreContractTest.copy(StoreContractTest.randomStream(length, length), upload.outputStream());
             upload.publish();
         }
     }
 
-    private StoreFailure fails(int length) {
-        var failure = catchThrowableOfType(StoreFailure.class, () -> upload("new", length));
+    private StoreException assertUploadFails(int length) {
+        var failure = catchThrowableOfType(StoreException.class, () -> upload("new", length));
         assertThat(failure).as("the upload succeeded").isNotNull();
-        assertThat(failure.next()).isNotBlank();
+        assertThat(failure.hint()).isNotBlank();
         assertThat(server.objects).containsOnlyKeys("prod/old");
         assertThat(server.object("prod/old").size()).isEqualTo(SMALL);
         assertThat(server.uploads).as("parts that stay").isEmpty();
         return failure;
     }
 
-    private void isWhole(int length) throws Exception {
+    private void assertStoredIntact(int length) throws Exception {
         assertThat(StoreContractTest.hash(store.read("new")))
-                .isEqualTo(StoreContractTest.hash(StoreContractTest.random(length, length)));
+                .isEqualTo(StoreContractTest.hash(StoreContractTest.randomStream(length, length)));
     }
 
     @Test
-    void aPartWhoseConnectionIsCutIsSentAgain() throws Exception {
-        server.fail("PUT partNumber=2", ATTEMPTS - 1, FaultyS3.cutAfter(PART / 2));
+    void resendsPartAfterDisconnect() throws Exception {
+        server.injectFault("PUT partNumber=2", ATTEMPTS - 1, FaultyS3.disconnectAfter(PART / 2));
         upload("new", LARGE);
-        isWhole(LARGE);
+        assertStoredIntact(LARGE);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {SMALL, LARGE})
-    void anUploadThatIsAlwaysCutEndsAfterSomeAttempts(int length) {
+    void abandonsUploadAfterRepeatedDisconnects(int length) {
         var before = server.count("PUT");
-        server.fail(length == SMALL ? "PUT" : "PUT partNumber=2", 99, FaultyS3.cutAfter(SMALL / 2));
-        var failure = fails(length);
+        server.injectFault(length == SMALL ? "PUT" : "PUT partNumber=2", 99, FaultyS3.disconnectAfter(SMALL / 2));
+        var failure = assertUploadFails(length);
         assertThat(failure.kind()).isEqualTo(Kind.UNREACHABLE);
         assertThat(failure).hasMessageContaining("prod/new").hasMessageContaining(ATTEMPTS + " attempts");
         assertThat(server.count("PUT") - before).isLessThanOrEqualTo(ATTEMPTS + 2);
@@ -98,13 +98,13 @@ class S3FaultsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {SMALL, LARGE})
-    void aBusyServerIsAskedAgainAndNotForEver(int length) throws Exception {
-        server.fail("PUT", ATTEMPTS - 1, FaultyS3.error(503, "SlowDown", "Please reduce your request rate."));
+    void retriesBusyServerLimitedNumberOfTimes(int length) throws Exception {
+        server.injectFault("PUT", ATTEMPTS - 1, FaultyS3.error(503, "SlowDown", "Please reduce your request rate."));
         upload("new", length);
-        isWhole(length);
+        assertStoredIntact(length);
         store.delete("new");
-        server.fail("PUT", 99, FaultyS3.error(503, "SlowDown", "Please reduce your request rate."));
-        assertThat(fails(length).kind()).isEqualTo(Kind.UNREACHABLE);
+        server.injectFault("PUT", 99, FaultyS3.error(503, "SlowDown", "Please reduce your request rate."));
+        assertThat(assertUploadFails(length).kind()).isEqualTo(Kind.UNREACHABLE);
     }
 
     @ParameterizedTest
@@ -119,31 +119,31 @@ class S3FaultsTest {
         "507, QuotaExceeded, Bucket is full, OTHER, free space",
         "400, BadDigest, The MD5 did not match, DAMAGED, BadDigest"
     })
-    void aRefusalIsExplained(int status, String code, String text, Kind kind, String explained) {
-        server.fail("PUT", 99, FaultyS3.error(status, code, text));
+    void explainsServerRejection(int status, String code, String text, Kind kind, String expectedMessage) {
+        server.injectFault("PUT", 99, FaultyS3.error(status, code, text));
         for (var length : new int[] {SMALL, LARGE}) {
-            var failure = fails(length);
+            var failure = assertUploadFails(length);
             assertThat(failure.kind()).isEqualTo(kind);
-            assertThat(failure.getMessage() + " " + failure.next()).contains(explained);
+            assertThat(failure.getMessage() + " " + failure.hint()).contains(expectedMessage);
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {SMALL, LARGE})
-    void whatTheServerStoredDifferentlyIsNotKept(int length) {
-        server.fail("PUT", 1, exchange -> {
+    void discardsObjectOnChecksumMismatch(int length) {
+        server.injectFault("PUT", 1, exchange -> {
             exchange.getResponseHeaders().set("ETag", "\"00000000000000000000000000000000\"");
             exchange.getRequestBody().readAllBytes();
-            FaultyS3.answer(exchange, 200, "");
+            FaultyS3.respond(exchange, 200, "");
             return true;
         });
-        assertThat(fails(length).kind()).isEqualTo(Kind.DAMAGED);
+        assertThat(assertUploadFails(length).kind()).isEqualTo(Kind.DAMAGED);
     }
 
     @Test
-    void aServerThatNeverAnswersIsGivenUpInTime() {
+    void timesOutWhenServerNeverResponds() {
         var end = new CountDownLatch(1);
-        server.fail("PUT", 99, exchange -> {
+        server.injectFault("PUT", 99, exchange -> {
             try {
                 return end.await(30, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
@@ -151,81 +151,84 @@ class S3FaultsTest {
             }
         });
         var begin = System.nanoTime();
-        assertThat(fails(SMALL).kind()).isEqualTo(Kind.UNREACHABLE);
+        assertThat(assertUploadFails(SMALL).kind()).isEqualTo(Kind.UNREACHABLE);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
         end.countDown();
     }
 
-    /** The server did it, and the client never heard so: the repetition must not call that a stranger's object. */
+    /**
+     * The server completed the upload, but the response was lost. The retry must not mistake the object for another
+     * client's.
+     */
     @Test
-    void anAnswerThatIsLostDoesNotLoseTheUpload() throws Exception {
-        server.fail("POST uploadId", 1, exchange -> {
+    void completesUploadWhenResponseIsLost() throws Exception {
+        server.injectFault("POST uploadId", 1, exchange -> {
             var upload = exchange.getRequestURI().getRawQuery();
-            server.objects.put("prod/new", server.assembled(upload));
+            server.objects.put("prod/new", server.assembleParts(upload));
             server.uploads.remove(upload);
             exchange.close();
             return true;
         });
         upload("new", LARGE);
-        isWhole(LARGE);
+        assertStoredIntact(LARGE);
     }
 
     @Test
-    void aServerWithoutConditionsIsAskedFirst() throws Exception {
+    void checksExistenceWhenServerLacksConditionalWrites() throws Exception {
         var refusal = FaultyS3.error(501, "NotImplemented", "A header is not implemented");
-        server.fail(
+        server.injectFault(
                 "PUT",
                 99,
-                exchange -> exchange.getRequestHeaders().containsKey("If-None-Match") && refusal.answer(exchange));
+                exchange -> exchange.getRequestHeaders().containsKey("If-None-Match") && refusal.respond(exchange));
         upload("new", SMALL);
-        isWhole(SMALL);
-        assertThat(catchThrowableOfType(StoreFailure.class, () -> upload("new", SMALL))
+        assertStoredIntact(SMALL);
+        assertThat(catchThrowableOfType(StoreException.class, () -> upload("new", SMALL))
                         .kind())
                 .isEqualTo(Kind.ALREADY_THERE);
     }
 
-    /** As for backups that their own writer cannot read or delete. */
+    /** Write-only credentials are used for backups that the writer must not be able to read or delete. */
     @Test
-    void credentialsMayBeForWritingAlone() throws Exception {
-        server.fail("GET", 99, FaultyS3.error(403, "AccessDenied", "No"));
-        server.fail("HEAD", 99, FaultyS3.error(403, "AccessDenied", "No"));
+    void supportsWriteOnlyCredentials() throws Exception {
+        server.injectFault("GET", 99, FaultyS3.error(403, "AccessDenied", "No"));
+        server.injectFault("HEAD", 99, FaultyS3.error(403, "AccessDenied", "No"));
         upload("new", SMALL);
         assertThat(server.object("prod/new").size()).isEqualTo(SMALL);
-        assertThat(catchThrowableOfType(StoreFailure.class, () -> upload("old", LARGE))
+        assertThat(catchThrowableOfType(StoreException.class, () -> upload("old", LARGE))
                         .kind())
                 .isEqualTo(Kind.ALREADY_THERE);
     }
 
     @Test
-    void aRetainedObjectIsNotDeleted() {
-        server.fail("DELETE", 1, FaultyS3.error(403, "AccessDenied", "object protected by object lock"));
-        assertThat(catchThrowableOfType(StoreFailure.class, () -> store.delete("old"))
+    void reportsLockedObjectOnDelete() {
+        server.injectFault("DELETE", 1, FaultyS3.error(403, "AccessDenied", "object protected by object lock"));
+        assertThat(catchThrowableOfType(StoreException.class, () -> store.delete("old"))
                         .kind())
                 .isEqualTo(Kind.RETAINED);
     }
 
     @Test
-    void aReadThatIsCutContinuesWhereItEnded() throws Exception {
+    void resumesReadAfterDisconnect() throws Exception {
         upload("new", LARGE);
-        server.fail("GET", 1, server.cutAnswerAfter("prod/new", LARGE / 2));
-        isWhole(LARGE);
+        server.injectFault("GET", 1, server.truncateResponseAfter("prod/new", LARGE / 2));
+        assertStoredIntact(LARGE);
         assertThat(server.count("GET ")).isGreaterThanOrEqualTo(2);
     }
 
     @Test
-    void aReadNeverMixesTwoObjectsAndNeverEndsEarlyInSilence() throws Exception {
+    void failsReadWhenObjectIsReplacedOrTruncated() throws Exception {
         upload("new", LARGE);
-        server.fail("GET", 1, server.cutAnswerAfter("prod/new", LARGE / 2));
+        server.injectFault("GET", 1, server.truncateResponseAfter("prod/new", LARGE / 2));
         try (var stream = store.read("new")) {
             stream.readNBytes(LARGE / 4);
             server.objects.put("prod/new", server.object("prod/old"));
-            assertThat(catchThrowableOfType(StoreFailure.class, stream::readAllBytes)
+            assertThat(catchThrowableOfType(StoreException.class, stream::readAllBytes)
                             .kind())
                     .isEqualTo(Kind.DAMAGED);
         }
-        server.fail("GET", 99, server.cutAnswerAfter("prod/old", 0));
+        server.injectFault("GET", 99, server.truncateResponseAfter("prod/old", 0));
         try (var stream = store.read("old")) {
-            assertThat(catchThrowableOfType(StoreFailure.class, stream::readAllBytes)
+            assertThat(catchThrowableOfType(StoreException.class, stream::readAllBytes)
                             .kind())
                     .isEqualTo(Kind.UNREACHABLE);
         }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.store.Store;
 import dev.runbook.store.StoreContractTest;
-import dev.runbook.store.StoreFailure;
-import dev.runbook.store.StoreFailure.Kind;
+import dev.runbook.store.StoreException;
+import dev.runbook.store.StoreException.Kind;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -20,23 +20,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** On servers that are not AWS. */
+/** Runs the store contract tests against S3-compatible servers other than AWS. */
 @ParameterizedClass
-@EnumSource(S3Server.Maker.class)
+@EnumSource(S3Server.Implementation.class)
 @Tag("slow")
 class S3StoreTest extends StoreContractTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
-    private static final Map<S3Server.Maker, S3Server> STARTED = new EnumMap<>(S3Server.Maker.class);
+    private static final Map<S3Server.Implementation, S3Server> STARTED = new EnumMap<>(S3Server.Implementation.class);
 
     private final S3Server server;
 
-    S3StoreTest(S3Server.Maker maker) throws IOException {
-        if (!STARTED.containsKey(maker)) {
-            STARTED.put(maker, S3Server.start(maker, folder));
+    S3StoreTest(S3Server.Implementation implementation) throws IOException {
+        if (!STARTED.containsKey(implementation)) {
+            STARTED.put(implementation, S3Server.start(implementation, directory));
         }
-        server = Objects.requireNonNull(STARTED.get(maker));
+        server = Objects.requireNonNull(STARTED.get(implementation));
     }
 
     @AfterAll
@@ -46,25 +46,25 @@ class S3StoreTest extends StoreContractTest {
     }
 
     @Override
-    protected Store open() throws StoreFailure {
+    protected Store open() throws StoreException {
         return S3Store.open(server.url("prod-" + UUID.randomUUID()));
     }
 
     @Test
-    void aBucketThatIsNotThereIsReportedBeforeAnythingIsSent() throws Exception {
+    void reportsMissingBucketBeforeUpload() throws Exception {
         try (var store = S3Store.open(server.url("prod").replace("backups", "no-such-bucket"))) {
-            assertThat(kind(() -> store.create("one").close())).isEqualTo(Kind.MISSING);
-            assertThat(kind(() -> store.list(""))).isEqualTo(Kind.MISSING);
+            assertThat(failureKindOf(() -> store.create("one").close())).isEqualTo(Kind.MISSING);
+            assertThat(failureKindOf(() -> store.list(""))).isEqualTo(Kind.MISSING);
         }
     }
 
     @Test
-    void othersReadAnObjectAtItsSignedAddress() throws Exception {
+    void servesObjectAtPresignedUrl() throws Exception {
         try (var store = open();
                 var upload = store.create("folder/one")) {
-            upload.bytes().write(new byte[] {1, 2, 3});
+            upload.outputStream().write(new byte[] {1, 2, 3});
             upload.publish();
-            var address = URI.create(store.address("folder/one").orElseThrow().url());
+            var address = URI.create(store.presign("folder/one").orElseThrow().url());
             try (var bytes = address.toURL().openStream()) {
                 assertThat(bytes.readAllBytes()).containsExactly(1, 2, 3);
             }
@@ -72,12 +72,12 @@ class S3StoreTest extends StoreContractTest {
     }
 
     @Test
-    void partsSufficeForTheLargestObject() {
-        var first = S3Limits.usual().part();
+    void partSizesCoverMaximumObjectSize() {
+        var first = S3Limits.defaults().partSize();
         var total = 0L;
         for (var number = 1; number <= 10_000; number++) {
-            assertThat(S3Parts.size(first, number)).isBetween(first, Integer.MAX_VALUE);
-            total += S3Parts.size(first, number);
+            assertThat(S3MultipartUpload.partSize(first, number)).isBetween(first, Integer.MAX_VALUE);
+            total += S3MultipartUpload.partSize(first, number);
         }
         assertThat(total).isGreaterThanOrEqualTo(5L << 40);
     }

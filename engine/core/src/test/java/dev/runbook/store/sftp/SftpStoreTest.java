@@ -3,12 +3,12 @@ package dev.runbook.store.sftp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.backup.StoreHosts;
+import dev.runbook.backup.SshStoreDialer;
 import dev.runbook.node.ssh.SshConnector;
 import dev.runbook.node.ssh.TestSshd;
 import dev.runbook.store.Store;
 import dev.runbook.store.StoreContractTest;
-import dev.runbook.store.StoreFailure;
+import dev.runbook.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +17,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On OpenSSH's own server. */
+/** Runs the store contract tests against a real OpenSSH server. */
 class SftpStoreTest extends StoreContractTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     private static TestSshd sshd;
 
@@ -29,7 +29,7 @@ class SftpStoreTest extends StoreContractTest {
 
     @BeforeAll
     static void start() throws IOException {
-        sshd = TestSshd.start(folder.resolve("sshd"));
+        sshd = TestSshd.start(directory.resolve("sshd"));
         sshd.configure("Subsystem sftp internal-sftp");
     }
 
@@ -39,44 +39,44 @@ class SftpStoreTest extends StoreContractTest {
     }
 
     @Override
-    protected Store open() throws StoreFailure {
+    protected Store open() throws StoreException {
         return open(sshd.connection().keys().getFirst());
     }
 
-    private Store open(Path key) throws StoreFailure {
-        var hosts = new StoreHosts(new SshConnector(sshd.settings()), "root");
+    private Store open(Path key) throws StoreException {
+        var hosts = new SshStoreDialer(new SshConnector(sshd.settings()), "root");
         var port = sshd.connection().port();
         return SftpStore.open("sftp://127.0.0.1:" + port + disk + "/backups?key=" + key, hosts);
     }
 
     @Test
-    void aLostConnectionIsMadeAgain() throws Exception {
+    void reconnectsAfterConnectionLoss() throws Exception {
         try (var store = open()) {
             write(store, "one", "1");
             sshd.configure("Subsystem sftp internal-sftp");
-            dev.runbook.node.shell.Pauses.until(() -> lists(store));
+            dev.runbook.node.shell.TestWaits.waitUntil(() -> canList(store));
             write(store, "two", "2");
             assertThat(store.list("")).hasSize(2);
         }
     }
 
-    private static boolean lists(Store store) {
+    private static boolean canList(Store store) {
         try {
             return store.list("").size() == 1;
-        } catch (StoreFailure lost) {
+        } catch (StoreException lost) {
             return false;
         }
     }
 
     @Test
-    void hintsNameTheStoresUrlAndNoInventory() throws Exception {
-        var key = folder.resolve("other");
+    void omitsInventorySettingsFromHints() throws Exception {
+        var key = directory.resolve("other");
         Files.writeString(key, "no key");
         try (var store = open(key)) {
             assertThatThrownBy(() -> store.list(""))
                     .isInstanceOfSatisfying(
-                            StoreFailure.class,
-                            failure -> assertThat(failure.next()).doesNotContain("ansible"));
+                            StoreException.class,
+                            failure -> assertThat(failure.hint()).doesNotContain("ansible"));
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.runbook.etcd.aftercare;
 
 import java.util.Locale;
 
-/** A class of objects for which a restore has a consequence outside of etcd. */
+/** A category of Kubernetes objects for which a restore has side effects outside etcd. */
 public enum Consequence {
     NODES_TO_REGISTER(
             "nodes that joined since",
@@ -48,32 +48,32 @@ public enum Consequence {
             "their controller may delete machines that run, or create new ones",
             "stop that controller as soon as the API servers answer, and compare both lists before it starts again");
 
-    private final String what;
-    private final String why;
-    private final String next;
+    private final String affectedObjects;
+    private final String effect;
+    private final String advice;
 
-    Consequence(String what, String why, String next) {
-        this.what = what;
-        this.why = why;
-        this.next = next;
+    Consequence(String affectedObjects, String effect, String advice) {
+        this.affectedObjects = affectedObjects;
+        this.effect = effect;
+        this.advice = advice;
     }
 
-    /** Its name in options and JSON, such as {@code nodes-to-register}. */
+    /** Returns the name used in command-line options and JSON, such as {@code nodes-to-register}. */
     public String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Which objects. */
-    public String what() {
-        return what;
+    /** Returns a description of the affected objects. */
+    public String affectedObjects() {
+        return affectedObjects;
     }
 
-    /** What happens to them, or because of them. */
-    public String why() {
-        return why;
+    /** Returns a description of the side effect. */
+    public String effect() {
+        return effect;
     }
 
-    public String next() {
-        return next;
+    public String advice() {
+        return advice;
     }
 }

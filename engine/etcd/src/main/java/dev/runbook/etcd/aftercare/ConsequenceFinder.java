@@ -1,6 +1,6 @@
 package dev.runbook.etcd.aftercare;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.KeyChange;
 import dev.runbook.etcd.objects.ObjectKey;
 import dev.runbook.etcd.objects.ObjectTree;
@@ -20,21 +20,28 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
-/** Collects the consequences of a restore from the changes that it makes. For one thread, while its snapshot is open. */
+/**
+ * Derives the side effects of a restore from the key changes that the restore makes. Not thread-safe, and usable only
+ * while the snapshot is open.
+ */
 public final class ConsequenceFinder implements Consumer<KeyChange> {
-    /** Of Cluster API, OpenShift and Karpenter. */
+    /** The machine resources of Cluster API, OpenShift and Karpenter. */
     private static final Set<String> MACHINES =
             Set.of("cluster.x-k8s.io/machines", "machine.openshift.io/machines", "karpenter.sh/nodeclaims");
 
     private final StoreView snapshot;
     private final Map<Consequence, List<String>> found = new EnumMap<>(Consequence.class);
-    private final Webhooks webhooks = new Webhooks();
-    private final List<String> podsThatEnd = new ArrayList<>();
+    private final BlockingWebhookFinder webhooks = new BlockingWebhookFinder();
+    private final List<String> deletedPods = new ArrayList<>();
 
-    /** @throws BadSnapshot when the file proves to be damaged */
-    public ConsequenceFinder(StoreView snapshot) throws BadSnapshot {
+    /**
+     * Creates a finder for the snapshot that will be restored.
+     *
+     * @throws InvalidSnapshotException if the snapshot is corrupt
+     */
+    public ConsequenceFinder(StoreView snapshot) throws InvalidSnapshotException {
         this.snapshot = snapshot;
-        read(Webhooks::isConfiguration, webhooks::configuration);
+        visitObjects(BlockingWebhookFinder::isConfiguration, webhooks::addConfiguration);
     }
 
     @Override
@@ -48,32 +55,32 @@ public final class ConsequenceFinder implements Consumer<KeyChange> {
             add(Consequence.KUBEADM_CONFIG, object);
         }
         switch (change.effect()) {
-            case DELETED -> deleted(change.key(), object);
-            case RESTORED -> restored(change.key(), object);
+            case DELETED -> onDeleted(change.key(), object);
+            case RESTORED -> onRestored(change.key(), object);
             case REVERTED -> {
                 if (object.resource().equals("jobs")) {
-                    addWhere(Consequence.JOBS_THAT_RUN_AGAIN, change.key(), ConsequenceFinder::isUnfinished);
+                    addIfMatches(Consequence.JOBS_THAT_RUN_AGAIN, change.key(), ConsequenceFinder::isUnfinished);
                 }
             }
         }
     }
 
-    private void deleted(String key, ObjectKey object) {
+    private void onDeleted(String key, ObjectKey object) {
         switch (object.resource()) {
             case "nodes" -> add(Consequence.NODES_TO_REGISTER, object);
-            case "pods" -> podsThatEnd.add(key);
+            case "pods" -> deletedPods.add(key);
             case "persistentvolumes" -> add(Consequence.VOLUMES_WITHOUT_OBJECT, object);
             default -> {}
         }
     }
 
-    private void restored(String key, ObjectKey object) {
+    private void onRestored(String key, ObjectKey object) {
         switch (object.resource()) {
             case "nodes" -> add(Consequence.NODES_THAT_RETURN, object);
-            case "pods" -> webhooks.gone(object);
-            case "jobs" -> addWhere(Consequence.JOBS_THAT_RUN_AGAIN, key, ConsequenceFinder::isUnfinished);
+            case "pods" -> webhooks.recordMissingPod(object);
+            case "jobs" -> addIfMatches(Consequence.JOBS_THAT_RUN_AGAIN, key, ConsequenceFinder::isUnfinished);
             case "persistentvolumes" ->
-                addWhere(
+                addIfMatches(
                         Consequence.VOLUMES_THAT_RETURN,
                         key,
                         volume -> volume.path("spec")
@@ -81,7 +88,7 @@ public final class ConsequenceFinder implements Consumer<KeyChange> {
                                 .asString("")
                                 .equals("Delete"));
             case "services" ->
-                addWhere(
+                addIfMatches(
                         Consequence.LOAD_BALANCERS_THAT_RETURN,
                         key,
                         service ->
@@ -91,31 +98,33 @@ public final class ConsequenceFinder implements Consumer<KeyChange> {
     }
 
     /**
-     * Objects by consequence, after the last change.
+     * Returns the names of the affected objects, grouped by consequence. Call this method after the last change.
      *
-     * @param isMirror whether a key of the current store is that of a static pod, which outlives its object
-     * @throws BadSnapshot when the file proves to be damaged
+     * @param isMirror tests whether a key in the live cluster belongs to a mirror pod, whose static pod keeps running
+     *     without the object
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public Map<Consequence, List<String>> consequences(Predicate<String> isMirror) throws BadSnapshot {
-        podsThatEnd.stream()
+    public Map<Consequence, List<String>> consequences(Predicate<String> isMirror) throws InvalidSnapshotException {
+        deletedPods.stream()
                 .filter(isMirror.negate())
                 .forEach(key -> add(Consequence.PODS_THAT_END, ObjectKey.of(key)));
-        podsThatEnd.clear();
-        // Decoding every pod is worth it only where a webhook asks for it.
-        if (webhooks.any()) {
-            read(webhooks::isNeeded, webhooks::needed);
+        deletedPods.clear();
+        // Decoding pods is expensive, so decode them only if the snapshot has admission webhooks.
+        if (webhooks.hasWebhooks()) {
+            visitObjects(webhooks::isPossibleBackend, webhooks::addBackend);
         }
-        var blocking = webhooks.blocking();
+        var blocking = webhooks.findBlocking();
         if (!blocking.isEmpty()) {
             found.put(Consequence.WEBHOOKS_THAT_BLOCK, blocking);
         }
         return Collections.unmodifiableMap(found);
     }
 
-    private void read(Predicate<ObjectKey> wanted, BiConsumer<ObjectKey, JsonNode> visitor) throws BadSnapshot {
+    private void visitObjects(Predicate<ObjectKey> filter, BiConsumer<ObjectKey, JsonNode> visitor)
+            throws InvalidSnapshotException {
         snapshot.forEach(
-                key -> wanted.test(ObjectKey.of(key.nameText())),
-                key -> tree(key.valueBytes())
+                key -> filter.test(ObjectKey.of(key.nameText())),
+                key -> decode(key.valueBytes())
                         .ifPresent(fields -> visitor.accept(ObjectKey.of(key.nameText()), fields)));
     }
 
@@ -124,23 +133,23 @@ public final class ConsequenceFinder implements Consumer<KeyChange> {
                 .add((object.namespace().isEmpty() ? "" : object.namespace() + "/") + object.name());
     }
 
-    private void addWhere(Consequence consequence, String key, Predicate<JsonNode> wanted) {
-        if (value(key).filter(wanted).isPresent()) {
+    private void addIfMatches(Consequence consequence, String key, Predicate<JsonNode> filter) {
+        if (findObject(key).filter(filter).isPresent()) {
             add(consequence, ObjectKey.of(key));
         }
     }
 
-    private Optional<JsonNode> value(String key) {
+    private Optional<JsonNode> findObject(String key) {
         try {
-            return snapshot.find(key.getBytes(StandardCharsets.UTF_8)).flatMap(found -> tree(found.valueBytes()));
-        } catch (BadSnapshot damaged) {
-            // Whoever compares the snapshot reads the same pages, and reports them.
+            return snapshot.find(key.getBytes(StandardCharsets.UTF_8)).flatMap(found -> decode(found.valueBytes()));
+        } catch (InvalidSnapshotException damaged) {
+            // The caller that compares the snapshot reads the same pages and reports the corruption.
             return Optional.empty();
         }
     }
 
-    /** Empty for a value that cannot be read, such as an encrypted one. */
-    private static Optional<JsonNode> tree(byte[] value) {
+    /** Decodes a stored object. Returns empty if the value is encrypted or cannot be decoded. */
+    private static Optional<JsonNode> decode(byte[] value) {
         try {
             return ObjectTree.of(StoredObject.of(value)).map(ObjectTree::fields);
         } catch (IOException damaged) {

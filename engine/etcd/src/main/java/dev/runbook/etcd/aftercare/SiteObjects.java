@@ -1,6 +1,6 @@
 package dev.runbook.etcd.aftercare;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.MirrorPods;
 import dev.runbook.etcd.objects.ObjectKey;
 import dev.runbook.etcd.objects.ObjectTree;
@@ -22,31 +22,34 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What in a snapshot names the hosts of its control plane, and what becomes of it on other hosts. */
+/**
+ * Finds the objects in a snapshot that refer to the control-plane hosts, and computes how the objects must change when
+ * the cluster is restored on new hosts.
+ */
 public final class SiteObjects {
-    /** Where joining nodes read the address of the API. */
+    /** The key of the ConfigMap from which joining nodes read the API endpoint. */
     public static final String CLUSTER_INFO = "/registry/configmaps/kube-public/cluster-info";
 
     private static final String KUBEADM = "/registry/configmaps/kube-system/kubeadm-config";
-    private static final List<String> WITH_ENDPOINT =
+    private static final List<String> CONFIG_MAPS_WITH_ENDPOINT =
             List.of(CLUSTER_INFO, KUBEADM, "/registry/configmaps/kube-system/kube-proxy");
     private static final Pattern SERVER = Pattern.compile("server: https://([\\w.:\\[\\]-]+)");
 
-    /** API servers and controllers write these anew when they start. */
-    private static final Pattern RENEWED = Pattern.compile("/registry/(masterleases/.*"
+    /** Matches the keys that API servers and controllers recreate when they start. */
+    private static final Pattern RECREATED_KEYS = Pattern.compile("/registry/(masterleases/.*"
             + "|(services/endpoints|endpointslices)/default/kubernetes"
             + "|leases/kube-system/(kube-controller-manager|kube-scheduler|apiserver-[a-z0-9]{26}))");
 
-    private static final Pattern OF_NODE =
+    private static final Pattern PER_NODE_KEY =
             Pattern.compile("/registry/(?:minions|csinodes|leases/kube-node-lease)/(.*)");
 
     private final StoreView store;
     private final SortedMap<String, String> written = new TreeMap<>();
     private final List<String> removed = new ArrayList<>();
-    private final SortedMap<Left, List<String>> left = new TreeMap<>();
+    private final SortedMap<ReviewReason, List<String>> needsReview = new TreeMap<>();
 
-    /** Why an object stays for the operator to look at. */
-    public enum Left {
+    /** The reason why an object is left unchanged for the operator to review. */
+    public enum ReviewReason {
         OLD_ADDRESS,
         UNREADABLE,
         LOAD_BALANCER,
@@ -55,15 +58,18 @@ public final class SiteObjects {
     }
 
     /**
-     * A Node object.
+     * A summary of a Node object.
      *
-     * @param runtime such as {@code containerd://1.7.24}; empty where it has none
+     * @param runtime the container runtime, such as {@code containerd://1.7.24}, or empty if the Node reports none
      */
     public record KnownNode(String name, boolean controlPlane, String runtime) {}
 
-    /** Whether a Node as it is stored has the taint of a control plane, as kubeadm leaves it; so has one that cannot be read. */
+    /**
+     * Returns whether a stored Node has kubeadm's control-plane taint. A Node that cannot be decoded is treated as
+     * tainted.
+     */
     public static boolean isTainted(byte[] node) {
-        return tree(node)
+        return decode(node)
                 .map(fields -> fields.at("/spec/taints")
                         .valueStream()
                         .anyMatch(taint -> taint.path("key").asString("").startsWith("node-role.kubernetes.io/")))
@@ -71,32 +77,34 @@ public final class SiteObjects {
     }
 
     /**
-     * Keys by what becomes of them.
+     * The keys to rewrite, to delete, and to leave for review.
      *
-     * @param written with their new values, in JSON, which API servers read beside protobuf
+     * @param written the new values by key, encoded as JSON, which API servers accept as well as protobuf
      */
     public record Changes(
-            SortedMap<String, String> written, List<String> removed, SortedMap<Left, List<String>> left) {}
+            SortedMap<String, String> written,
+            List<String> removed,
+            SortedMap<ReviewReason, List<String>> needsReview) {}
 
     private SiteObjects(StoreView store) {
         this.store = store;
     }
 
-    /** Host and port of the server in a kubeconfig, or in an object that holds one. */
-    public static Optional<String> server(String kubeconfig) {
+    /** Returns the server's host and port from a kubeconfig, or from an object that embeds a kubeconfig. */
+    public static Optional<String> findServerAddress(String kubeconfig) {
         return SERVER.matcher(kubeconfig).results().map(found -> found.group(1)).findFirst();
     }
 
-    /** Finds these addresses and names, and none that only contain them. */
-    public static Pattern anyOf(Collection<String> hosts) {
+    /** Returns a pattern that matches any of the given addresses or host names as a complete token. */
+    public static Pattern hostPattern(Collection<String> hosts) {
         var quoted = hosts.stream().map(Pattern::quote).collect(Collectors.joining("|"));
         return Pattern.compile(hosts.isEmpty() ? "(?!)" : "(?<![\\w.-])(?:" + quoted + ")(?![\\w.-])");
     }
 
-    public static List<KnownNode> nodes(StoreView store) throws BadSnapshot {
+    public static List<KnownNode> nodes(StoreView store) throws InvalidSnapshotException {
         var nodes = new ArrayList<KnownNode>();
         store.forEach(key -> key.nameText().startsWith("/registry/minions/"), key -> {
-            var node = tree(key.valueBytes()).orElseGet(JsonNodeFactory.instance::objectNode);
+            var node = decode(key.valueBytes()).orElseGet(JsonNodeFactory.instance::objectNode);
             nodes.add(new KnownNode(
                     ObjectKey.of(key.nameText()).name(),
                     node.at("/metadata/labels").has("node-role.kubernetes.io/control-plane"),
@@ -106,68 +114,70 @@ public final class SiteObjects {
     }
 
     /**
-     * Reads every key.
+     * Scans all keys and returns the changes that the new hosts require.
      *
-     * @param names of the nodes that are gone
-     * @param addresses at which nothing of the cluster is any more
-     * @param endpoint host and port at which clients reach the API from now on
+     * @param names the names of the nodes that no longer exist
+     * @param addresses the addresses that the cluster no longer uses
+     * @param endpoint the new host and port of the Kubernetes API
      */
-    public static Changes changes(StoreView store, Set<String> names, Set<String> addresses, String endpoint)
-            throws BadSnapshot {
-        return new SiteObjects(store).read(names, addresses, endpoint);
+    public static Changes computeChanges(StoreView store, Set<String> names, Set<String> addresses, String endpoint)
+            throws InvalidSnapshotException {
+        return new SiteObjects(store).scan(names, addresses, endpoint);
     }
 
-    private Changes read(Set<String> names, Set<String> addresses, String endpoint) throws BadSnapshot {
-        store.new Matches().forEachOtherAsStored(key -> {
+    private Changes scan(Set<String> names, Set<String> addresses, String endpoint) throws InvalidSnapshotException {
+        store.new MatchTracker().forEachUnmatchedInFileOrder(key -> {
             var name = key.nameText();
-            if (isGone(key, names)) {
+            if (isObsolete(key, names)) {
                 removed.add(name);
                 return;
             }
-            if (WITH_ENDPOINT.contains(name)) {
-                tree(key.valueBytes())
+            if (CONFIG_MAPS_WITH_ENDPOINT.contains(name)) {
+                decode(key.valueBytes())
                         .ifPresentOrElse(
-                                map -> point(name, map, addresses, endpoint), () -> leave(Left.UNREADABLE, name));
+                                map -> rewriteEndpoint(name, map, addresses, endpoint),
+                                () -> markForReview(ReviewReason.UNREADABLE, name));
             }
             var text =
                     name + " " + written.getOrDefault(name, new String(key.valueBytes(), StandardCharsets.ISO_8859_1));
-            // Longer addresses that begin alike are found too: in protobuf any byte may follow a text, also a digit.
+            // This also matches longer addresses with the same prefix. A token boundary cannot be required, because in
+            // protobuf any byte, including a digit, may follow a string.
             if (addresses.stream().anyMatch(text::contains)) {
-                leave(Left.OLD_ADDRESS, name);
+                markForReview(ReviewReason.OLD_ADDRESS, name);
             }
-            outside(key).ifPresent(why -> leave(why, name));
+            externalResourceReason(key).ifPresent(reason -> markForReview(reason, name));
         });
         Collections.sort(removed);
-        left.values().forEach(Collections::sort);
-        return new Changes(written, removed, left);
+        needsReview.values().forEach(Collections::sort);
+        return new Changes(written, removed, needsReview);
     }
 
-    private static boolean isGone(StoredKey key, Set<String> nodes) {
+    private static boolean isObsolete(StoredKey key, Set<String> nodes) {
         var name = key.nameText();
-        var ofNode = OF_NODE.matcher(name);
-        return RENEWED.matcher(name).matches()
+        var ofNode = PER_NODE_KEY.matcher(name);
+        return RECREATED_KEYS.matcher(name).matches()
                 || (ofNode.matches() && nodes.contains(ofNode.group(1)))
                 || (name.startsWith("/registry/pods/")
-                        && MirrorPods.isOne(key.valueBytes())
-                        && tree(key.valueBytes())
+                        && MirrorPods.isMirrorPod(key.valueBytes())
+                        && decode(key.valueBytes())
                                 .filter(pod ->
                                         nodes.contains(pod.at("/spec/nodeName").asString("")))
                                 .isPresent());
     }
 
-    private void point(String name, ObjectNode map, Set<String> addresses, String endpoint) {
+    private void rewriteEndpoint(String name, ObjectNode map, Set<String> addresses, String endpoint) {
         var before = map.toString();
         if (map.path("data") instanceof ObjectNode data) {
             for (var file : List.copyOf(data.propertyNames())) {
                 var text = data.path(file).asString("");
                 if (file.equals("ClusterConfiguration")) {
-                    // The items are those of certSANs, serverCertSANs and peerCertSANs.
+                    // The list items matched here belong to certSANs, serverCertSANs and peerCertSANs.
                     data.put(
                             file,
-                            text.replaceAll("(?m)^(controlPlaneEndpoint:.*| *- " + anyOf(addresses) + ")$\n?", "")
+                            text.replaceAll("(?m)^(controlPlaneEndpoint:.*| *- " + hostPattern(addresses) + ")$\n?", "")
                                             .stripTrailing()
                                     + "\ncontrolPlaneEndpoint: \"" + endpoint + "\"\n");
-                } else if (server(text)
+                } else if (findServerAddress(text)
                         .filter(server -> !server.matches("(localhost|127\\.0\\.0\\.1):.*"))
                         .isPresent()) {
                     data.put(file, SERVER.matcher(text).replaceAll("server: https://" + endpoint));
@@ -179,26 +189,26 @@ public final class SiteObjects {
         }
     }
 
-    /** Of an object that stands for something outside of the cluster. */
-    private static Optional<Left> outside(StoredKey key) {
+    /** Returns the reason for review if the object represents a resource outside the cluster. */
+    private static Optional<ReviewReason> externalResourceReason(StoredKey key) {
         var resource = ObjectKey.of(key.nameText()).resource();
         if (resource.equals("services")) {
-            return tree(key.valueBytes())
+            return decode(key.valueBytes())
                     .filter(service -> service.at("/spec/type").asString("").equals("LoadBalancer"))
-                    .map(_ -> Left.LOAD_BALANCER);
+                    .map(_ -> ReviewReason.LOAD_BALANCER);
         }
         if (resource.endsWith("webhookconfigurations")) {
-            return Optional.of(Left.WEBHOOK);
+            return Optional.of(ReviewReason.WEBHOOK);
         }
-        return resource.equals("persistentvolumes") ? Optional.of(Left.VOLUME) : Optional.empty();
+        return resource.equals("persistentvolumes") ? Optional.of(ReviewReason.VOLUME) : Optional.empty();
     }
 
-    private void leave(Left why, String key) {
-        left.computeIfAbsent(why, _ -> new ArrayList<>()).add(key);
+    private void markForReview(ReviewReason reason, String key) {
+        needsReview.computeIfAbsent(reason, _ -> new ArrayList<>()).add(key);
     }
 
-    /** Empty for what is encrypted or damaged: that is left as it is. */
-    private static Optional<ObjectNode> tree(byte[] value) {
+    /** Decodes a stored object. Returns empty for encrypted or corrupt values, which are left unchanged. */
+    private static Optional<ObjectNode> decode(byte[] value) {
         try {
             return ObjectTree.of(StoredObject.of(value)).map(ObjectTree::fields);
         } catch (IOException damaged) {

@@ -1,7 +1,7 @@
 /**
- * What a restore leaves to do in Kubernetes: nothing outside of etcd is restored with it.
+ * Finds the follow-up work that a restore requires in Kubernetes, because state outside etcd is not restored.
  *
- * <p>May touch {@code dev.runbook.etcd.objects}, {@code dev.runbook.etcd.snapshot}, the JDK and Jackson.
+ * <p>May depend on {@code dev.runbook.etcd.objects}, {@code dev.runbook.etcd.snapshot}, the JDK and Jackson.
  */
 @NullMarked
 package dev.runbook.etcd.aftercare;

@@ -1,6 +1,6 @@
 package dev.runbook.etcd.atrest;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedBytes;
 import dev.runbook.etcd.snapshot.StoreView;
 import dev.runbook.etcd.store.StoredKey;
@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The encrypted objects of a snapshot by their keys, with a sample of each. */
+/** The encrypted objects in a snapshot, grouped by encryption key, with one sample value for each key. */
 public final class EncryptedObjects {
-    /** Provider and name of a key. */
+    /** Identifies an encryption key by provider and name. */
     private record KeyName(String provider, String name) {}
 
-    /** A class, because a record must not have arrays. */
+    /**
+     * One encrypted value and the number of objects that use the same key. This is not a record because it holds
+     * arrays.
+     */
     private static final class Sample {
         private final byte[] path;
         private final byte[] value;
@@ -31,15 +34,16 @@ public final class EncryptedObjects {
 
     private EncryptedObjects() {}
 
-    /** Those of the live keys of a snapshot. */
-    public static EncryptedObjects in(StoreView snapshot) throws BadSnapshot {
+    /** Collects the encrypted objects among the live keys of a snapshot. */
+    public static EncryptedObjects collectFrom(StoreView snapshot) throws InvalidSnapshotException {
         var found = new EncryptedObjects();
         snapshot.forEachEncrypted(found::add);
         return found;
     }
 
     private void add(StoredKey key) {
-        Envelope.of(MappedBytes.copy(key.value().asSlice(0, Math.min(key.value().byteSize(), Envelope.LONGEST))))
+        EncryptionPrefix.of(MappedBytes.copy(
+                        key.value().asSlice(0, Math.min(key.value().byteSize(), EncryptionPrefix.MAX_LENGTH))))
                 .ifPresent(envelope -> {
                     var name = new KeyName(envelope.provider(), envelope.keyName());
                     var known = samples.get(name);
@@ -52,30 +56,31 @@ public final class EncryptedObjects {
     }
 
     /**
-     * Keys of theirs that a configuration does not have, each with the number of its objects; no text shows a secret. A KMS provider
-     * counts as known where the configuration names it.
+     * Returns a description of each encryption key that the objects use and the configuration lacks, including the
+     * number of affected objects. Descriptions contain no secrets. A KMS provider counts as present if the
+     * configuration names it.
      *
-     * @param configuration empty for an API server without one
+     * @param configuration the API server's EncryptionConfiguration, or empty if the API server has none
      */
-    public List<String> keysMissing(Optional<EncryptionConfiguration> configuration) {
+    public List<String> findMissingKeys(Optional<EncryptionConfiguration> configuration) {
         var missing = new ArrayList<String>();
         samples.forEach((name, sample) -> {
-            var what = name.name() + " (" + name.provider() + ", " + sample.count
+            var description = name.name() + " (" + name.provider() + ", " + sample.count
                     + (sample.count == 1 ? " object" : " objects");
-            if (configuration.isEmpty() || !configuration.get().names(name.provider(), name.name())) {
-                missing.add(what + ")");
-            } else if (!name.provider().equals("kms") && !opens(configuration.get(), sample)) {
-                missing.add(what + "; the configuration has another key of that name)");
+            if (configuration.isEmpty() || !configuration.get().hasKey(name.provider(), name.name())) {
+                missing.add(description + ")");
+            } else if (!name.provider().equals("kms") && !canDecrypt(configuration.get(), sample)) {
+                missing.add(description + "; the configuration has another key of that name)");
             }
         });
         return missing;
     }
 
-    private static boolean opens(EncryptionConfiguration configuration, Sample sample) {
+    private static boolean canDecrypt(EncryptionConfiguration configuration, Sample sample) {
         try {
-            configuration.open(sample.path, sample.value);
+            configuration.decrypt(sample.path, sample.value);
             return true;
-        } catch (CannotDecrypt other) {
+        } catch (DecryptionException other) {
             return false;
         }
     }

@@ -13,17 +13,17 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/** An API server's EncryptionConfiguration: the keys in it, by provider and name. Its text is secret. */
+/** The keys of an API server's EncryptionConfiguration, by provider and name. The content of the file is secret. */
 public final class EncryptionConfiguration {
     private static final YAMLMapper YAML = YAMLMapper.builder().build();
 
-    /** A key. A class, because a record would show its secret. */
+    /** An encryption key. This is not a record because the generated {@code toString} would expose the secret. */
     private static final class Key {
-        private final Algorithm algorithm;
+        private final EncryptionProvider algorithm;
         private final String name;
         private final byte[] secret;
 
-        Key(Algorithm algorithm, String name, byte[] secret) {
+        Key(EncryptionProvider algorithm, String name, byte[] secret) {
             this.algorithm = algorithm;
             this.name = name;
             this.secret = secret;
@@ -39,9 +39,10 @@ public final class EncryptionConfiguration {
     }
 
     /**
-     * Reads the text of the file that {@code --encryption-provider-config} names.
+     * Parses the content of the file passed to {@code --encryption-provider-config}.
      *
-     * @throws IllegalArgumentException when it is none; the message is one line without any part of the text
+     * @throws IllegalArgumentException if the text is not a valid EncryptionConfiguration. The message is a single line
+     *     and does not quote the text.
      */
     public static EncryptionConfiguration parse(String text) {
         JsonNode tree;
@@ -59,9 +60,9 @@ public final class EncryptionConfiguration {
         for (var resource : tree.path("resources")) {
             for (var provider : resource.path("providers")) {
                 plugins.add(provider.path("kms").path("name").asString(""));
-                for (var algorithm : Algorithm.values()) {
+                for (var algorithm : EncryptionProvider.values()) {
                     for (var key : provider.path(nameOf(algorithm)).path("keys")) {
-                        keys.add(key(algorithm, key));
+                        keys.add(parseKey(algorithm, key));
                     }
                 }
             }
@@ -69,7 +70,7 @@ public final class EncryptionConfiguration {
         return new EncryptionConfiguration(keys, plugins);
     }
 
-    private static Key key(Algorithm algorithm, JsonNode key) {
+    private static Key parseKey(EncryptionProvider algorithm, JsonNode key) {
         var name = key.path("name").asString("");
         try {
             return new Key(
@@ -81,12 +82,12 @@ public final class EncryptionConfiguration {
         }
     }
 
-    private static String nameOf(Algorithm algorithm) {
+    private static String nameOf(EncryptionProvider algorithm) {
         return algorithm.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether it has a key of this name, or a KMS plugin. */
-    boolean names(String provider, String keyName) {
+    /** Returns whether the configuration has a key or a KMS plugin with the given name. */
+    boolean hasKey(String provider, String keyName) {
         return provider.equals("kms")
                 ? plugins.contains(keyName)
                 : keys.stream().anyMatch(key -> nameOf(key.algorithm).equals(provider) && key.name.equals(keyName));
@@ -95,11 +96,11 @@ public final class EncryptionConfiguration {
     /**
      * Decrypts a value.
      *
-     * @param path its key in etcd
-     * @return the value as it is where it is not encrypted
+     * @param path the etcd key of the value
+     * @return the plaintext, or the unchanged value if the value is not encrypted
      */
-    public byte[] open(byte[] path, byte[] value) throws CannotDecrypt {
-        var envelope = Envelope.of(value);
+    public byte[] decrypt(byte[] path, byte[] value) throws DecryptionException {
+        var envelope = EncryptionPrefix.of(value);
         if (envelope.isEmpty()) {
             return value;
         }
@@ -107,13 +108,14 @@ public final class EncryptionConfiguration {
         var named = keys.stream()
                 .filter(key -> nameOf(key.algorithm).equals(head.provider()) && key.name.equals(head.keyName()))
                 .toList();
-        var sealed = Arrays.copyOfRange(value, head.length(), value.length);
-        var opened =
-                named.stream().flatMap(key -> tried(key, sealed, path).stream()).findFirst();
-        if (opened.isPresent()) {
-            return opened.get();
+        var ciphertext = Arrays.copyOfRange(value, head.length(), value.length);
+        var plaintext = named.stream()
+                .flatMap(key -> tryDecrypt(key, ciphertext, path).stream())
+                .findFirst();
+        if (plaintext.isPresent()) {
+            return plaintext.get();
         }
-        throw new CannotDecrypt(
+        throw new DecryptionException(
                 named.isEmpty()
                         ? "is encrypted by provider " + head.provider() + " with key " + head.keyName()
                                 + (head.provider().equals("kms")
@@ -123,16 +125,19 @@ public final class EncryptionConfiguration {
                                 + " the same name, or the value is damaged");
     }
 
-    /** Empty when the key is not the one: a resource may have another key of the same name. */
-    private static Optional<byte[]> tried(Key key, byte[] sealed, byte[] path) {
+    /**
+     * Returns the plaintext, or empty if the key does not fit. Different resources may use different keys with the same
+     * name.
+     */
+    private static Optional<byte[]> tryDecrypt(Key key, byte[] ciphertext, byte[] path) {
         try {
-            return Optional.of(key.algorithm.open(key.secret, sealed, path));
+            return Optional.of(key.algorithm.decrypt(key.secret, ciphertext, path));
         } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException other) {
             return Optional.empty();
         }
     }
 
-    /** The number of keys. */
+    /** Returns a description that contains only the number of keys. */
     @Override
     public String toString() {
         return "EncryptionConfiguration with " + keys.size() + " keys";

@@ -1,7 +1,7 @@
 /**
- * Values that API servers encrypt before they store them ("encryption at rest"), and the keys of their EncryptionConfiguration.
+ * Decrypts values that API servers encrypt at rest, using the keys in an EncryptionConfiguration.
  *
- * <p>May touch the JDK, Jackson and Bouncy Castle. Keys are in no text and no exception.
+ * <p>May depend on the JDK, Jackson and Bouncy Castle. Keys never appear in messages or exceptions.
  */
 @NullMarked
 package dev.runbook.etcd.atrest;

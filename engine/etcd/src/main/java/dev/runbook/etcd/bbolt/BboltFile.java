@@ -15,10 +15,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Optional;
 
 /**
- * A bbolt database, with or without the trailer of a snapshot, opened for reading.
+ * A read-only bbolt database, with or without a snapshot's checksum trailer.
  *
- * <p>The file is mapped, of any size, and read at constant heap. Damage anywhere, and a file that shrinks while it is
- * read, ends in {@link BadSnapshot}. Several threads may use it; a {@link Cursor} belongs to one thread.
+ * <p>The file is memory-mapped, so heap usage does not depend on its size. Corruption, or truncation during a read,
+ * causes an {@link InvalidSnapshotException}. This class is thread-safe, but each {@link Cursor} must be used by only
+ * one thread.
  */
 public final class BboltFile implements AutoCloseable {
     private final Path path;
@@ -34,63 +35,66 @@ public final class BboltFile implements AutoCloseable {
     }
 
     /**
-     * Maps a file and checks its meta pages and its size.
+     * Maps a file and validates its meta pages and size.
      *
-     * @throws BadSnapshot when it is no readable bbolt database
+     * @throws InvalidSnapshotException if the file is not a readable bbolt database
      */
-    public static BboltFile open(Path path) throws BadSnapshot {
+    public static BboltFile open(Path path) throws InvalidSnapshotException {
         Arena arena = Arena.ofShared();
         try {
             return of(path, arena, map(path, arena));
-        } catch (BadSnapshot | RuntimeException | Error failure) {
+        } catch (InvalidSnapshotException | RuntimeException | Error failure) {
             arena.close();
             throw failure;
         }
     }
 
-    /** As {@link #open}, for bytes in memory; closing the result closes the arena. */
-    public static BboltFile of(Path path, Arena arena, MemorySegment file) throws BadSnapshot {
-        MetaPages.Choice choice = guarded(path, () -> MetaPages.choose(file));
+    /** Opens a database that is already in memory, like {@link #open}. Closing the result closes the arena. */
+    public static BboltFile of(Path path, Arena arena, MemorySegment file) throws InvalidSnapshotException {
+        MetaPageSelector.Choice choice = readChecked(path, () -> MetaPageSelector.choose(file));
         MetaPage meta = switch (choice) {
-            case MetaPages.Refused(BadSnapshot.Fault fault) -> throw new BadSnapshot(path, fault);
-            case MetaPages.Chosen(MetaPage chosen) -> chosen;
+            case MetaPageSelector.Refused(InvalidSnapshotException.Fault fault) ->
+                throw new InvalidSnapshotException(path, fault);
+            case MetaPageSelector.Chosen(MetaPage chosen) -> chosen;
         };
         long size = file.byteSize();
         if (size < meta.usedBytes()) {
-            throw new BadSnapshot(
+            throw new InvalidSnapshotException(
                     path,
-                    new BadSnapshot.Truncated(
+                    new InvalidSnapshotException.Truncated(
                             size,
                             meta.usedBytes(),
                             "its meta page counts " + meta.highWater() + " pages of " + meta.pageSize() + " bytes"));
         }
         if (size % 512 != 0 && !hasTrailer(size)) {
-            throw new BadSnapshot(path, new BadSnapshot.OddSize(size));
+            throw new InvalidSnapshotException(path, new InvalidSnapshotException.InvalidSize(size));
         }
         return new BboltFile(path, arena, file, new Pages(file, meta, Optional.empty()));
     }
 
-    private static MemorySegment map(Path path, Arena arena) throws BadSnapshot {
+    private static MemorySegment map(Path path, Arena arena) throws InvalidSnapshotException {
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
             if (attributes.isDirectory()) {
-                throw new BadSnapshot(path, new BadSnapshot.NotAFile("directory"));
+                throw new InvalidSnapshotException(path, new InvalidSnapshotException.NotAFile("directory"));
             }
             if (!attributes.isRegularFile()) {
-                throw new BadSnapshot(path, new BadSnapshot.NotAFile("device, pipe or socket"));
+                throw new InvalidSnapshotException(
+                        path, new InvalidSnapshotException.NotAFile("device, pipe or socket"));
             }
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
                 if (channel.size() == 0) {
-                    throw new BadSnapshot(path, new BadSnapshot.Empty());
+                    throw new InvalidSnapshotException(path, new InvalidSnapshotException.Empty());
                 }
                 return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
             }
         } catch (NoSuchFileException missing) {
-            throw new BadSnapshot(path, new BadSnapshot.Unreadable("no such file"));
+            throw new InvalidSnapshotException(path, new InvalidSnapshotException.Unreadable("no such file"));
         } catch (AccessDeniedException denied) {
-            throw new BadSnapshot(path, new BadSnapshot.Unreadable("permission denied"));
+            throw new InvalidSnapshotException(path, new InvalidSnapshotException.Unreadable("permission denied"));
         } catch (IOException failure) {
-            throw new BadSnapshot(path, new BadSnapshot.Unreadable(String.valueOf(failure.getMessage())));
+            throw new InvalidSnapshotException(
+                    path, new InvalidSnapshotException.Unreadable(String.valueOf(failure.getMessage())));
         }
     }
 
@@ -98,7 +102,7 @@ public final class BboltFile implements AutoCloseable {
         return path;
     }
 
-    /** Bytes, trailer included. */
+    /** Returns the file size in bytes, including the trailer. */
     public long size() {
         return file.byteSize();
     }
@@ -107,26 +111,26 @@ public final class BboltFile implements AutoCloseable {
         return pages;
     }
 
-    /** The mapped file; offsets count from its start. */
+    /** Returns the content of the mapped file. */
     public MemorySegment bytes() {
         return file;
     }
 
     /**
-     * The bucket that holds the buckets.
+     * Returns the root bucket, which contains the top-level buckets.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the file is corrupt
      */
-    public Bucket root() throws BadSnapshot {
-        return guarded(() -> Bucket.rootOf(this, pages));
+    public Bucket root() throws InvalidSnapshotException {
+        return readChecked(() -> Bucket.rootOf(this, pages));
     }
 
     /**
-     * A bucket by its name: {@code key}, {@code meta}, {@code members}, ...
+     * Returns the top-level bucket with the given name, such as {@code key}, {@code meta} or {@code members}.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the file is corrupt
      */
-    public Optional<Bucket> bucket(String name) throws BadSnapshot {
+    public Optional<Bucket> bucket(String name) throws InvalidSnapshotException {
         MemorySegment wanted = MemorySegment.ofArray(name.getBytes(UTF_8));
         Cursor cursor = root().cursor();
         while (cursor.next()) {
@@ -138,60 +142,61 @@ public final class BboltFile implements AutoCloseable {
     }
 
     /**
-     * The bucket at the position of a cursor over {@link #root()}.
+     * Returns the bucket at the position of a cursor over {@link #root()}.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the file is corrupt
      */
-    public Bucket bucketAt(Cursor cursor) throws BadSnapshot {
-        return guarded(() -> Bucket.at(this, pages, cursor));
+    public Bucket bucketAt(Cursor cursor) throws InvalidSnapshotException {
+        return readChecked(() -> Bucket.at(this, pages, cursor));
     }
 
     /**
-     * Hashes the whole file and compares its trailer.
+     * Computes the SHA-256 of the file and verifies the checksum trailer.
      *
-     * @throws BadSnapshot when the file shrinks meanwhile
+     * @throws InvalidSnapshotException if the file is truncated during the read
      */
-    public FileHash hash() throws BadSnapshot {
+    public FileHash hash() throws InvalidSnapshotException {
         long size = file.byteSize();
-        return guarded(() -> FileHash.of(file, hasTrailer(size) ? size - FileHash.TRAILER : size));
+        return readChecked(() -> FileHash.of(file, hasTrailer(size) ? size - FileHash.TRAILER : size));
     }
 
     /**
-     * Reads, and names the file when a page of it is damaged.
+     * Runs a read operation and converts low-level corruption errors into an exception that names the file.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the file is corrupt
      */
-    public <T> T guarded(Read<T> read) throws BadSnapshot {
-        return guarded(path, read);
+    public <T> T readChecked(ReadOperation<T> read) throws InvalidSnapshotException {
+        return readChecked(path, read);
     }
 
-    private static <T> T guarded(Path path, Read<T> read) throws BadSnapshot {
+    private static <T> T readChecked(Path path, ReadOperation<T> read) throws InvalidSnapshotException {
         try {
             return read.read();
-        } catch (DamagedPage damaged) {
-            throw new BadSnapshot(path, damaged.damage());
+        } catch (CorruptPageException damaged) {
+            throw new InvalidSnapshotException(path, damaged.damage());
         } catch (InternalError fault) {
-            // The JVM's answer to SIGBUS: the file became shorter than its mapping, or the disk failed.
-            throw new BadSnapshot(path, new BadSnapshot.ChangedWhileRead(String.valueOf(fault.getMessage())));
+            // The JVM reports SIGBUS as an InternalError. Either the mapped file was truncated or the disk failed.
+            throw new InvalidSnapshotException(
+                    path, new InvalidSnapshotException.ChangedWhileRead(String.valueOf(fault.getMessage())));
         }
     }
 
-    /** A piece of work that reads the mapping and may find a {@link DamagedPage}. */
+    /** An operation that reads the mapped file and may throw {@link CorruptPageException}. */
     @FunctionalInterface
-    public interface Read<T> {
+    public interface ReadOperation<T> {
         /**
-         * Reads.
+         * Performs the read.
          *
-         * @throws BadSnapshot when the file turns out to be damaged
+         * @throws InvalidSnapshotException if the file is corrupt
          */
-        T read() throws BadSnapshot;
+        T read() throws InvalidSnapshotException;
     }
 
     private static boolean hasTrailer(long size) {
         return size % 512 == FileHash.TRAILER;
     }
 
-    /** Unmaps the file; its buckets and cursors can no longer be used. */
+    /** Unmaps the file. Buckets and cursors of this file can no longer be used. */
     @Override
     public void close() {
         arena.close();

@@ -3,7 +3,7 @@ package dev.runbook.etcd.bbolt;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A bucket of the database: keys in byte order, each with a value. It stays readable while its {@link BboltFile} is
+ * A bbolt bucket: key-value pairs sorted by key in byte order. A bucket is readable while its {@link BboltFile} is
  * open.
  */
 public final class Bucket {
@@ -23,21 +23,21 @@ public final class Bucket {
         return new Bucket(owner, pages, pages.page(pages.meta().rootPage()));
     }
 
-    /** The bucket at the position of a cursor. */
+    /** Returns the bucket at the position of a cursor. */
     public static Bucket at(BboltFile owner, Pages pages, Cursor cursor) {
         MemorySegment value = cursor.rawValue();
         if (!cursor.isBucket()) {
-            throw cursor.damaged("a value instead of a bucket");
+            throw cursor.corruptionError("a value instead of a bucket");
         }
         if (value.byteSize() < HEADER) {
-            throw cursor.damaged("a bucket of " + value.byteSize() + " bytes has no header");
+            throw cursor.corruptionError("a bucket of " + value.byteSize() + " bytes has no header");
         }
-        long rootPage = MappedBytes.little64(value, 0);
+        long rootPage = MappedBytes.littleEndian64(value, 0);
         Page root = rootPage == 0 ? pages.inlinePage(value.asSlice(HEADER), cursor.page()) : pages.page(rootPage);
         return new Bucket(owner, pages, root);
     }
 
-    /** A cursor before the first entry. */
+    /** Returns a cursor positioned before the first entry. */
     public Cursor cursor() {
         return new Cursor(owner, pages, root);
     }

@@ -6,13 +6,13 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the entries of a {@link Bucket} in byte order of the keys, at constant heap. For one thread.
+ * Iterates over the entries of a {@link Bucket} in key order, using constant heap space. Not thread-safe.
  *
- * <p>A damaged tree can have cycles, so the walk fails when it has seen more pages than the file has, when it gets too
- * deep, or when keys do not ascend.
+ * <p>A corrupt tree can contain cycles. Iteration therefore fails if it visits more pages than the file has, if the
+ * tree is too deep, or if the keys are not ascending.
  */
 public final class Cursor {
-    /** A bbolt tree of 2^63 bytes is less deep. */
+    /** Exceeds the depth of any valid bbolt tree of up to 2^63 bytes. */
     private static final int MAX_DEPTH = 64;
 
     private final BboltFile owner;
@@ -30,39 +30,42 @@ public final class Cursor {
     /**
      * Moves to the next entry.
      *
-     * @return false after the last one
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @return false if there are no more entries
+     * @throws InvalidSnapshotException if the file is corrupt
      */
-    public boolean next() throws BadSnapshot {
-        return owner.<Boolean>guarded(this::step);
+    public boolean next() throws InvalidSnapshotException {
+        return owner.<Boolean>readChecked(this::advance);
     }
 
-    /** The key of the entry, a view into the file, valid while it is open. */
+    /** Returns the key of the current entry as a view that is valid while the file is open. */
     public MemorySegment key() {
         return current().page.key(current().index);
     }
 
-    /** The value of the entry, a view into the file, valid while it is open; undefined for a bucket. */
+    /**
+     * Returns the value of the current entry as a view that is valid while the file is open. The result is undefined if
+     * the entry is a bucket.
+     */
     public MemorySegment value() {
         return rawValue();
     }
 
-    /** Whether the entry is a bucket, which only the root bucket has. */
+    /** Returns whether the current entry is a bucket. In etcd, only the root bucket contains buckets. */
     public boolean isBucket() {
-        return current().page.bucket(current().index);
+        return current().page.isBucket(current().index);
     }
 
     MemorySegment rawValue() {
         return current().page.value(current().index);
     }
 
-    /** The key and the value, which follows it: a view into the file. */
+    /** Returns a view of the current key followed by its value. */
     public MemorySegment entry() {
         return current().page.entry(current().index);
     }
 
-    /** Where the entry's element is, in bytes from the start of the file; above 0. */
-    public long element() {
+    /** Returns the file offset of the current entry's page element, in bytes. The offset is always positive. */
+    public long elementOffset() {
         return current().page.elementOffset(current().index);
     }
 
@@ -70,12 +73,14 @@ public final class Cursor {
         return current().page.number();
     }
 
-    public DamagedPage damaged(String what) {
-        return current().page.damaged(current().index, what);
+    public CorruptPageException corruptionError(String what) {
+        return current().page.corruptionError(current().index, what);
     }
 
-    /** As {@link #next}, for callers inside {@link BboltFile#guarded}. */
-    public boolean step() {
+    /**
+     * Moves to the next entry like {@link #next}, for callers that already run inside {@link BboltFile#readChecked}.
+     */
+    public boolean advance() {
         for (Frame frame = path.peek(); frame != null; frame = path.peek()) {
             frame.index++;
             if (frame.index >= frame.page.count()) {
@@ -93,10 +98,10 @@ public final class Cursor {
     private void descend(Frame frame) {
         pagesSeen++;
         if (pagesSeen > pages.meta().highWater()) {
-            throw frame.page.damaged(frame.index, "the tree refers to a page twice");
+            throw frame.page.corruptionError(frame.index, "the tree refers to a page twice");
         }
         if (path.size() >= MAX_DEPTH) {
-            throw frame.page.damaged(frame.index, "the tree is deeper than " + MAX_DEPTH + " pages");
+            throw frame.page.corruptionError(frame.index, "the tree is deeper than " + MAX_DEPTH + " pages");
         }
         Subtree child = frame.bounds.child(frame.page, frame.index);
         path.push(new Frame(pages.page(child.page()), child));
@@ -106,7 +111,7 @@ public final class Cursor {
         MemorySegment key = frame.page.key(frame.index);
         frame.page.value(frame.index);
         if (previous != null && MappedBytes.compare(previous, key) >= 0) {
-            throw frame.page.damaged(frame.index, "its key is not greater than the previous key");
+            throw frame.page.corruptionError(frame.index, "its key is not greater than the previous key");
         }
         if (frame.index == 0) {
             frame.bounds.checkLeaf(frame.page);
@@ -122,7 +127,7 @@ public final class Cursor {
         return frame;
     }
 
-    /** A page on the path from the root, and the current element in it. */
+    /** A page on the path from the root, with the index of the current element in that page. */
     private static final class Frame {
         private final Page page;
         private final Subtree bounds;

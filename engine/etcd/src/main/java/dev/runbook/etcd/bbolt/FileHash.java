@@ -7,28 +7,32 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * The SHA-256 of a file, and whether its trailer matches.
+ * The SHA-256 of a file and the result of verifying its checksum trailer.
  *
- * @param sha256 of the whole file, trailer included, in lower-case hexadecimal; empty when it was not computed
+ * @param sha256 the hash of the entire file, including the trailer, in lowercase hexadecimal, or empty if not computed
  */
 public record FileHash(Optional<String> sha256, Trailer trailer) {
     public static final FileHash NONE = new FileHash(Optional.empty(), new Trailer.NotChecked());
     static final int TRAILER = 32;
     private static final long CHUNK = 1 << 20;
 
-    /** @param body number of bytes before the trailer; the size of the file when there is no trailer */
+    /**
+     * Hashes a mapped file.
+     *
+     * @param body the number of bytes before the trailer, or the file size if there is no trailer
+     */
     static FileHash of(MemorySegment file, long body) {
         try {
-            MessageDigest whole = MessageDigest.getInstance("SHA-256");
-            update(whole, file.asSlice(0, body));
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            update(digest, file.asSlice(0, body));
             if (body == file.byteSize()) {
-                return new FileHash(Optional.of(hex(whole.digest())), new Trailer.NoTrailer());
+                return new FileHash(Optional.of(hex(digest.digest())), new Trailer.NoTrailer());
             }
-            String computed = hex(((MessageDigest) whole.clone()).digest());
+            String computed = hex(((MessageDigest) digest.clone()).digest());
             String stored = hex(MappedBytes.copy(file.asSlice(body)));
-            update(whole, file.asSlice(body));
+            update(digest, file.asSlice(body));
             return new FileHash(
-                    Optional.of(hex(whole.digest())),
+                    Optional.of(hex(digest.digest())),
                     stored.equals(computed)
                             ? new Trailer.TrailerVerified(stored)
                             : new Trailer.Mismatch(stored, computed));

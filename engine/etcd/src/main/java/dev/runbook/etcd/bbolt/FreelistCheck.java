@@ -2,7 +2,7 @@ package dev.runbook.etcd.bbolt;
 
 import java.lang.foreign.MemorySegment;
 
-/** Checks the freelist (bbolt: internal/freelist), which a file has only when an older bbolt wrote it. */
+/** Validates the freelist (bbolt: internal/freelist). Only files written by older bbolt versions have one. */
 public final class FreelistCheck {
     private static final int FREELIST = 0x10;
     private static final int COUNT_FOLLOWS = 0xFFFF;
@@ -10,8 +10,8 @@ public final class FreelistCheck {
     private FreelistCheck() {}
 
     /**
-     * Compares the freelist with the pages that a walk has visited. Without a freelist nothing can be wrong, because bbolt
-     * then treats every unvisited page as free.
+     * Checks that the freelist contains exactly the pages that the tree traversal did not visit. A file without a
+     * freelist always passes, because bbolt then treats every unreachable page as free.
      */
     public static void check(Pages pages, PageBitmap visited) {
         MetaPage meta = pages.meta();
@@ -22,18 +22,18 @@ public final class FreelistCheck {
         long offset = meta.freelist() * meta.pageSize();
         int flags = MappedBytes.unsigned16(list, 8);
         if (flags != FREELIST) {
-            throw new DamagedPage(
+            throw new CorruptPageException(
                     meta.freelist(), offset + 8, "it is not a freelist page (flags 0x%x)".formatted(flags));
         }
         visited.mark(meta.freelist(), list.byteSize() / meta.pageSize());
         long start = MetaPage.HEADER;
         long count = MappedBytes.unsigned16(list, 10);
         if (count == COUNT_FOLLOWS) {
-            count = MappedBytes.little64(list, start);
+            count = MappedBytes.littleEndian64(list, start);
             start += Long.BYTES;
         }
         if (count < 0 || count > (list.byteSize() - start) / Long.BYTES) {
-            throw new DamagedPage(
+            throw new CorruptPageException(
                     meta.freelist(),
                     offset + 10,
                     Long.toUnsignedString(count) + " free pages do not fit into the freelist");
@@ -41,9 +41,9 @@ public final class FreelistCheck {
         PageBitmap free = new PageBitmap(meta);
         for (long number = 0; number < count; number++) {
             long at = start + number * Long.BYTES;
-            long page = MappedBytes.little64(list, at);
-            if (page < 2 || page >= meta.highWater() || !free.markUnmarked(page)) {
-                throw new DamagedPage(
+            long page = MappedBytes.littleEndian64(list, at);
+            if (page < 2 || page >= meta.highWater() || !free.tryMark(page)) {
+                throw new CorruptPageException(
                         meta.freelist(),
                         offset + at,
                         "page " + Long.toUnsignedString(page) + " cannot be free, or is in the freelist twice");

@@ -6,7 +6,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
-/** Reads numbers and text from mapped memory. bbolt writes little-endian (on the machines that run etcd), etcd big-endian. */
+/**
+ * Reads numbers and text from mapped memory. bbolt structures are little-endian on the platforms that run etcd, and
+ * etcd's own values are big-endian.
+ */
 public final class MappedBytes {
     private static final ValueLayout.OfShort LITTLE_SHORT =
             ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
@@ -26,15 +29,15 @@ public final class MappedBytes {
         return Integer.toUnsignedLong(segment.get(LITTLE_INT, offset));
     }
 
-    public static long little64(MemorySegment segment, long offset) {
+    public static long littleEndian64(MemorySegment segment, long offset) {
         return segment.get(LITTLE_LONG, offset);
     }
 
-    public static long big64(MemorySegment segment, long offset) {
+    public static long bigEndian64(MemorySegment segment, long offset) {
         return segment.get(BIG_LONG, offset);
     }
 
-    public static byte at(MemorySegment segment, long offset) {
+    public static byte byteAt(MemorySegment segment, long offset) {
         return segment.get(ValueLayout.JAVA_BYTE, offset);
     }
 
@@ -46,7 +49,7 @@ public final class MappedBytes {
         return new String(copy(segment), UTF_8);
     }
 
-    /** As bbolt orders keys: byte by byte, unsigned, a prefix first. */
+    /** Compares two keys in bbolt's order, which is lexicographic on unsigned bytes. */
     public static int compare(MemorySegment left, MemorySegment right) {
         long difference = left.mismatch(right);
         if (difference < 0) {
@@ -58,6 +61,6 @@ public final class MappedBytes {
         if (difference == right.byteSize()) {
             return 1;
         }
-        return Byte.compareUnsigned(at(left, difference), at(right, difference));
+        return Byte.compareUnsigned(byteAt(left, difference), byteAt(right, difference));
     }
 }

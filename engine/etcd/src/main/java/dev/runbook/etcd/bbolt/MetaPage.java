@@ -4,40 +4,40 @@ import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 
 /**
- * A meta page of bbolt (bbolt: internal/common/meta.go), of which a file has two.
+ * One of the two meta pages of a bbolt file (bbolt: internal/common/meta.go).
  *
- * @param pageSize bytes, a power of two
- * @param rootPage the page of the bucket that holds the buckets
- * @param freelist the page of the freelist; -1 without one, which is etcd's default
- * @param highWater number of pages in use; the highest page number is one less
- * @param transaction ID of the transaction that wrote it
+ * @param pageSize the page size in bytes, a power of two
+ * @param rootPage the page number of the root bucket
+ * @param freelist the page number of the freelist, or -1 if the freelist is not persisted, which is etcd's default
+ * @param highWater the high-water mark, one more than the highest page number in use
+ * @param transaction the ID of the transaction that wrote this meta page
  */
 public record MetaPage(int pageSize, long rootPage, long freelist, long highWater, long transaction) {
     public static final int HEADER = 16;
     private static final int LENGTH = 64;
     private static final long MAGIC = 0xED0CDAEDL;
-    private static final int CHECKED = 56;
+    private static final int CHECKSUM_OFFSET = 56;
 
-    /** The result of looking for a meta page. */
-    sealed interface Found {}
+    /** The result of reading a meta page. */
+    sealed interface ReadResult {}
 
-    record Valid(MetaPage meta) implements Found {}
+    record Valid(MetaPage meta) implements ReadResult {}
 
-    /** It has the magic number, but is damaged. */
-    record Damaged(String what) implements Found {}
+    /** The page has the magic number but is corrupt. */
+    record Damaged(String reason) implements ReadResult {}
 
-    /** It lacks the magic number, or the file ends before it. */
-    record Absent(String what) implements Found {}
+    /** The page lacks the magic number or lies beyond the end of the file. */
+    record Absent(String reason) implements ReadResult {}
 
-    /** The current one of those at the start of a file; empty where there is none. */
+    /** Returns the most recent valid meta page in the first bytes of a file, or empty if neither meta page is valid. */
     public static Optional<MetaPage> newest(byte[] start) {
-        return MetaPages.choose(MemorySegment.ofArray(start)) instanceof MetaPages.Chosen(MetaPage meta)
+        return MetaPageSelector.choose(MemorySegment.ofArray(start)) instanceof MetaPageSelector.Chosen(MetaPage meta)
                 ? Optional.of(meta)
                 : Optional.empty();
     }
 
-    /** Reads the meta page that starts at this byte. */
-    static Found at(MemorySegment file, long offset) {
+    /** Reads the meta page at the given byte offset. */
+    static ReadResult readAt(MemorySegment file, long offset) {
         long start = offset + HEADER;
         if (start + LENGTH > file.byteSize()) {
             return new Absent("the file ends before byte " + (start + LENGTH));
@@ -50,39 +50,39 @@ public record MetaPage(int pageSize, long rootPage, long freelist, long highWate
         if (version != 2) {
             return new Damaged("version " + version + " instead of 2 at byte " + (start + 4));
         }
-        if (MappedBytes.little64(file, start + CHECKED) != checksum(file, start)) {
-            return new Damaged("wrong checksum at byte " + (start + CHECKED));
+        if (MappedBytes.littleEndian64(file, start + CHECKSUM_OFFSET) != checksum(file, start)) {
+            return new Damaged("wrong checksum at byte " + (start + CHECKSUM_OFFSET));
         }
         long pageSize = MappedBytes.unsigned32(file, start + 8);
         if (Long.bitCount(pageSize) != 1 || pageSize < 512 || pageSize > 1 << 20) {
             return new Damaged("impossible page size " + pageSize + " at byte " + (start + 8));
         }
-        long rootPage = MappedBytes.little64(file, start + 16);
-        long highWater = MappedBytes.little64(file, start + 40);
+        long rootPage = MappedBytes.littleEndian64(file, start + 16);
+        long highWater = MappedBytes.littleEndian64(file, start + 40);
         // A higher page number could overflow when multiplied by the page size.
         if (highWater < 3 || highWater > Long.MAX_VALUE / pageSize || rootPage < 2 || rootPage >= highWater) {
             return new Damaged("impossible page numbers: root %s, high water %s"
                     .formatted(Long.toUnsignedString(rootPage), Long.toUnsignedString(highWater)));
         }
-        long freelist = MappedBytes.little64(file, start + 32);
-        return new Valid(
-                new MetaPage((int) pageSize, rootPage, freelist, highWater, MappedBytes.little64(file, start + 48)));
+        long freelist = MappedBytes.littleEndian64(file, start + 32);
+        return new Valid(new MetaPage(
+                (int) pageSize, rootPage, freelist, highWater, MappedBytes.littleEndian64(file, start + 48)));
     }
 
     boolean hasFreelist() {
         return freelist != -1;
     }
 
-    /** Bytes that all pages in use take. */
+    /** Returns the size of all pages up to the high-water mark, in bytes. */
     public long usedBytes() {
         return highWater * pageSize;
     }
 
-    /** FNV-1a, 64 bits. */
+    /** Computes the 64-bit FNV-1a checksum of a meta page. */
     private static long checksum(MemorySegment file, long start) {
         long hash = 0xcbf29ce484222325L;
-        for (long offset = start; offset < start + CHECKED; offset++) {
-            hash = (hash ^ Byte.toUnsignedLong(MappedBytes.at(file, offset))) * 0x100000001b3L;
+        for (long offset = start; offset < start + CHECKSUM_OFFSET; offset++) {
+            hash = (hash ^ Byte.toUnsignedLong(MappedBytes.byteAt(file, offset))) * 0x100000001b3L;
         }
         return hash;
     }

@@ -3,13 +3,13 @@ package dev.runbook.etcd.bbolt;
 import java.lang.foreign.MemorySegment;
 
 /**
- * A branch or leaf page of bbolt (bbolt: internal/common/page.go).
+ * A bbolt branch or leaf page (bbolt: internal/common/page.go).
  *
- * @param bytes header, elements, and the keys and values that they point at
- * @param number the page's number; of an inline page, that of the page around it
- * @param offset bytes from the start of the file
- * @param branch whether its elements lead to other pages instead of values
- * @param count number of elements
+ * @param bytes the page header, the elements, and their keys and values
+ * @param number the page number, or for an inline page the number of the enclosing page
+ * @param offset the position in bytes from the start of the file
+ * @param branch whether the elements point to other pages instead of values
+ * @param count the number of elements
  */
 public record Page(MemorySegment bytes, long number, long offset, boolean branch, int count) {
     static final int BRANCH = 1;
@@ -20,22 +20,22 @@ public record Page(MemorySegment bytes, long number, long offset, boolean branch
     static Page read(MemorySegment bytes, long number, long offset) {
         int flags = MappedBytes.unsigned16(bytes, 8);
         if (flags != BRANCH && flags != LEAF) {
-            throw new DamagedPage(
+            throw new CorruptPageException(
                     number, offset + 8, "it is neither a branch nor a leaf (flags 0x%x)".formatted(flags));
         }
         int count = MappedBytes.unsigned16(bytes, 10);
         if (MetaPage.HEADER + (long) count * ELEMENT > bytes.byteSize()) {
-            throw new DamagedPage(number, offset + 10, count + " elements do not fit into the page");
+            throw new CorruptPageException(number, offset + 10, count + " elements do not fit into the page");
         }
         if (flags == BRANCH && count == 0) {
-            throw new DamagedPage(number, offset + 10, "a branch without elements");
+            throw new CorruptPageException(number, offset + 10, "a branch without elements");
         }
         return new Page(bytes, number, offset, flags == BRANCH, count);
     }
 
-    /** The page that an element of a branch leads to. */
+    /** Returns the page number that a branch element points to. */
     public long child(int index) {
-        return MappedBytes.little64(bytes, element(index) + 8);
+        return MappedBytes.littleEndian64(bytes, element(index) + 8);
     }
 
     public MemorySegment key(int index) {
@@ -49,7 +49,7 @@ public record Page(MemorySegment bytes, long number, long offset, boolean branch
                         MappedBytes.unsigned32(bytes, element + 8));
     }
 
-    /** The value of an element of a leaf. */
+    /** Returns the value of a leaf element. */
     public MemorySegment value(int index) {
         long element = element(index);
         return slice(
@@ -59,7 +59,7 @@ public record Page(MemorySegment bytes, long number, long offset, boolean branch
                 MappedBytes.unsigned32(bytes, element + 12));
     }
 
-    /** Key and value of an element of a leaf. */
+    /** Returns the key of a leaf element followed by its value. */
     MemorySegment entry(int index) {
         long element = element(index);
         return slice(
@@ -69,29 +69,29 @@ public record Page(MemorySegment bytes, long number, long offset, boolean branch
                 MappedBytes.unsigned32(bytes, element + 8) + MappedBytes.unsigned32(bytes, element + 12));
     }
 
-    /** Where an element is, in bytes from the start of the file. */
+    /** Returns the file offset of an element, in bytes. */
     long elementOffset(int index) {
         return offset + element(index);
     }
 
-    /** Whether an element of a leaf is a bucket instead of a value. */
-    public boolean bucket(int index) {
+    /** Returns whether a leaf element is a bucket instead of a value. */
+    public boolean isBucket(int index) {
         return (MappedBytes.unsigned32(bytes, element(index)) & BUCKET) != 0;
     }
 
-    public DamagedPage damaged(int index, String what) {
-        return new DamagedPage(number, elementOffset(index), "element " + index + ": " + what);
+    public CorruptPageException corruptionError(int index, String detail) {
+        return new CorruptPageException(number, elementOffset(index), "element " + index + ": " + detail);
     }
 
     private static long element(int index) {
         return MetaPage.HEADER + (long) index * ELEMENT;
     }
 
-    /** All lengths are below 2^32, so their sum cannot overflow. */
+    /** Returns a bounds-checked slice of the page. All lengths are below 2^32, so their sum cannot overflow. */
     private MemorySegment slice(long element, long position, long skipped, long length) {
         long start = element + position + skipped;
         if (start + length > bytes.byteSize()) {
-            throw new DamagedPage(number, offset + element, "an element ends beyond the page");
+            throw new CorruptPageException(number, offset + element, "an element ends beyond the page");
         }
         return bytes.asSlice(start, length);
     }

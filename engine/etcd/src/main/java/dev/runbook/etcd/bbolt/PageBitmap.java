@@ -1,8 +1,8 @@
 package dev.runbook.etcd.bbolt;
 
 /**
- * A bit for each page, 32 KB for a GB: visited by a walk, or free. A walk must not visit a page twice, and each page must be
- * either in use or free (bbolt: tx_check.go).
+ * A set of page numbers that tracks visited or free pages, using 32 KB of memory per GB of database. A traversal must
+ * not visit a page twice, and each page must be either in use or free (bbolt: tx_check.go).
  */
 public final class PageBitmap {
     private static final int META_PAGES = 2;
@@ -17,28 +17,31 @@ public final class PageBitmap {
         this.words = new long[Math.toIntExact((pages + Long.SIZE - 1) / Long.SIZE)];
     }
 
-    /** For a walk: the meta pages count as visited, because no walk visits them. */
-    public static PageBitmap forWalk(MetaPage meta) {
+    /**
+     * Creates a bitmap for a tree traversal. The meta pages are marked in advance because they are not part of the
+     * tree.
+     */
+    public static PageBitmap forTraversal(MetaPage meta) {
         PageBitmap map = new PageBitmap(meta);
         map.mark(0, META_PAGES);
         return map;
     }
 
     /**
-     * Marks pages.
+     * Marks a range of pages.
      *
-     * @param first below the number of pages, as the last one is
+     * @param first the first page number. The entire range must be below the high-water mark.
      */
     void mark(long first, long count) {
         for (long page = first; page < first + count; page++) {
-            if (!markUnmarked(page)) {
-                throw new DamagedPage(page, page * pageSize, "the tree refers to this page twice");
+            if (!tryMark(page)) {
+                throw new CorruptPageException(page, page * pageSize, "the tree refers to this page twice");
             }
         }
     }
 
-    /** Marks a page; false when it was marked already. */
-    boolean markUnmarked(long page) {
+    /** Marks a page and returns false if the page was already marked. */
+    boolean tryMark(long page) {
         long bit = 1L << page;
         int word = (int) (page / Long.SIZE);
         boolean unmarked = (words[word] & bit) == 0;
@@ -46,24 +49,25 @@ public final class PageBitmap {
         return unmarked;
     }
 
-    /** Checks that every page is marked in exactly one of the two. */
+    /** Checks that every page is marked in either this bitmap or the free bitmap, but not in both. */
     void checkComplement(PageBitmap free) {
         for (long first = 0; first < pages; first += Long.SIZE) {
             long used = words[(int) (first / Long.SIZE)];
             long freed = free.words[(int) (first / Long.SIZE)];
             long all = pages - first >= Long.SIZE ? -1 : (1L << (pages - first)) - 1;
             if ((used & freed) != 0) {
-                throw damaged(first + Long.numberOfTrailingZeros(used & freed), "it is in use and in the freelist");
+                throw corruptionError(
+                        first + Long.numberOfTrailingZeros(used & freed), "it is in use and in the freelist");
             }
             if ((used | freed) != all) {
-                throw damaged(
+                throw corruptionError(
                         first + Long.numberOfTrailingZeros(~(used | freed)),
                         "it is neither in use nor in the freelist");
             }
         }
     }
 
-    private DamagedPage damaged(long page, String what) {
-        return new DamagedPage(page, page * pageSize, what);
+    private CorruptPageException corruptionError(long page, String detail) {
+        return new CorruptPageException(page, page * pageSize, detail);
     }
 }

@@ -4,11 +4,11 @@ import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 
 /**
- * The pages of a bbolt file. Every number read is checked against the file before it is used.
+ * Provides access to the pages of a bbolt file. Page numbers and lengths are validated against the file before use.
  *
- * @param file the bytes without the trailer
+ * @param file the file content without the trailer
  * @param meta the current meta page
- * @param visited marks every page that is read; empty when no walk needs it
+ * @param visited records every page that is read, or empty to disable tracking
  */
 public record Pages(MemorySegment file, MetaPage meta, Optional<PageBitmap> visited) {
     public Pages {
@@ -17,46 +17,47 @@ public record Pages(MemorySegment file, MetaPage meta, Optional<PageBitmap> visi
         }
     }
 
-    /** For one walk, which must visit each page once. */
-    public Pages marking(PageBitmap map) {
+    /** Returns a view that records visited pages in the bitmap and fails if a page is visited twice. */
+    public Pages withVisitTracking(PageBitmap map) {
         return new Pages(file, meta, Optional.of(map));
     }
 
-    /** The branch or leaf page of this number, with the pages that overflow from it. */
+    /** Returns the branch or leaf page with the given number, including its overflow pages. */
     public Page page(long number) {
         MemorySegment bytes = raw(number);
         visited.ifPresent(map -> map.mark(number, bytes.byteSize() / meta.pageSize()));
         return Page.read(bytes, number, number * meta.pageSize());
     }
 
-    /** The bytes of a page of any kind with those that overflow from it. */
+    /** Returns the bytes of a page of any type, including its overflow pages. */
     public MemorySegment raw(long number) {
         if (number < 2 || number >= meta.highWater()) {
-            throw new DamagedPage(
+            throw new CorruptPageException(
                     number, 0, "an element refers to a page of this number, but there are only " + meta.highWater());
         }
         long offset = number * meta.pageSize();
-        long itself = MappedBytes.little64(file, offset);
-        if (itself != number) {
-            throw new DamagedPage(number, offset, "its header has page number " + Long.toUnsignedString(itself));
+        long headerPageNumber = MappedBytes.littleEndian64(file, offset);
+        if (headerPageNumber != number) {
+            throw new CorruptPageException(
+                    number, offset, "its header has page number " + Long.toUnsignedString(headerPageNumber));
         }
         long pages = 1 + MappedBytes.unsigned32(file, offset + 12);
         if (pages > meta.highWater() - number) {
-            throw new DamagedPage(number, offset + 12, "it spans " + pages + " pages, beyond the last one");
+            throw new CorruptPageException(number, offset + 12, "it spans " + pages + " pages, beyond the last one");
         }
         return file.asSlice(offset, pages * meta.pageSize());
     }
 
-    /** The page of a small bucket, which bbolt stores inside the bucket's value. */
+    /** Returns the inline page of a small bucket, which bbolt stores inside the bucket's value. */
     Page inlinePage(MemorySegment page, long owner) {
         long offset = page.address() - file.address();
         if (page.byteSize() < MetaPage.HEADER) {
-            throw new DamagedPage(
+            throw new CorruptPageException(
                     owner, offset, "an inline bucket of " + page.byteSize() + " bytes has no page header");
         }
         Page inline = Page.read(page, owner, offset);
         if (inline.branch()) {
-            throw new DamagedPage(owner, offset, "an inline bucket is a branch page");
+            throw new CorruptPageException(owner, offset, "an inline bucket is a branch page");
         }
         return inline;
     }

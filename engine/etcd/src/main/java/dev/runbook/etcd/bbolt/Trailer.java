@@ -1,20 +1,23 @@
 package dev.runbook.etcd.bbolt;
 
 /**
- * Whether the SHA-256 matches that {@code etcdctl snapshot save} writes at the end of the file
- * (etcd: etcdutl/snapshot/v3_snapshot.go). All hashes are in lower-case hexadecimal.
+ * The result of verifying the SHA-256 that {@code etcdctl snapshot save} appends to the file (etcd:
+ * etcdutl/snapshot/v3_snapshot.go). All hashes are in lowercase hexadecimal.
  */
 public sealed interface Trailer {
 
-    /** The file ends with the hash of the bytes before it. */
+    /** The trailer matches the hash of the preceding bytes. */
     record TrailerVerified(String sha256) implements Trailer {}
 
-    /** A copied {@code member/snap/db}: restoring it needs {@code --skip-hash-check}. */
+    /**
+     * The file has no trailer, like a copy of {@code member/snap/db}. Restoring such a file requires
+     * {@code --skip-hash-check}.
+     */
     record NoTrailer() implements Trailer {}
 
-    /** The file was changed after it was saved, or its trailer was. */
+    /** The content or the trailer was modified after the snapshot was saved. */
     record Mismatch(String stored, String computed) implements Trailer {}
 
-    /** The caller did not request a hash: the file may have been changed after it was saved. */
+    /** The caller did not request verification, so the integrity of the file is unknown. */
     record NotChecked() implements Trailer {}
 }

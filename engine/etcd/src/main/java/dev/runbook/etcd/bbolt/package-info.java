@@ -1,8 +1,7 @@
 /**
- * A bbolt database file: its meta pages, branches and leaves, buckets and cursors, free pages, the trailing SHA-256, and
- * what is wrong with a file that cannot be read.
+ * Reads bbolt database files: meta pages, branch and leaf pages, buckets, the freelist and the checksum trailer.
  *
- * <p>Knows nothing of etcd's keys. May touch the JDK only.
+ * <p>This package does not interpret etcd's keys and may depend only on the JDK.
  */
 @NullMarked
 package dev.runbook.etcd.bbolt;

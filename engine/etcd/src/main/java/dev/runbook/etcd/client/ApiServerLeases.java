@@ -8,54 +8,60 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the leases of API servers wherever their {@code --etcd-prefix} puts them: several clusters can share one etcd. Reads one key
- * of each prefix, and stops at a number of them, because other programs may keep many.
+ * Finds the master leases of API servers under any {@code --etcd-prefix}, because several clusters can share one etcd.
+ * The search reads one key per prefix and limits the number of requests, because other applications may store many
+ * prefixes.
  */
 final class ApiServerLeases {
-    private static final String USUAL = "/registry/";
+    private static final String DEFAULT_PREFIX = "/registry/";
     private static final String LEASES = "masterleases/";
-    private static final int MOST_LOOKS = 200;
-    private static final int MANY = 100;
+    private static final int MAX_REQUESTS = 200;
+    private static final int MAX_LEASES = 100;
 
-    private final KeyFamilies.Ranges ranges;
+    private final KeyGroupCounter.RangeReader ranges;
     private final List<String> addresses = new ArrayList<>();
-    private int looks;
+    private int requestCount;
 
-    ApiServerLeases(KeyFamilies.Ranges ranges) {
+    ApiServerLeases(KeyGroupCounter.RangeReader ranges) {
         this.ranges = ranges;
     }
 
-    List<String> addresses() throws EtcdFailure {
-        leases(USUAL);
-        // Around it, because a member counts all keys of a range, whatever the limit: 0.1 s for 650,000.
+    List<String> findAddresses() throws EtcdClientException {
+        collectLeases(DEFAULT_PREFIX);
+        // Skip /registry/, because etcd counts all keys in a range regardless of the limit (0.1 s for 650,000 keys).
         var root = ByteString.copyFromUtf8("/");
-        var usual = ByteString.copyFromUtf8(USUAL);
-        below("/", root, usual, 2);
-        below("/", KeyRanges.endOf(usual), KeyRanges.endOf(root), 2);
+        var defaultPrefix = ByteString.copyFromUtf8(DEFAULT_PREFIX);
+        searchPrefixes("/", root, defaultPrefix, 2);
+        searchPrefixes("/", KeyRanges.prefixRangeEnd(defaultPrefix), KeyRanges.prefixRangeEnd(root), 2);
         return addresses.stream().distinct().toList();
     }
 
-    /** @param depth how many words a prefix may have from here on */
-    private void below(String folder, ByteString from, ByteString end, int depth) throws EtcdFailure {
-        var next = first(from, end);
-        while (next.isPresent() && looks < MOST_LOOKS) {
+    /**
+     * Searches the prefixes in a key range.
+     *
+     * @param depth the maximum number of further path segments in a prefix
+     */
+    private void searchPrefixes(String parentPrefix, ByteString from, ByteString end, int depth)
+            throws EtcdClientException {
+        var next = readFirstKey(from, end);
+        while (next.isPresent() && requestCount < MAX_REQUESTS) {
             var key = next.get().toStringUtf8();
-            int slash = key.indexOf('/', folder.length());
-            var inside = slash < 0 ? key : key.substring(0, slash + 1);
-            var behind = KeyRanges.endOf(ByteString.copyFromUtf8(inside));
-            if (slash >= 0 && !leases(inside) && depth > 1) {
-                below(inside, ByteString.copyFromUtf8(inside), behind, depth - 1);
+            int slash = key.indexOf('/', parentPrefix.length());
+            var prefix = slash < 0 ? key : key.substring(0, slash + 1);
+            var prefixEnd = KeyRanges.prefixRangeEnd(ByteString.copyFromUtf8(prefix));
+            if (slash >= 0 && !collectLeases(prefix) && depth > 1) {
+                searchPrefixes(prefix, ByteString.copyFromUtf8(prefix), prefixEnd, depth - 1);
             }
-            next = first(behind, end);
+            next = readFirstKey(prefixEnd, end);
         }
     }
 
-    private boolean leases(String prefix) throws EtcdFailure {
-        looks++;
+    private boolean collectLeases(String prefix) throws EtcdClientException {
+        requestCount++;
         var found = ranges.read(range(
                                 ByteString.copyFromUtf8(prefix + LEASES),
-                                KeyRanges.endOf(ByteString.copyFromUtf8(prefix + LEASES)))
-                        .setLimit(MANY)
+                                KeyRanges.prefixRangeEnd(ByteString.copyFromUtf8(prefix + LEASES)))
+                        .setLimit(MAX_LEASES)
                         .build())
                 .getKvsList();
         found.forEach(
@@ -63,8 +69,8 @@ final class ApiServerLeases {
         return !found.isEmpty();
     }
 
-    private Optional<ByteString> first(ByteString from, ByteString end) throws EtcdFailure {
-        looks++;
+    private Optional<ByteString> readFirstKey(ByteString from, ByteString end) throws EtcdClientException {
+        requestCount++;
         return ranges.read(range(from, end).setLimit(1).build()).getKvsList().stream()
                 .map(KeyValue::getKey)
                 .findFirst();

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** The database file of a member, {@code member/snap/db}, where there is a way to it beside the member. */
+/** Provides direct access to a member's database file, {@code member/snap/db}, bypassing the etcd API. */
 @FunctionalInterface
 public interface DatabaseFile {
-    /** No way but through the member. */
+    /** Used when the file is accessible only through the etcd API. */
     DatabaseFile UNREACHABLE = Optional::empty;
 
-    /** Opens it at its first byte, while the member may write to it; empty where it cannot be read. Closing ends the reading. */
+    /**
+     * Opens the file for reading from the start, or returns empty if the file is not readable. The member may write to
+     * the file concurrently.
+     */
     Optional<InputStream> open() throws IOException;
 }

@@ -3,7 +3,7 @@ package dev.runbook.etcd.client;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
-/** Reads and writes the DER that wraps a private key in PKCS#8. */
+/** Reads and writes the DER encoding needed to wrap a private key in PKCS#8. */
 final class Der {
     private static final int SEQUENCE = 0x30;
     private static final int OCTETS = 0x04;
@@ -41,9 +41,10 @@ final class Der {
     }
 
     /**
-     * The object identifier of the curve inside a SEC 1 key (RFC 5915): version, key, then [0] with the curve.
+     * Returns the object identifier of the curve in a SEC 1 key (RFC 5915). The curve is in the element tagged [0],
+     * after the version and the key.
      *
-     * @throws IllegalArgumentException when the key does not name its curve
+     * @throws IllegalArgumentException if the key does not specify a curve
      */
     static byte[] curveOfSec1(byte[] key) {
         int[] at = {0};
@@ -53,32 +54,32 @@ final class Der {
         while (at[0] < key.length) {
             int start = at[0];
             int tag = key[start] & 0xff;
-            int length = lengthAt(key, at);
+            int length = readLength(key, at);
             if (tag == CURVE) {
-                return Arrays.copyOfRange(key, at[0], end(key, at[0], length));
+                return Arrays.copyOfRange(key, at[0], checkedEnd(key, at[0], length));
             }
-            at[0] = end(key, at[0], length);
+            at[0] = checkedEnd(key, at[0], length);
         }
         throw new IllegalArgumentException("a SEC 1 key that does not name its curve");
     }
 
-    /** Enters a value and returns its tag. */
+    /** Advances to the content of a DER value and returns its tag. */
     private static int enter(byte[] der, int[] at) {
         int tag = der.length == 0 ? 0 : der[at[0]] & 0xff;
-        lengthAt(der, at);
+        readLength(der, at);
         return tag;
     }
 
-    /** Moves past tag and length, and returns the length. */
-    private static int lengthAt(byte[] der, int[] at) {
-        int first = end(der, at[0], 2) - 1;
+    /** Advances past the tag and length of a DER value and returns the length. */
+    private static int readLength(byte[] der, int[] at) {
+        int first = checkedEnd(der, at[0], 2) - 1;
         int length = der[first] & 0xff;
         at[0] = first + 1;
         if (length < 0x80) {
             return length;
         }
         int bytes = length & 0x7f;
-        int following = end(der, at[0], bytes);
+        int following = checkedEnd(der, at[0], bytes);
         length = 0;
         for (; at[0] < following; at[0]++) {
             length = (length << 8) | (der[at[0]] & 0xff);
@@ -86,7 +87,7 @@ final class Der {
         return length;
     }
 
-    private static int end(byte[] der, int start, int length) {
+    private static int checkedEnd(byte[] der, int start, int length) {
         if (length < 0 || length > der.length - start) {
             throw new IllegalArgumentException("a DER value is longer than its input");
         }

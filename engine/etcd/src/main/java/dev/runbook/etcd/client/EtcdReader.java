@@ -37,29 +37,34 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * A client of one member that never changes a key.
+ * A client for one etcd member that never modifies keys.
  *
- * <p>Every call ends by its deadline, with a result or an {@link EtcdFailure}. No call waits for a member to start, and no
- * call is retried. Several threads may use it.
+ * <p>Every call completes by its deadline, with either a result or an {@link EtcdClientException}. Calls are never
+ * retried and do not wait for the member to start. This class is thread-safe.
  */
 public final class EtcdReader implements AutoCloseable {
-    /** For a key a member reads its value, too, each from another place on its disk. */
+    /**
+     * The worst-case time to list one key. The member also reads each key's value, which requires random disk access.
+     */
     private static final int SLOWEST_KEY_MILLISECONDS = 10;
-    /** HashKV reads the whole database: 2 GB in 0.3 s from memory, and in minutes from a slow disk beside writes. */
+    /**
+     * The worst-case throughput of HashKV, which reads the whole database. Hashing 2 GB takes 0.3 s from memory, but
+     * minutes from a slow disk under write load.
+     */
     private static final int SLOWEST_HASHED_BYTES_PER_SECOND = 20_000_000;
-    /** {@code hash_revision} of HashKVResponse, since 3.6 (etcd: api/etcdserverpb/rpc.proto). */
+    /** The field number of {@code hash_revision} in HashKVResponse, added in 3.6 (etcd: api/etcdserverpb/rpc.proto). */
     private static final int HASH_REVISION = 4;
 
-    /** A lease that could not be revoked expires after this time. */
+    /** The TTL of the probe lease, after which the lease expires if it could not be revoked. */
     private static final int PROBE_LEASE_SECONDS = 30;
 
-    private final MemberChannels.Open connection;
+    private final MemberChannels.OpenChannel connection;
     private final ManagedChannel channel;
     private final String address;
     private final Duration deadline;
     private final String weakness;
 
-    private EtcdReader(MemberChannels.Open connection, String address, Duration deadline, String weakness) {
+    private EtcdReader(MemberChannels.OpenChannel connection, String address, Duration deadline, String weakness) {
         this.connection = connection;
         this.channel = connection.channel();
         this.address = address;
@@ -67,35 +72,37 @@ public final class EtcdReader implements AutoCloseable {
         this.weakness = weakness;
     }
 
-    /** Whether a result must hold for the whole cluster. */
+    /** The consistency level of a read. */
     public enum Consistency {
-        /** The member confirms with the others first, so it needs a quorum. */
+        /** The member first confirms with the other members that its data is current, which requires a quorum. */
         LINEARIZABLE,
-        /** The member's own data, which may be stale. */
+        /** The member returns its local data, which may be stale. */
         LOCAL
     }
 
     /**
-     * Creates a client; the first call connects.
+     * Creates a client, which connects on the first call.
      *
-     * @param address of the member, or of the near end of a tunnel to it
-     * @param tls empty for a member without TLS
-     * @param authority name or IP address that the server's certificate must contain, with or without a port: that of the member,
-     *     not of the tunnel
-     * @param deadline of each call, longer where the member reads much
-     * @throws EtcdFailure when the certificates cannot be used
+     * @param address the address of the member, or the local end of a tunnel to it
+     * @param tls the TLS material, or empty for a member without TLS
+     * @param authority the member's name or IP address (not the tunnel's), with an optional port, which the server's
+     *     certificate must contain
+     * @param deadline the timeout of each call, which is extended for calls that read a lot of data
+     * @throws EtcdClientException if the certificates cannot be used
      */
     public static EtcdReader open(
             InetSocketAddress address, Optional<TlsMaterial> tls, String authority, Duration deadline)
-            throws EtcdFailure {
-        var weakness = tls.flatMap(TlsMaterial::weakness).orElse("");
+            throws EtcdClientException {
+        var weakness = tls.flatMap(TlsMaterial::keyUsageWarning).orElse("");
         return new EtcdReader(MemberChannels.open(address, tls, authority), authority, deadline, weakness);
     }
 
-    /** The member's status; needs no quorum. */
-    public MemberStatus status() throws EtcdFailure {
+    /** Returns the member's status. Does not require a quorum. */
+    public MemberStatus status() throws EtcdClientException {
         StatusResponse status = query(
-                0, () -> timed(MaintenanceGrpc.newBlockingStub(channel)).status(StatusRequest.getDefaultInstance()));
+                0,
+                () -> withDeadline(MaintenanceGrpc.newBlockingStub(channel))
+                        .status(StatusRequest.getDefaultInstance()));
         return new MemberStatus(
                 new MemberId(status.getHeader().getMemberId()),
                 new ClusterId(status.getHeader().getClusterId()),
@@ -110,11 +117,13 @@ public final class EtcdReader implements AutoCloseable {
                 status.getErrorsList());
     }
 
-    /** The member list of this member; since etcd 3.5 the read is linearizable, so it needs a quorum. */
-    public List<Member> memberList() throws EtcdFailure {
+    /**
+     * Returns the member list as this member sees it. Since etcd 3.5, the read is linearizable and requires a quorum.
+     */
+    public List<Member> memberList() throws EtcdClientException {
         return query(
                 0,
-                () -> timed(ClusterGrpc.newBlockingStub(channel))
+                () -> withDeadline(ClusterGrpc.newBlockingStub(channel))
                         .memberList(MemberListRequest.getDefaultInstance())
                         .getMembersList()
                         .stream()
@@ -128,20 +137,20 @@ public final class EtcdReader implements AutoCloseable {
     }
 
     /**
-     * The hash of the member's own store at a revision. The deadline grows with the database.
+     * Returns the hash of the member's local store at a revision. The timeout grows with the database size.
      *
-     * @param revision 0 for the current one, which may change between two calls
+     * @param revision the revision to hash, or 0 for the current revision, which may change between calls
      */
-    public KvHash hashKv(long revision) throws EtcdFailure {
-        var within = deadline.plusSeconds(status().dbSize() / SLOWEST_HASHED_BYTES_PER_SECOND);
+    public KvHash hashKv(long revision) throws EtcdClientException {
+        var timeout = deadline.plusSeconds(status().dbSize() / SLOWEST_HASHED_BYTES_PER_SECOND);
         try {
-            return queryHash(revision, within);
-        } catch (EtcdFailure failure) {
-            if (!(failure.reason() instanceof EtcdFailure.Compacted)) {
+            return queryHash(revision, timeout);
+        } catch (EtcdClientException failure) {
+            if (!(failure.reason() instanceof EtcdClientException.Compacted)) {
                 throw failure;
             }
             // Before 3.4.27 and 3.5.10, a store whose last revision is compacted returns its hash only for revision 0.
-            KvHash current = queryHash(0, within);
+            KvHash current = queryHash(0, timeout);
             if (current.currentRevision() != revision) {
                 throw failure;
             }
@@ -149,12 +158,12 @@ public final class EtcdReader implements AutoCloseable {
         }
     }
 
-    private KvHash queryHash(long revision, Duration within) throws EtcdFailure {
+    private KvHash queryHash(long revision, Duration timeout) throws EtcdClientException {
         HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
         HashKVResponse response = query(
                 revision,
                 () -> MaintenanceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(within)
+                        .withDeadlineAfter(timeout)
                         .hashKV(request));
         return new KvHash(
                 Integer.toUnsignedLong(response.getHash()),
@@ -165,35 +174,36 @@ public final class EtcdReader implements AutoCloseable {
                 response.getHeader().getRevision());
     }
 
-    /** The alarms of all members. */
-    public List<Alarm> alarms() throws EtcdFailure {
+    /** Returns the alarms of all members. */
+    public List<Alarm> alarms() throws EtcdClientException {
         AlarmRequest request = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.GET)
                 .build();
         return query(
                 0,
-                () -> timed(MaintenanceGrpc.newBlockingStub(channel)).alarm(request).getAlarmsList().stream()
+                () -> withDeadline(MaintenanceGrpc.newBlockingStub(channel)).alarm(request).getAlarmsList().stream()
                         .map(alarm -> Alarm.of(new MemberId(alarm.getMemberID()), alarm.getAlarmValue()))
                         .toList());
     }
 
     /**
-     * Grants a lease and revokes it. Like a put, a grant needs a quorum, is checked against the quota and is rejected under an alarm
-     * (etcd: server/etcdserver/api/v3rpc/quota.go, applierV3Capped). Unlike a put, it changes neither the revision nor HashKV.
+     * Tests whether the cluster accepts writes by granting and revoking a lease. Like a put, a grant needs a quorum, is
+     * checked against the quota and is rejected under an alarm (etcd: server/etcdserver/api/v3rpc/quota.go,
+     * applierV3Capped). Unlike a put, it changes neither the revision nor HashKV.
      */
-    public void probeWrite() throws EtcdFailure {
+    public void probeWrite() throws EtcdClientException {
         var grant = LeaseGrantRequest.newBuilder().setTTL(PROBE_LEASE_SECONDS).build();
         long lease = query(
                 0,
-                () -> timed(LeaseGrpc.newBlockingStub(channel))
+                () -> withDeadline(LeaseGrpc.newBlockingStub(channel))
                         .leaseGrant(grant)
                         .getID());
         var revoke = LeaseRevokeRequest.newBuilder().setID(lease).build();
-        query(0, () -> timed(LeaseGrpc.newBlockingStub(channel)).leaseRevoke(revoke));
+        query(0, () -> withDeadline(LeaseGrpc.newBlockingStub(channel)).leaseRevoke(revoke));
     }
 
-    /** One key; empty when the store does not have it. */
-    public Optional<KeyEntry> get(ByteString key, Consistency consistency) throws EtcdFailure {
+    /** Returns the entry for a key, or empty if the key does not exist. */
+    public Optional<KeyEntry> get(ByteString key, Consistency consistency) throws EtcdClientException {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(key)
                 .setSerializable(consistency == Consistency.LOCAL)
@@ -201,46 +211,48 @@ public final class EtcdReader implements AutoCloseable {
         return range(request).getKvsList().stream().map(KeyEntry::of).findFirst();
     }
 
-    /** All keys that start with a prefix, without their values, in byte order, as of one revision. */
-    public List<KeyEntry> listKeys(ByteString prefix, Consistency consistency) throws EtcdFailure {
+    /** Lists all keys with the given prefix in byte order, at a single revision and without their values. */
+    public List<KeyEntry> listKeys(ByteString prefix, Consistency consistency) throws EtcdClientException {
         List<KeyEntry> keys = new ArrayList<>();
         visitKeys(0, prefix, consistency, keys::add);
         return List.copyOf(keys);
     }
 
     /**
-     * Passes all keys that start with a prefix to a visitor, without their values, in byte order, as of one revision. Only a
-     * page of them is in memory at a time.
+     * Passes all keys with the given prefix to a visitor in byte order, at a single revision and without their values.
+     * Only one page of keys is held in memory at a time.
      *
-     * @param revision 0 for the current one
-     * @return that revision
+     * @param revision the revision to read, or 0 for the current revision
+     * @return the revision that was read
      */
     public long visitKeys(long revision, ByteString prefix, Consistency consistency, Consumer<KeyEntry> visitor)
-            throws EtcdFailure {
-        return new KeyPages(this::range, revision, prefix, consistency == Consistency.LOCAL).visit(visitor);
+            throws EtcdClientException {
+        return new PagedKeyLister(this::range, revision, prefix, consistency == Consistency.LOCAL).visit(visitor);
     }
 
     /**
-     * Counts the keys of each family under a prefix at a revision, and reads one key of each family and no value: to list keys, a
-     * member reads their values too, which is its whole store.
+     * Counts the keys under a prefix at a revision, grouped by sub-prefix. Only one key per group is fetched, because
+     * listing all keys would make the member read every value in its store.
      *
-     * @param family of a key: what all its keys begin with
+     * @param groupPrefix maps a key to the prefix of its group
      */
-    public SortedMap<ByteString, Long> countFamilies(long revision, ByteString prefix, UnaryOperator<ByteString> family)
-            throws EtcdFailure {
-        return new KeyFamilies(this::range, revision).count(prefix, family);
+    public SortedMap<ByteString, Long> countKeysByGroup(
+            long revision, ByteString prefix, UnaryOperator<ByteString> groupPrefix) throws EtcdClientException {
+        return new KeyGroupCounter(this::range, revision).count(prefix, groupPrefix);
     }
 
-    /** Addresses of the API servers that keep a lease, as this member sees them, below whatever prefix. */
-    public List<String> apiServers() throws EtcdFailure {
-        return new ApiServerLeases(this::range).addresses();
+    /** Returns the addresses of the API servers that hold a lease, as seen by this member, under any etcd prefix. */
+    public List<String> apiServers() throws EtcdClientException {
+        return new ApiServerLeases(this::range).findAddresses();
     }
 
-    /** The number of keys at a revision; a bump's record, which has the key "", is none. */
-    public long countKeys(long revision, Consistency consistency) throws EtcdFailure {
+    /**
+     * Returns the number of keys at a revision. The record of a revision bump, which has an empty key, is not counted.
+     */
+    public long countKeys(long revision, Consistency consistency) throws EtcdClientException {
         return range(RangeRequest.newBuilder()
                         .setKey(KeyRanges.FIRST)
-                        .setRangeEnd(KeyRanges.endOf(ByteString.EMPTY))
+                        .setRangeEnd(KeyRanges.prefixRangeEnd(ByteString.EMPTY))
                         .setRevision(revision)
                         .setCountOnly(true)
                         .setSerializable(consistency == Consistency.LOCAL)
@@ -249,35 +261,35 @@ public final class EtcdReader implements AutoCloseable {
     }
 
     /**
-     * Passes a snapshot of the member's store to a target, as fast as that takes it, and checks the SHA-256 at its end.
+     * Streams a snapshot of the member's store to a target, at the target's pace, and verifies the trailing SHA-256.
      *
-     * @param file of the member, for the larger part of a large snapshot
-     * @param within deadline of the whole transfer
-     * @throws IOException of the target, or of the file
+     * @param file the member's database file, from which most of a large snapshot is read
+     * @param timeout the timeout for the whole transfer
+     * @throws IOException if writing to the target or reading the file fails
      */
     public StreamedSnapshot streamSnapshot(
-            DatabaseFile file, Duration within, OutputStream target, SnapshotProgress progress)
-            throws EtcdFailure, IOException {
+            DatabaseFile file, Duration timeout, OutputStream target, SnapshotProgress progress)
+            throws EtcdClientException, IOException {
         Context.CancellableContext transfer = Context.current().withCancellation();
         Context outer = transfer.attach();
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
             channel.resetConnectBackoff();
             var messages = new SnapshotMessages();
             MaintenanceGrpc.newStub(channel)
-                    .withDeadlineAfter(within)
+                    .withDeadlineAfter(timeout)
                     .snapshot(SnapshotRequest.getDefaultInstance(), messages);
-            return new SnapshotTransfer(messages, target, progress).from(file);
+            return new SnapshotTransfer(messages, target, progress).transfer(file);
         } catch (StatusRuntimeException failure) {
-            throw explained(failure, begun, 0);
+            throw toEtcdFailure(failure, startNanos, 0);
         } finally {
             transfer.detach(outer);
-            // Ends the member's transaction, too, if it is still open.
+            // Cancelling the context also ends the member's transaction if it is still open.
             transfer.close();
         }
     }
 
-    private RangeResponse range(RangeRequest request) throws EtcdFailure {
+    private RangeResponse range(RangeRequest request) throws EtcdClientException {
         return query(
                 request.getRevision(),
                 () -> KVGrpc.newBlockingStub(channel)
@@ -285,30 +297,30 @@ public final class EtcdReader implements AutoCloseable {
                         .range(request));
     }
 
-    private <S extends AbstractStub<S>> S timed(S stub) {
+    private <S extends AbstractStub<S>> S withDeadline(S stub) {
         return stub.withDeadlineAfter(deadline);
     }
 
-    private <T> T query(long revision, Supplier<T> call) throws EtcdFailure {
-        long begun = System.nanoTime();
+    private <T> T query(long revision, Supplier<T> call) throws EtcdClientException {
+        long startNanos = System.nanoTime();
         try {
-            // After an outage gRPC would wait for minutes before it reconnects.
+            // Reset the back-off, because after an outage gRPC would wait for minutes before reconnecting.
             channel.resetConnectBackoff();
             return call.get();
         } catch (StatusRuntimeException failure) {
-            throw explained(failure, begun, revision);
+            throw toEtcdFailure(failure, startNanos, revision);
         }
     }
 
-    private EtcdFailure explained(StatusRuntimeException failure, long begun, long revision) {
-        var waited = Duration.ofNanos(System.nanoTime() - begun);
+    private EtcdClientException toEtcdFailure(StatusRuntimeException failure, long startNanos, long revision) {
+        var waited = Duration.ofNanos(System.nanoTime() - startNanos);
         var found = GrpcFailures.of(failure.getStatus(), address, waited, revision);
-        return found.reason() instanceof EtcdFailure.TlsRefused(var where, var detail) && !weakness.isEmpty()
-                ? new EtcdFailure(new EtcdFailure.TlsRefused(where, detail + " (" + weakness + ")"))
+        return found.reason() instanceof EtcdClientException.TlsRefused(var where, var detail) && !weakness.isEmpty()
+                ? new EtcdClientException(new EtcdClientException.TlsRefused(where, detail + " (" + weakness + ")"))
                 : found;
     }
 
-    /** Closes the connection; calls in flight fail. */
+    /** Closes the connection. Calls in progress fail. */
     @Override
     public void close() {
         connection.close();

@@ -9,38 +9,45 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Maps a gRPC status to an {@link EtcdFailure}. etcd's messages are those of api/v3rpc/rpctypes/error.go. */
+/**
+ * Maps a gRPC status to an {@link EtcdClientException}. The etcd error messages are defined in
+ * api/v3rpc/rpctypes/error.go.
+ */
 final class GrpcFailures {
     private GrpcFailures() {}
 
-    /** @param revision the requested one, 0 for none */
-    static EtcdFailure of(Status status, String address, Duration waited, long revision) {
-        return new EtcdFailure(reason(status, address, waited, revision));
+    /**
+     * Converts a gRPC status to a failure.
+     *
+     * @param revision the requested revision, or 0 if none was requested
+     */
+    static EtcdClientException of(Status status, String address, Duration waited, long revision) {
+        return new EtcdClientException(classify(status, address, waited, revision));
     }
 
-    private static EtcdFailure.Reason reason(Status status, String address, Duration waited, long revision) {
-        String detail = oneLine(status.getDescription());
+    private static EtcdClientException.Reason classify(Status status, String address, Duration waited, long revision) {
+        String detail = toSingleLine(status.getDescription());
         return switch (status.getCode()) {
-            case DEADLINE_EXCEEDED -> new EtcdFailure.TimedOut(address, waited);
-            case UNAVAILABLE -> unavailable(status, address, waited, detail);
-            case UNAUTHENTICATED, PERMISSION_DENIED -> new EtcdFailure.Unauthenticated(detail);
+            case DEADLINE_EXCEEDED -> new EtcdClientException.TimedOut(address, waited);
+            case UNAVAILABLE -> classifyUnavailable(status, address, waited, detail);
+            case UNAUTHENTICATED, PERMISSION_DENIED -> new EtcdClientException.Unauthenticated(detail);
             case OUT_OF_RANGE -> {
                 if (detail.contains("compacted")) {
-                    yield new EtcdFailure.Compacted(revision);
+                    yield new EtcdClientException.Compacted(revision);
                 }
                 yield detail.contains("future revision")
-                        ? new EtcdFailure.FutureRevision(revision)
-                        : new EtcdFailure.Refused(status.getCode().name(), detail);
+                        ? new EtcdClientException.FutureRevision(revision)
+                        : new EtcdClientException.Refused(status.getCode().name(), detail);
             }
             case INVALID_ARGUMENT ->
                 detail.contains("user name is empty")
-                        ? new EtcdFailure.Unauthenticated(detail)
-                        : new EtcdFailure.Refused(status.getCode().name(), detail);
-            // etcd knows the deadline of this client, and may see first that it has passed.
+                        ? new EtcdClientException.Unauthenticated(detail)
+                        : new EtcdClientException.Refused(status.getCode().name(), detail);
+            // etcd receives the client's deadline and may notice first that it has expired.
             case UNKNOWN ->
                 detail.contains("context deadline exceeded")
-                        ? new EtcdFailure.TimedOut(address, waited)
-                        : new EtcdFailure.Refused(status.getCode().name(), detail);
+                        ? new EtcdClientException.TimedOut(address, waited)
+                        : new EtcdClientException.Refused(status.getCode().name(), detail);
             case OK,
                     CANCELLED,
                     NOT_FOUND,
@@ -50,30 +57,32 @@ final class GrpcFailures {
                     ABORTED,
                     UNIMPLEMENTED,
                     INTERNAL,
-                    DATA_LOSS -> new EtcdFailure.Refused(status.getCode().name(), detail);
+                    DATA_LOSS ->
+                new EtcdClientException.Refused(status.getCode().name(), detail);
         };
     }
 
-    private static EtcdFailure.Reason unavailable(Status status, String address, Duration waited, String detail) {
+    private static EtcdClientException.Reason classifyUnavailable(
+            Status status, String address, Duration waited, String detail) {
         if (detail.startsWith("etcdserver: ")) {
-            return new EtcdFailure.NoQuorum(detail.substring("etcdserver: ".length()));
+            return new EtcdClientException.NoQuorum(detail.substring("etcdserver: ".length()));
         }
-        // A process that hangs accepts connections, and says nothing of certificates.
-        if (find(status.getCause(), SslHandshakeTimeoutException.class).isPresent()) {
-            return new EtcdFailure.TimedOut(address, waited);
+        // A hung process still accepts connections, so a handshake timeout does not indicate a certificate problem.
+        if (findCause(status.getCause(), SslHandshakeTimeoutException.class).isPresent()) {
+            return new EtcdClientException.TimedOut(address, waited);
         }
-        Optional<SSLException> tls = find(status.getCause(), SSLException.class);
+        Optional<SSLException> tls = findCause(status.getCause(), SSLException.class);
         if (tls.isPresent()) {
-            return new EtcdFailure.TlsRefused(address, innermost(tls.get()));
+            return new EtcdClientException.TlsRefused(address, rootCauseMessage(tls.get()));
         }
-        return new EtcdFailure.Unreachable(
+        return new EtcdClientException.Unreachable(
                 address,
-                find(status.getCause(), IOException.class)
-                        .map(GrpcFailures::innermost)
+                findCause(status.getCause(), IOException.class)
+                        .map(GrpcFailures::rootCauseMessage)
                         .orElse(detail));
     }
 
-    private static <T extends Throwable> Optional<T> find(@Nullable Throwable failure, Class<T> kind) {
+    private static <T extends Throwable> Optional<T> findCause(@Nullable Throwable failure, Class<T> kind) {
         for (Throwable at = failure; at != null; at = at.getCause()) {
             if (kind.isInstance(at)) {
                 return Optional.of(kind.cast(at));
@@ -82,18 +91,21 @@ final class GrpcFailures {
         return Optional.empty();
     }
 
-    /** The innermost cause is the most specific: an unknown or expired certificate, or the error of the system call. */
-    private static String innermost(Throwable failure) {
+    /**
+     * Returns the message of the root cause, which is the most specific, such as an unknown or expired certificate or a
+     * system call error.
+     */
+    private static String rootCauseMessage(Throwable failure) {
         String text = failure instanceof ClosedChannelException
                 ? "the peer closed the connection at once"
-                : oneLine(failure.getMessage());
+                : toSingleLine(failure.getMessage());
         for (Throwable at = failure.getCause(); at != null; at = at.getCause()) {
-            text = at.getMessage() == null ? text : oneLine(at.getMessage());
+            text = at.getMessage() == null ? text : toSingleLine(at.getMessage());
         }
         return text;
     }
 
-    private static String oneLine(@Nullable String text) {
+    private static String toSingleLine(@Nullable String text) {
         return text == null ? "no reason given" : text.replaceAll("\\s+", " ").strip();
     }
 }

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 
 /**
- * A key of the store.
+ * A key in the etcd store, with its value and metadata.
  *
- * @param value empty when only keys were requested
+ * @param value the value, which is empty if only keys were requested
  */
 public record KeyEntry(
         ByteString key, ByteString value, long createRevision, long modRevision, long version, long lease) {

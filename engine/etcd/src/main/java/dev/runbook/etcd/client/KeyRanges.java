@@ -2,15 +2,18 @@ package dev.runbook.etcd.client;
 
 import com.google.protobuf.ByteString;
 
-/** Bounds of etcd's key ranges: the first key, and the end, which is exclusive. */
+/** Computes the bounds of etcd key ranges. The start of a range is inclusive and the end is exclusive. */
 final class KeyRanges {
-    /** Less than every key; as the end of a range it means no end. */
+    /** The smallest possible key. As the end of a range, it means that the range is unbounded. */
     static final ByteString FIRST = ByteString.copyFrom(new byte[] {0});
 
     private KeyRanges() {}
 
-    /** The first key after all keys with a prefix: the prefix up to its last byte below 0xff, with that byte plus one. */
-    static ByteString endOf(ByteString prefix) {
+    /**
+     * Returns the first key after all keys with the given prefix. The prefix is cut after its last byte below 0xff, and
+     * that byte is incremented.
+     */
+    static ByteString prefixRangeEnd(ByteString prefix) {
         for (int last = prefix.size() - 1; last >= 0; last--) {
             byte raised = (byte) (prefix.byteAt(last) + 1);
             if (raised != 0) {
@@ -20,8 +23,8 @@ final class KeyRanges {
         return FIRST;
     }
 
-    /** The key right after a key. */
-    static ByteString after(ByteString key) {
+    /** Returns the key that immediately follows the given key. */
+    static ByteString successor(ByteString key) {
         return key.concat(FIRST);
     }
 }

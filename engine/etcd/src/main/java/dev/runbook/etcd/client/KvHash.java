@@ -1,11 +1,12 @@
 package dev.runbook.etcd.client;
 
 /**
- * The result of HashKV.
+ * The result of a HashKV request.
  *
- * @param hash 0 to 2^32 - 1
- * @param compactRevision -1 when there was no compaction
- * @param hashRevision the revision that the hash is of; before 3.6, which says it, the requested one
+ * @param hash the hash, from 0 to 2^32 - 1
+ * @param compactRevision the compaction revision, or -1 if the store has never been compacted
+ * @param hashRevision the revision that was hashed. etcd reports it since 3.6, and for earlier versions it is the
+ *     requested revision.
  * @param currentRevision the store's revision at the time of the call
  */
 public record KvHash(long hash, long compactRevision, long hashRevision, long currentRevision) {}

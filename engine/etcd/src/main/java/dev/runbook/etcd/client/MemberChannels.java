@@ -25,21 +25,24 @@ import javax.net.ssl.SSLException;
 
 /** Opens gRPC channels to a member. */
 final class MemberChannels {
-    /** Enough for a page of keys, and for the largest value that etcd accepts. */
+    /** The maximum message size in bytes, which fits a page of keys and the largest value that etcd accepts. */
     private static final int MAX_MESSAGE = 64 << 20;
 
-    /** What a member may send before it is taken in; gRPC's own limit moves. Enough for 50 MB/s from a host 40 ms away. */
-    static final int WINDOW = 2 << 20;
-
     /**
-     * Silenced because gRPC logs what every call reports anyway; a level that is already set stays. Held in a field, because
-     * the JDK drops unreferenced loggers with their level.
+     * The fixed flow-control window in bytes, which replaces gRPC's dynamic window. It allows 50 MB/s from a host with
+     * 40 ms of latency.
      */
-    private static final Logger GRPC = Logger.getLogger("io.grpc");
+    static final int FLOW_CONTROL_WINDOW = 2 << 20;
 
     /**
-     * As gRPC's own settings have it. Those first try whether this Java can do that, and read all authorities that it trusts, for which
-     * every host would wait.
+     * The gRPC logger, which is silenced unless a level is already set, because every call reports its own errors. The
+     * field holds a strong reference, because the JDK discards unreferenced loggers along with their level.
+     */
+    private static final Logger GRPC_LOGGER = Logger.getLogger("io.grpc");
+
+    /**
+     * The same ALPN settings as gRPC's defaults. The defaults are not used, because they first probe the JDK for ALPN
+     * support and load all trusted CAs, which would delay every host.
      */
     private static final ApplicationProtocolConfig HTTP2 = new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,
@@ -48,18 +51,18 @@ final class MemberChannels {
             ApplicationProtocolNames.HTTP_2);
 
     static {
-        if (GRPC.getLevel() == null) {
-            GRPC.setLevel(Level.SEVERE);
+        if (GRPC_LOGGER.getLevel() == null) {
+            GRPC_LOGGER.setLevel(Level.SEVERE);
         }
     }
 
     private MemberChannels() {}
 
     /**
-     * A channel with a thread of its own, which ends with it. Those that gRPC shares wait for another second, and a JVM waits 0.3 s for a
-     * thread that waits for the network before it ends.
+     * A channel with its own event loop thread, which stops when the channel is closed. gRPC's shared threads linger
+     * for a second, and an exiting JVM waits 0.3 s for a thread that is blocked on the network.
      */
-    record Open(ManagedChannel channel, EventLoopGroup thread) implements AutoCloseable {
+    record OpenChannel(ManagedChannel channel, EventLoopGroup thread) implements AutoCloseable {
         @Override
         public void close() {
             channel.shutdownNow();
@@ -67,11 +70,12 @@ final class MemberChannels {
         }
     }
 
-    static Open open(InetSocketAddress address, Optional<TlsMaterial> tls, String authority) throws EtcdFailure {
-        var context = tls.isEmpty() ? null : context(tls.get());
+    static OpenChannel open(InetSocketAddress address, Optional<TlsMaterial> tls, String authority)
+            throws EtcdClientException {
+        var context = tls.isEmpty() ? null : createSslContext(tls.get());
         var thread =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("etcd", true), NioIoHandler.newFactory());
-        // An address instead of a name, so that no DNS lookup, load balancer or proxy is involved.
+        // Connect by address instead of by name, so that no DNS lookup, load balancer or proxy is involved.
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address)
                 .overrideAuthority(authority)
                 .channelType(NioSocketChannel.class)
@@ -80,28 +84,28 @@ final class MemberChannels {
                 .keepAliveTime(30, TimeUnit.SECONDS)
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
                 .maxInboundMessageSize(MAX_MESSAGE)
-                .flowControlWindow(WINDOW)
+                .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .directExecutor();
         if (context == null) {
             builder.negotiationType(NegotiationType.PLAINTEXT);
         } else {
             builder.negotiationType(NegotiationType.TLS).sslContext(context);
         }
-        return new Open(builder.build(), thread);
+        return new OpenChannel(builder.build(), thread);
     }
 
-    /** TLS with exactly these certificates. */
-    static JdkSslContext context(TlsMaterial tls) throws EtcdFailure {
+    /** Creates a TLS context that uses only the given certificates. */
+    static JdkSslContext createSslContext(TlsMaterial tls) throws EtcdClientException {
         try {
             SslContextBuilder context = SslContextBuilder.forClient()
                     .sslProvider(SslProvider.JDK)
                     .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
                     .applicationProtocolConfig(HTTP2)
-                    .trustManager(tls.authorities().toArray(X509Certificate[]::new));
-            tls.identity().ifPresent(identity -> context.keyManager(new OneIdentity(identity)));
+                    .trustManager(tls.caCertificates().toArray(X509Certificate[]::new));
+            tls.identity().ifPresent(identity -> context.keyManager(new SingleIdentityKeyManager(identity)));
             return (JdkSslContext) context.build();
         } catch (SSLException | IllegalArgumentException unusable) {
-            throw new EtcdFailure(new EtcdFailure.BadTlsMaterial(
+            throw new EtcdClientException(new EtcdClientException.BadTlsMaterial(
                     "the client certificate and its key cannot be used: " + String.valueOf(unusable.getMessage())));
         }
     }

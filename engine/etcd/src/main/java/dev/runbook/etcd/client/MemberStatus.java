@@ -8,11 +8,11 @@ import java.util.Optional;
 /**
  * The status that a member reports.
  *
- * @param leader empty while the member knows no leader
- * @param version for example {@code 3.5.16}
- * @param dbSize bytes of the database file
- * @param dbSizeInUse bytes of it that hold data
- * @param errors alarms and problems as etcd reports them
+ * @param leader the leader's ID, or empty if the member knows no leader
+ * @param version the etcd version, such as {@code 3.5.16}
+ * @param dbSize the size of the database file in bytes
+ * @param dbSizeInUse the number of bytes in the file that hold data
+ * @param errors the alarms and problems as etcd reports them
  */
 public record MemberStatus(
         MemberId member,

@@ -12,12 +12,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * Reads a member's metrics page. Over a socket, since the certificate must be of the member's own address and not of the
- * tunnel's; as HTTP 1.0, whose answer ends with the connection.
+ * Reads a member's metrics page. The client uses a raw socket, because the certificate must be verified against the
+ * member's address and not the tunnel's. It speaks HTTP/1.0, so the response ends when the connection closes.
  */
 public final class MetricsClient {
-    /** A page of a member with many peers has some 200 kB. */
-    private static final int LONGEST_PAGE = 16 << 20;
+    /** The maximum page size in bytes. The page of a member with many peers is about 200 kB. */
+    private static final int MAX_PAGE_BYTES = 16 << 20;
 
     private final InetSocketAddress address;
     private final Optional<TlsMaterial> tls;
@@ -25,8 +25,10 @@ public final class MetricsClient {
     private final Duration deadline;
 
     /**
-     * @param address to connect to, most often the tunnel's
-     * @param member unresolved; its own address, which its certificate must be for
+     * Creates a client for one member.
+     *
+     * @param address the address to connect to, usually that of a tunnel
+     * @param member the member's own unresolved address, which its certificate must match
      */
     public MetricsClient(
             InetSocketAddress address, Optional<TlsMaterial> tls, InetSocketAddress member, Duration deadline) {
@@ -36,30 +38,30 @@ public final class MetricsClient {
         this.deadline = deadline;
     }
 
-    /** The page in Prometheus's text format. */
-    public String page() throws EtcdFailure {
-        var ends = System.nanoTime() + deadline.toNanos();
+    /** Fetches the metrics page in the Prometheus text format. */
+    public String fetchPage() throws EtcdClientException {
+        var deadlineNanos = System.nanoTime() + deadline.toNanos();
         var name = member.getHostString() + ":" + member.getPort();
         try (var plain = new Socket()) {
             plain.connect(address, (int) deadline.toMillis());
             plain.setSoTimeout((int) deadline.toMillis());
-            try (var socket = tls.isPresent() ? encrypted(plain, tls.get()) : plain) {
+            try (var socket = tls.isPresent() ? wrapInTls(plain, tls.get()) : plain) {
                 socket.getOutputStream()
                         .write(("GET /metrics HTTP/1.0\r\nHost: " + name + "\r\n\r\n")
                                 .getBytes(StandardCharsets.US_ASCII));
-                return body(read(socket, ends));
+                return extractBody(read(socket, deadlineNanos));
             }
         } catch (SocketTimeoutException e) {
-            throw new EtcdFailure(new EtcdFailure.TimedOut(name, deadline));
+            throw new EtcdClientException(new EtcdClientException.TimedOut(name, deadline));
         } catch (SSLException e) {
-            throw new EtcdFailure(new EtcdFailure.TlsRefused(name, String.valueOf(e.getMessage())));
+            throw new EtcdClientException(new EtcdClientException.TlsRefused(name, String.valueOf(e.getMessage())));
         } catch (IOException e) {
-            throw new EtcdFailure(new EtcdFailure.Unreachable(name, String.valueOf(e.getMessage())));
+            throw new EtcdClientException(new EtcdClientException.Unreachable(name, String.valueOf(e.getMessage())));
         }
     }
 
-    private SSLSocket encrypted(Socket plain, TlsMaterial material) throws IOException, EtcdFailure {
-        var socket = (SSLSocket) MemberChannels.context(material)
+    private SSLSocket wrapInTls(Socket plain, TlsMaterial material) throws IOException, EtcdClientException {
+        var socket = (SSLSocket) MemberChannels.createSslContext(material)
                 .context()
                 .getSocketFactory()
                 .createSocket(plain, member.getHostString(), member.getPort(), true);
@@ -69,25 +71,25 @@ public final class MetricsClient {
         return socket;
     }
 
-    private static String read(Socket socket, long ends) throws IOException {
+    private static String read(Socket socket, long deadlineNanos) throws IOException {
         var page = new ByteArrayOutputStream();
         var part = new byte[1 << 16];
         var input = socket.getInputStream();
         for (var count = input.read(part); count >= 0; count = input.read(part)) {
             page.write(part, 0, count);
-            if (page.size() > LONGEST_PAGE || System.nanoTime() > ends) {
+            if (page.size() > MAX_PAGE_BYTES || System.nanoTime() > deadlineNanos) {
                 throw new SocketTimeoutException("its metrics page does not end");
             }
         }
         return page.toString(StandardCharsets.UTF_8);
     }
 
-    private static String body(String answer) throws EtcdFailure {
-        var status = answer.lines().findFirst().orElse("no answer");
-        var end = answer.indexOf("\r\n\r\n");
+    private static String extractBody(String response) throws EtcdClientException {
+        var status = response.lines().findFirst().orElse("no answer");
+        var end = response.indexOf("\r\n\r\n");
         if (!status.matches("HTTP/1\\.[01] 200( .*)?") || end < 0) {
-            throw new EtcdFailure(new EtcdFailure.Refused(status, "it serves no metrics page there"));
+            throw new EtcdClientException(new EtcdClientException.Refused(status, "it serves no metrics page there"));
         }
-        return answer.substring(end + 4);
+        return response.substring(end + 4);
     }
 }

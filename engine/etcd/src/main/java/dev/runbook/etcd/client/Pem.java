@@ -15,7 +15,7 @@ final class Pem {
 
     private Pem() {}
 
-    /** One block. A class, because a record with an array would compare it by identity. */
+    /** A PEM block. This is not a record, because a record would compare the array by identity. */
     static final class Block {
         private final String label;
         private final byte[] content;
@@ -35,14 +35,18 @@ final class Pem {
             return content.clone();
         }
 
-        /** Whether it needs a password: the legacy encryption with headers. */
-        boolean encrypted() {
+        /** Returns whether the block uses the legacy header-based encryption, which requires a password. */
+        boolean isEncrypted() {
             return encrypted;
         }
     }
 
-    /** @throws IllegalArgumentException when a block is not base64 */
-    static List<Block> blocks(byte[] pem) {
+    /**
+     * Parses all blocks in PEM text.
+     *
+     * @throws IllegalArgumentException if a block is not valid base64
+     */
+    static List<Block> parseBlocks(byte[] pem) {
         List<Block> blocks = new ArrayList<>();
         Matcher matcher = BLOCK.matcher(new String(pem, US_ASCII));
         while (matcher.find()) {

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a private key in the usual encodings: kubeadm writes PKCS#1 (RSA) or SEC 1 (EC), OpenSSL PKCS#8 or SEC 1. Java reads
- * PKCS#8 only, so the others are wrapped in it.
+ * Reads a private key in any common encoding. kubeadm writes PKCS#1 (RSA) or SEC 1 (EC), and OpenSSL writes PKCS#8 or
+ * SEC 1. Java reads only PKCS#8, so the other encodings are wrapped in it.
  */
 public final class PemKey {
-    /** rsaEncryption with its NULL parameters, and id-ecPublicKey (RFC 3279), as DER. */
+    /** The DER encodings of rsaEncryption with its NULL parameters, and of id-ecPublicKey (RFC 3279). */
     private static final byte[] RSA = {
         0x06, 0x09, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 0x0d, 0x01, 0x01, 0x01, 0x05, 0x00
     };
@@ -23,25 +23,28 @@ public final class PemKey {
 
     private PemKey() {}
 
-    public static PrivateKey read(byte[] pem) throws EtcdFailure {
+    public static PrivateKey read(byte[] pem) throws EtcdClientException {
         try {
-            for (Pem.Block block : Pem.blocks(pem)) {
-                if (block.encrypted() || block.label().equals("ENCRYPTED PRIVATE KEY")) {
-                    throw bad("the client key has a password; use a key without a password");
+            for (Pem.Block block : Pem.parseBlocks(pem)) {
+                if (block.isEncrypted() || block.label().equals("ENCRYPTED PRIVATE KEY")) {
+                    throw invalidKey("the client key has a password; use a key without a password");
                 }
-                Optional<byte[]> pkcs8 = pkcs8(block);
+                Optional<byte[]> pkcs8 = toPkcs8(block);
                 if (pkcs8.isPresent()) {
-                    return key(pkcs8.get());
+                    return decodeKey(pkcs8.get());
                 }
             }
         } catch (IllegalArgumentException malformed) {
-            throw bad("the client key cannot be read as PEM");
+            throw invalidKey("the client key cannot be read as PEM");
         }
-        throw bad("the client key has no PEM block with a private key");
+        throw invalidKey("the client key has no PEM block with a private key");
     }
 
-    /** Empty for a block that is not a key, such as the curve that OpenSSL writes before one. */
-    private static Optional<byte[]> pkcs8(Pem.Block block) {
+    /**
+     * Converts a block to PKCS#8. Returns empty if the block is not a key, such as the curve parameters that OpenSSL
+     * writes before a key.
+     */
+    private static Optional<byte[]> toPkcs8(Pem.Block block) {
         return switch (block.label()) {
             case "PRIVATE KEY" -> Optional.of(block.content());
             case "RSA PRIVATE KEY" ->
@@ -53,7 +56,7 @@ public final class PemKey {
         };
     }
 
-    private static PrivateKey key(byte[] pkcs8) throws EtcdFailure {
+    private static PrivateKey decodeKey(byte[] pkcs8) throws EtcdClientException {
         String reason = "";
         for (String algorithm : ALGORITHMS) {
             try {
@@ -62,10 +65,10 @@ public final class PemKey {
                 reason = String.valueOf(otherAlgorithm.getMessage());
             }
         }
-        throw bad("the client key is neither RSA, EC nor Ed25519: " + reason);
+        throw invalidKey("the client key is neither RSA, EC nor Ed25519: " + reason);
     }
 
-    private static EtcdFailure bad(String detail) {
-        return new EtcdFailure(new EtcdFailure.BadTlsMaterial(detail));
+    private static EtcdClientException invalidKey(String detail) {
+        return new EtcdClientException(new EtcdClientException.BadTlsMaterial(detail));
     }
 }

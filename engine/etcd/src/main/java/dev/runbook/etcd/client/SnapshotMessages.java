@@ -13,13 +13,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot's messages: the first one alone, and after {@link #flow} some arrive while others are used. A blocking stub asks for one
- * message at a time, so that two threads wake each other for every 32 KiB.
+ * Iterates over the messages of a snapshot stream. Only the first message is requested initially, and
+ * {@link #startPrefetching} starts prefetching the rest. A blocking stub would request one message at a time, so two
+ * threads would wake each other for every 32 KiB.
  */
 final class SnapshotMessages
         implements ClientResponseObserver<SnapshotRequest, SnapshotResponse>, Iterator<SnapshotResponse> {
-    /** Messages on their way or waiting: 4 MiB, as etcd sends 32 KiB in each (server/etcdserver/api/v3rpc/maintenance.go). */
-    private static final int AHEAD = 128;
+    /**
+     * The number of messages to prefetch. This is 4 MiB, because etcd sends 32 KiB per message
+     * (server/etcdserver/api/v3rpc/maintenance.go).
+     */
+    private static final int PREFETCH_MESSAGES = 128;
 
     private sealed interface Event {
         record Message(SnapshotResponse content) implements Event {}
@@ -33,14 +37,14 @@ final class SnapshotMessages
     private int used;
 
     @Override
-    public void beforeStart(ClientCallStreamObserver<SnapshotRequest> begun) {
-        call = begun;
-        begun.disableAutoRequestWithInitial(1);
+    public void beforeStart(ClientCallStreamObserver<SnapshotRequest> startedCall) {
+        call = startedCall;
+        startedCall.disableAutoRequestWithInitial(1);
     }
 
-    /** Asks for the others. */
-    void flow() {
-        request(AHEAD);
+    /** Starts requesting the remaining messages. */
+    void startPrefetching() {
+        request(PREFETCH_MESSAGES);
         used = 0;
     }
 
@@ -65,7 +69,11 @@ final class SnapshotMessages
         events.add(new Event.End(null));
     }
 
-    /** @throws StatusRuntimeException that ended the stream early */
+    /**
+     * Waits for the next message and returns whether there is one.
+     *
+     * @throws StatusRuntimeException if the stream ended with an error
+     */
     @Override
     public boolean hasNext() {
         if (next == null) {
@@ -89,8 +97,8 @@ final class SnapshotMessages
     }
 
     private Event take() {
-        // Half of them at once, because each request wakes the connection's thread.
-        if (used == AHEAD / 2) {
+        // Request half of the prefetch window at once, because each request wakes the connection's thread.
+        if (used == PREFETCH_MESSAGES / 2) {
             request(used);
             used = 0;
         }

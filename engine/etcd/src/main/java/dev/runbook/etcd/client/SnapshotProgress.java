@@ -1,6 +1,6 @@
 package dev.runbook.etcd.client;
 
-/** Is told how much of a snapshot has arrived, and how many bytes it has. */
+/** A listener that receives the number of snapshot bytes transferred so far and the total size. */
 @FunctionalInterface
 public interface SnapshotProgress {
     void received(long bytes, long total);

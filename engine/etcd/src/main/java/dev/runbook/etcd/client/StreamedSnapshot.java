@@ -1,9 +1,9 @@
 package dev.runbook.etcd.client;
 
 /**
- * A snapshot that passed by completely.
+ * The size and hash of a snapshot that was streamed completely.
  *
- * @param size bytes, trailer included
- * @param sha256 of all of them, in lower-case hexadecimal
+ * @param size the size in bytes, including the trailer
+ * @param sha256 the SHA-256 of all bytes, in lowercase hexadecimal
  */
 public record StreamedSnapshot(long size, String sha256) {}

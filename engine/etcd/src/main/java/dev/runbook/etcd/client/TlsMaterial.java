@@ -13,19 +13,19 @@ import java.util.Set;
 import javax.net.ssl.KeyManager;
 
 /**
- * Certificates and key of a TLS connection, read from PEM text and held in memory only.
+ * The certificates and the key for a TLS connection, parsed from PEM text and held only in memory.
  *
- * <p>{@link #toString} does not show the key.
+ * <p>{@link #toString} does not reveal the key.
  */
 public final class TlsMaterial {
-    /** clientAuth and anyExtendedKeyUsage (RFC 5280, 4.2.1.12). */
+    /** The OIDs of clientAuth and anyExtendedKeyUsage (RFC 5280, 4.2.1.12). */
     private static final Set<String> CLIENT_USAGES = Set.of("1.3.6.1.5.5.7.3.2", "2.5.29.37.0");
 
-    private final List<X509Certificate> authorities;
+    private final List<X509Certificate> caCertificates;
     private final Optional<Identity> identity;
 
-    private TlsMaterial(List<X509Certificate> authorities, Optional<Identity> identity) {
-        this.authorities = authorities;
+    private TlsMaterial(List<X509Certificate> caCertificates, Optional<Identity> identity) {
+        this.caCertificates = caCertificates;
         this.identity = identity;
     }
 
@@ -38,44 +38,48 @@ public final class TlsMaterial {
     }
 
     /**
-     * For a member that requires a client certificate.
+     * Creates TLS material for a member that requires a client certificate.
      *
-     * @param authorityPem certificates against which the server's is checked
-     * @param certificatePem the client's certificate, then the rest of its chain
-     * @param keyPem the client's key: PKCS#8, PKCS#1 or SEC 1, without a password
-     * @throws EtcdFailure when one of them cannot be used
+     * @param caPem the CA certificates that verify the server's certificate
+     * @param certificatePem the client certificate, followed by the rest of its chain
+     * @param keyPem the client key in PKCS#8, PKCS#1 or SEC 1 format, without a password
+     * @throws EtcdClientException if a certificate or the key cannot be used
      */
-    public static TlsMaterial mutual(byte[] authorityPem, byte[] certificatePem, byte[] keyPem) throws EtcdFailure {
-        List<X509Certificate> chain = certificates("client certificate", certificatePem);
+    public static TlsMaterial mutual(byte[] caPem, byte[] certificatePem, byte[] keyPem) throws EtcdClientException {
+        List<X509Certificate> chain = parseCertificates("client certificate", certificatePem);
         return new TlsMaterial(
-                certificates("CA certificate", authorityPem), Optional.of(new Identity(chain, PemKey.read(keyPem))));
+                parseCertificates("CA certificate", caPem), Optional.of(new Identity(chain, PemKey.read(keyPem))));
     }
 
     /**
-     * For a member that requires no client certificate.
+     * Creates TLS material for a member that does not require a client certificate.
      *
-     * @param authorityPem certificates against which the server's is checked
-     * @throws EtcdFailure when it contains no certificate
+     * @param caPem the CA certificates that verify the server's certificate
+     * @throws EtcdClientException if the PEM text contains no certificate
      */
-    public static TlsMaterial serverOnly(byte[] authorityPem) throws EtcdFailure {
-        return new TlsMaterial(certificates("CA certificate", authorityPem), Optional.empty());
+    public static TlsMaterial serverOnly(byte[] caPem) throws EtcdClientException {
+        return new TlsMaterial(parseCertificates("CA certificate", caPem), Optional.empty());
     }
 
-    /** For a connection of another kind than etcd's that needs a client certificate, in the same encodings. */
-    public static KeyManager keyManager(byte[] certificatePem, byte[] keyPem) throws EtcdFailure {
-        return new OneIdentity(new Identity(certificates("client certificate", certificatePem), PemKey.read(keyPem)));
+    /**
+     * Creates a key manager for a non-etcd connection that needs a client certificate. Accepts the same encodings as
+     * for etcd.
+     */
+    public static KeyManager keyManager(byte[] certificatePem, byte[] keyPem) throws EtcdClientException {
+        return new SingleIdentityKeyManager(
+                new Identity(parseCertificates("client certificate", certificatePem), PemKey.read(keyPem)));
     }
 
-    List<X509Certificate> authorities() {
-        return authorities;
+    List<X509Certificate> caCertificates() {
+        return caCertificates;
     }
 
     Optional<Identity> identity() {
         return identity;
     }
 
-    /** Why a member may reject the client's certificate: it is for servers only. Empty when it is for clients, too. */
-    Optional<String> weakness() {
+    /** Returns a warning if the client certificate is valid only for servers, which may cause a member to reject it. */
+    Optional<String> keyUsageWarning() {
         return identity.map(own -> own.chain().getFirst())
                 .filter(TlsMaterial::isNotForClients)
                 .map(own -> "the client's certificate, "
@@ -92,11 +96,11 @@ public final class TlsMaterial {
         }
     }
 
-    private static List<X509Certificate> certificates(String what, byte[] pem) throws EtcdFailure {
+    private static List<X509Certificate> parseCertificates(String description, byte[] pem) throws EtcdClientException {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (Pem.Block block : Pem.blocks(pem)) {
+            for (Pem.Block block : Pem.parseBlocks(pem)) {
                 if (block.label().equals("CERTIFICATE")) {
                     Certificate certificate = factory.generateCertificate(new ByteArrayInputStream(block.content()));
                     if (certificate instanceof X509Certificate x509) {
@@ -105,10 +109,12 @@ public final class TlsMaterial {
                 }
             }
         } catch (CertificateException | IllegalArgumentException malformed) {
-            throw new EtcdFailure(new EtcdFailure.BadTlsMaterial("the " + what + " cannot be read as PEM"));
+            throw new EtcdClientException(
+                    new EtcdClientException.BadTlsMaterial("the " + description + " cannot be read as PEM"));
         }
         if (certificates.isEmpty()) {
-            throw new EtcdFailure(new EtcdFailure.BadTlsMaterial("the " + what + " has no PEM block CERTIFICATE"));
+            throw new EtcdClientException(
+                    new EtcdClientException.BadTlsMaterial("the " + description + " has no PEM block CERTIFICATE"));
         }
         return List.copyOf(certificates);
     }

@@ -1,7 +1,8 @@
 /**
- * A read-only client of one running member.
+ * A read-only client for one running etcd member.
  *
- * <p>May touch {@code dev.runbook.etcd.identity}, the JDK, jetcd's stubs and gRPC. Changes to etcd are actions of a plan, not calls of this client.
+ * <p>May depend on {@code dev.runbook.etcd.identity}, the JDK, jetcd's stubs and gRPC. Changes to etcd are made by the
+ * actions of a plan, never through this client.
  */
 @NullMarked
 package dev.runbook.etcd.client;

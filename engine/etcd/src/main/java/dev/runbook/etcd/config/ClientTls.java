@@ -3,11 +3,10 @@ package dev.runbook.etcd.config;
 import java.util.Optional;
 
 /**
- * Files on a member's host with which a client can connect to it over TLS.
+ * The files on a member's host that a client needs to connect over TLS.
  *
- * @param caFile the CA of the server's certificate; empty when the configuration names none, as with
- *     {@code --auto-tls}
- * @param identity the client certificate, where the member requires one
+ * @param caFile the CA that signed the server's certificate, or empty if none is configured, as with {@code --auto-tls}
+ * @param identity the client certificate, if the member requires one
  */
 public record ClientTls(Optional<String> caFile, Optional<Identity> identity) {
     public record Identity(String certFile, String keyFile) {}

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The YAML file of {@code --config-file}. With one, etcd ignores flags and environment
+ * The YAML file passed to {@code --config-file}. If such a file is used, etcd ignores flags and environment variables
  * (etcd: server/etcdmain/config.go).
  */
 public final class ConfigFile {
-    /** Flags whose keys are in a nested mapping in this file. */
+    /** The flags whose keys are nested in a transport security section of the file. */
     private static final List<String> SECURITY =
             List.of("cert-file", "key-file", "client-cert-auth", "trusted-ca-file", "auto-tls", "crl-file");
 
@@ -22,14 +22,14 @@ public final class ConfigFile {
     }
 
     /**
-     * Reads a file.
+     * Parses a configuration file.
      *
-     * @throws ConfigProblem when it is not a single YAML document with keys
+     * @throws MemberConfigException if the text is not a single YAML document with a top-level mapping
      */
-    public static ConfigFile parse(String text) throws ConfigProblem {
+    public static ConfigFile parse(String text) throws MemberConfigException {
         YamlSource yaml = YamlSource.parse(text);
         if (!(yaml.root() instanceof YamlNode.Mapping)) {
-            throw new ConfigProblem("it has no keys at the top level");
+            throw new MemberConfigException("it has no keys at the top level");
         }
         return new ConfigFile(yaml);
     }
@@ -39,10 +39,10 @@ public final class ConfigFile {
     }
 
     /**
-     * Values by the name of the corresponding flag: {@code cert-file} of {@code peer-transport-security} is
-     * {@code peer-cert-file}. Lists and other mappings are left out.
+     * Returns the values by the name of the equivalent flag. For example, {@code cert-file} in
+     * {@code peer-transport-security} becomes {@code peer-cert-file}. Lists and other mappings are omitted.
      */
-    public Map<String, String> flags() throws ConfigProblem {
+    public Map<String, String> flags() throws MemberConfigException {
         Map<String, String> flags = new LinkedHashMap<>();
         for (YamlNode.Entry entry : ((YamlNode.Mapping) yaml.root()).entries()) {
             String key = YamlPath.text(entry.key()).orElse("");
@@ -65,18 +65,19 @@ public final class ConfigFile {
     }
 
     /**
-     * Sets the key that corresponds to a flag: in place, else at the end of the file.
+     * Returns a copy in which the key for a flag is set. An existing key is changed in place, and a new key is
+     * appended.
      *
-     * @param flag without dashes
+     * @param flag the flag name without leading dashes
      */
-    public ConfigFile with(String flag, String value) throws ConfigProblem {
+    public ConfigFile withFlag(String flag, String value) throws MemberConfigException {
         String side = flag.startsWith("peer-") ? "peer-" : "";
         String key = EtcdArguments.checkName(flag).substring(side.length());
-        YamlSplice splice = new YamlSplice(yaml);
+        YamlEditor splice = new YamlEditor(yaml);
         Optional<YamlNode> current = YamlPath.findUnresolved(yaml.root(), flag);
         if (current.isEmpty() && SECURITY.contains(key)) {
             YamlNode section = YamlPath.find(yaml.root(), section(side))
-                    .orElseThrow(() -> new ConfigProblem("it has no " + section(side)));
+                    .orElseThrow(() -> new MemberConfigException("it has no " + section(side)));
             current = YamlPath.findUnresolved(section, key);
             if (current.isEmpty() && section instanceof YamlNode.Mapping mapping) {
                 return new ConfigFile(splice.append(mapping, key, value));
@@ -88,12 +89,12 @@ public final class ConfigFile {
                         : splice.append((YamlNode.Mapping) yaml.root(), flag, value));
     }
 
-    /** Empties the key of a flag, which etcd takes for one that is not set. */
-    public ConfigFile without(String flag) throws ConfigProblem {
+    /** Returns a copy in which the key for a flag is empty, which etcd treats as unset. */
+    public ConfigFile withoutFlag(String flag) throws MemberConfigException {
         return flags().getOrDefault(flag, "").isEmpty()
                         || YamlPath.find(yaml.root(), flag).isEmpty()
                 ? this
-                : with(flag, "");
+                : withFlag(flag, "");
     }
 
     private static String section(String side) {

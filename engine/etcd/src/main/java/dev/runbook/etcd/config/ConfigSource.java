@@ -3,17 +3,18 @@ package dev.runbook.etcd.config;
 import java.util.List;
 import java.util.Optional;
 
-/** Where a member's configuration is, so where an edit belongs. Paths are those of the host. */
+/** The location of a member's configuration, which is also where edits must be made. All paths refer to the host. */
 public sealed interface ConfigSource {
 
-    /** A manifest that the kubelet watches. */
+    /** A static pod manifest that the kubelet watches. */
     record StaticPod(String manifestPath) implements ConfigSource {}
 
     /**
      * A systemd unit.
      *
-     * @param environmentFiles paths, in order; the last one that sets a variable takes effect
-     * @param configFile when present, etcd reads nothing else
+     * @param environmentFiles the paths of the environment files in order, where the last file that sets a variable
+     *     wins
+     * @param configFile the configuration file, which overrides all other settings if present
      */
     record SystemdService(String unit, List<String> environmentFiles, Optional<String> configFile)
             implements ConfigSource {

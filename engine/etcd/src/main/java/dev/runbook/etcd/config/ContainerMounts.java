@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Maps the paths of a container to those of its host.
+ * Maps paths in a container to paths on its host.
  *
- * @param mounts of the container
- * @param hostPaths of the pod's hostPath volumes, by volume name
+ * @param mounts the container's volume mounts
+ * @param hostPaths the paths of the pod's hostPath volumes, by volume name
  */
 record ContainerMounts(List<Mount> mounts, Map<String, String> hostPaths) {
     ContainerMounts {
@@ -20,36 +20,39 @@ record ContainerMounts(List<Mount> mounts, Map<String, String> hostPaths) {
     /** A volume mounted in the container. */
     record Mount(String volume, String mountPath, String subPath) {
         boolean contains(String path) {
-            return path.equals(mountPath) || path.startsWith(withSlash(mountPath));
+            return path.equals(mountPath) || path.startsWith(withTrailingSlash(mountPath));
         }
     }
 
-    /** The innermost mount that contains a path. */
-    Optional<Mount> mountOf(String containerPath) {
-        String path = withoutSlash(containerPath);
+    /** Returns the innermost mount that contains a path. */
+    Optional<Mount> findMount(String containerPath) {
+        String path = withoutTrailingSlash(containerPath);
         return mounts.stream()
                 .filter(mount -> mount.contains(path))
                 .max(Comparator.comparingInt(mount -> mount.mountPath().length()));
     }
 
-    /** Empty when the path is not on the host: in the container's own file system, or in another kind of volume. */
+    /**
+     * Returns the host path for a container path. Returns empty if the path is in the container's own file system or in
+     * a volume that is not a hostPath.
+     */
     Optional<String> hostPathOf(String containerPath) {
-        return mountOf(containerPath)
+        return findMount(containerPath)
                 .filter(mount -> hostPaths.containsKey(mount.volume()))
                 .map(mount -> {
-                    String base = withoutSlash(hostPaths.getOrDefault(mount.volume(), ""));
-                    String inside = mount.subPath().isEmpty() ? base : withSlash(base) + mount.subPath();
-                    String rest = withoutSlash(containerPath)
+                    String base = withoutTrailingSlash(hostPaths.getOrDefault(mount.volume(), ""));
+                    String inside = mount.subPath().isEmpty() ? base : withTrailingSlash(base) + mount.subPath();
+                    String rest = withoutTrailingSlash(containerPath)
                             .substring(mount.mountPath().length());
-                    return rest.isEmpty() ? inside : withSlash(inside) + rest.replaceFirst("^/", "");
+                    return rest.isEmpty() ? inside : withTrailingSlash(inside) + rest.replaceFirst("^/", "");
                 });
     }
 
-    static String withSlash(String path) {
+    static String withTrailingSlash(String path) {
         return path.endsWith("/") ? path : path + "/";
     }
 
-    static String withoutSlash(String path) {
+    static String withoutTrailingSlash(String path) {
         return path.length() > 1 && path.endsWith("/") ? path.substring(0, path.length() - 1) : path;
     }
 }

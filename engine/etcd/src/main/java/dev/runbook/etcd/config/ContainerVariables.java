@@ -3,13 +3,13 @@ package dev.runbook.etcd.config;
 import java.util.Map;
 
 /**
- * {@code $(NAME)} in a container's command, which the kubelet replaces; {@code $$} stands for one dollar sign
+ * Expands {@code $(NAME)} references in a container's command as the kubelet does. {@code $$} is an escaped dollar sign
  * (kubernetes: third_party/forked/golang/expansion/expand.go).
  */
 final class ContainerVariables {
     private ContainerVariables() {}
 
-    /** Replaces known variables; an unknown one stays as it is. */
+    /** Replaces references to known variables and leaves unknown references unchanged. */
     static String expand(String text, Map<String, String> environment) {
         StringBuilder expanded = new StringBuilder();
         int at = 0;
@@ -31,7 +31,7 @@ final class ContainerVariables {
         return expanded.toString();
     }
 
-    /** Escapes a value so that {@link #expand} returns it. */
+    /** Escapes a value so that {@link #expand} returns the original value. */
     static String escape(String value) {
         return value.contains("$(") || value.contains("$$") ? value.replace("$", "$$") : value;
     }

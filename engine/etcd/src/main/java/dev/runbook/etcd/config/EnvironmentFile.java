@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A file of {@code EnvironmentFile=} in systemd's syntax (systemd: src/basic/env-file.c): assignments with shell-like quotes,
- * comments after {@code #} or {@code ;}, lines that a backslash continues.
+ * A systemd {@code EnvironmentFile=} (systemd: src/basic/env-file.c). The syntax has assignments with shell-like
+ * quoting, comments that start with {@code #} or {@code ;}, and backslash line continuations.
  *
- * @param text as it was read
- * @param assignments in order; of a name that occurs twice the last one takes effect
+ * @param text the original content of the file
+ * @param assignments the assignments in order, where the last assignment to a name wins
  */
 public record EnvironmentFile(String text, List<Assignment> assignments) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
@@ -24,24 +24,24 @@ public record EnvironmentFile(String text, List<Assignment> assignments) {
     }
 
     /**
-     * One assignment.
+     * A variable assignment in the file.
      *
-     * @param value without quotes
-     * @param start index in the text of the first character after the equals sign
-     * @param end index of the end of the line, or of the text
+     * @param value the value without quotes
+     * @param start the index of the first character after the equals sign
+     * @param end the index of the end of the line or of the text
      */
     public record Assignment(String name, String value, int start, int end) {}
 
     /**
-     * Reads a file.
+     * Parses an environment file.
      *
-     * @throws ConfigProblem when versions of systemd read it differently
+     * @throws MemberConfigException if different systemd versions would interpret the file differently
      */
-    public static EnvironmentFile parse(String text) throws ConfigProblem {
+    public static EnvironmentFile parse(String text) throws MemberConfigException {
         return new EnvironmentFile(text, new EnvironmentFileParser(text).parse());
     }
 
-    /** Values by name, in the order of first assignment. */
+    /** Returns the values by name, in the order of their first assignment. */
     public Map<String, String> values() {
         Map<String, String> values = new LinkedHashMap<>();
         assignments.forEach(assignment -> values.put(assignment.name(), assignment.value()));
@@ -49,11 +49,12 @@ public record EnvironmentFile(String text, List<Assignment> assignments) {
     }
 
     /**
-     * Sets a variable: at its last assignment, else on a new line at the end. All else stays unchanged.
+     * Returns a copy in which a variable is set, by changing its last assignment or appending a line. The rest of the
+     * file is unchanged.
      *
-     * @throws ConfigProblem when no spelling of the value reads back as that value
+     * @throws MemberConfigException if the value cannot be written so that it reads back unchanged
      */
-    public EnvironmentFile with(String name, String value) throws ConfigProblem {
+    public EnvironmentFile withVariable(String name, String value) throws MemberConfigException {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("not the name of a variable: '" + name + "'");
         }
@@ -63,18 +64,18 @@ public record EnvironmentFile(String text, List<Assignment> assignments) {
                 .findFirst();
         String changed;
         if (before.isPresent()) {
-            String spelled = spell(
+            String quoted = quote(
                     value, text.substring(before.get().start(), before.get().end()));
             changed = text.substring(0, before.get().start())
-                    + spelled
+                    + quoted
                     + text.substring(before.get().end());
         } else {
             String gap = text.isEmpty() || text.endsWith("\n") ? "" : "\n";
-            changed = text + gap + name + "=" + spell(value, "") + "\n";
+            changed = text + gap + name + "=" + quote(value, "") + "\n";
         }
         EnvironmentFile after = parse(changed);
-        if (!after.pairs().equals(expected(name, value))) {
-            throw new ConfigProblem(
+        if (!after.pairs().equals(expectedPairs(name, value))) {
+            throw new MemberConfigException(
                     "the value '" + value + "' of " + name + " cannot be written into the environment file safely");
         }
         return after;
@@ -86,7 +87,7 @@ public record EnvironmentFile(String text, List<Assignment> assignments) {
                 .toList();
     }
 
-    private List<Map.Entry<String, String>> expected(String name, String value) {
+    private List<Map.Entry<String, String>> expectedPairs(String name, String value) {
         List<Map.Entry<String, String>> expected = new ArrayList<>(pairs());
         for (int index = expected.size() - 1; index >= 0; index--) {
             if (expected.get(index).getKey().equals(name)) {
@@ -98,8 +99,8 @@ public record EnvironmentFile(String text, List<Assignment> assignments) {
         return expected;
     }
 
-    /** In the quotes of the old value, where possible. */
-    private static String spell(String value, String before) {
+    /** Quotes a value, keeping the quoting style of the old value where possible. */
+    private static String quote(String value, String before) {
         if (before.strip().startsWith("'") && value.indexOf('\'') < 0) {
             return "'" + value + "'";
         }

@@ -3,9 +3,12 @@ package dev.runbook.etcd.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/** systemd's state machine, one character at a time (systemd: parse_env_file_internal in src/basic/env-file.c). */
+/**
+ * Parses an environment file with the same state machine as systemd (systemd: parse_env_file_internal in
+ * src/basic/env-file.c).
+ */
 final class EnvironmentFileParser {
-    private static final String WHITE = " \t\n\r";
+    private static final String WHITESPACE = " \t\n\r";
     private static final String LINE_END = "\n\r";
     private static final String ESCAPED_IN_QUOTES = "\"\\`$";
 
@@ -28,30 +31,30 @@ final class EnvironmentFileParser {
     private final StringBuilder value = new StringBuilder();
     private State state = State.BEFORE_NAME;
     private int start;
-    private int trailingWhite;
+    private int trailingWhitespace;
     private boolean afterEscapedComment;
 
     EnvironmentFileParser(String text) {
         this.text = text;
     }
 
-    List<EnvironmentFile.Assignment> parse() throws ConfigProblem {
+    List<EnvironmentFile.Assignment> parse() throws MemberConfigException {
         for (int index = 0; index < text.length(); index++) {
-            take(text.charAt(index), index);
+            consume(text.charAt(index), index);
         }
         switch (state) {
             case BEFORE_VALUE, VALUE, VALUE_ESCAPE, SINGLE_QUOTED, DOUBLE_QUOTED, DOUBLE_QUOTED_ESCAPE ->
-                assign(text.length());
+                addAssignment(text.length());
             case BEFORE_NAME, NAME, COMMENT, COMMENT_ESCAPE -> {}
         }
         return assignments;
     }
 
-    private void take(char character, int index) throws ConfigProblem {
+    private void consume(char character, int index) throws MemberConfigException {
         boolean lineEnd = LINE_END.indexOf(character) >= 0;
-        boolean white = WHITE.indexOf(character) >= 0;
+        boolean isWhitespace = WHITESPACE.indexOf(character) >= 0;
         switch (state) {
-            case BEFORE_NAME -> beforeName(character, white, lineEnd, index);
+            case BEFORE_NAME -> consumeBeforeName(character, isWhitespace, lineEnd, index);
             case NAME -> {
                 if (lineEnd) {
                     name.setLength(0);
@@ -59,20 +62,20 @@ final class EnvironmentFileParser {
                 } else if (character == '=') {
                     state = State.BEFORE_VALUE;
                     start = index + 1;
-                    trailingWhite = 0;
+                    trailingWhitespace = 0;
                 } else {
                     name.append(character);
                 }
             }
-            case BEFORE_VALUE -> beforeValue(character, white, lineEnd, index);
+            case BEFORE_VALUE -> consumeBeforeValue(character, isWhitespace, lineEnd, index);
             case VALUE -> {
                 if (lineEnd) {
-                    assign(index);
+                    addAssignment(index);
                 } else if (character == '\\') {
                     state = State.VALUE_ESCAPE;
-                    trailingWhite = 0;
+                    trailingWhitespace = 0;
                 } else {
-                    trailingWhite = white ? trailingWhite + 1 : 0;
+                    trailingWhitespace = isWhitespace ? trailingWhitespace + 1 : 0;
                     value.append(character);
                 }
             }
@@ -82,12 +85,12 @@ final class EnvironmentFileParser {
                     value.append(character);
                 }
             }
-            case SINGLE_QUOTED -> quoted(character, '\'');
+            case SINGLE_QUOTED -> consumeQuoted(character, '\'');
             case DOUBLE_QUOTED -> {
                 if (character == '\\') {
                     state = State.DOUBLE_QUOTED_ESCAPE;
                 } else {
-                    quoted(character, '"');
+                    consumeQuoted(character, '"');
                 }
             }
             case DOUBLE_QUOTED_ESCAPE -> {
@@ -112,43 +115,44 @@ final class EnvironmentFileParser {
         }
     }
 
-    private void beforeName(char character, boolean white, boolean lineEnd, int index) throws ConfigProblem {
+    private void consumeBeforeName(char character, boolean isWhitespace, boolean lineEnd, int index)
+            throws MemberConfigException {
         if (character == '#' || character == ';') {
             state = State.COMMENT;
-        } else if (!white) {
+        } else if (!isWhitespace) {
             if (afterEscapedComment) {
                 long line = 1
                         + text.substring(0, index)
                                 .chars()
                                 .filter(before -> before == '\n')
                                 .count();
-                throw new ConfigProblem(
+                throw new MemberConfigException(
                         "line " + line + ": the comment before it ends with a backslash, so that systemd"
                                 + " before 254 takes this line for a part of it, and later ones do not");
             }
             state = State.NAME;
             name.append(character);
         }
-        // The line after a continued comment ends what versions disagree on.
-        afterEscapedComment = afterEscapedComment && white && !lineEnd;
+        // systemd versions disagree only about the line directly after a comment that ends with a backslash.
+        afterEscapedComment = afterEscapedComment && isWhitespace && !lineEnd;
     }
 
-    private void beforeValue(char character, boolean white, boolean lineEnd, int index) {
+    private void consumeBeforeValue(char character, boolean isWhitespace, boolean lineEnd, int index) {
         if (lineEnd) {
-            assign(index);
+            addAssignment(index);
         } else if (character == '\'') {
             state = State.SINGLE_QUOTED;
         } else if (character == '"') {
             state = State.DOUBLE_QUOTED;
         } else if (character == '\\') {
             state = State.VALUE_ESCAPE;
-        } else if (!white) {
+        } else if (!isWhitespace) {
             state = State.VALUE;
             value.append(character);
         }
     }
 
-    private void quoted(char character, char quote) {
+    private void consumeQuoted(char character, char quote) {
         if (character == quote) {
             state = State.BEFORE_VALUE;
         } else {
@@ -156,9 +160,9 @@ final class EnvironmentFileParser {
         }
     }
 
-    private void assign(int end) {
+    private void addAssignment(int end) {
         if (state == State.VALUE) {
-            value.setLength(value.length() - trailingWhite);
+            value.setLength(value.length() - trailingWhitespace);
         }
         assignments.add(new EnvironmentFile.Assignment(name.toString().stripTrailing(), value.toString(), start, end));
         name.setLength(0);

@@ -10,54 +10,58 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Arguments of etcd's command line, parsed like Go's flag package: {@code -a}, {@code --a}, {@code --a=b} and {@code --a b} are
- * flags, and of a flag that occurs twice the last one takes effect.
+ * etcd's command-line arguments, parsed like Go's flag package. {@code -a}, {@code --a}, {@code --a=b} and {@code --a
+ * b} are flags, and the last occurrence of a repeated flag wins.
  *
- * @param flags every use of a flag, in order
- * @param others arguments that are not flags, with which etcd would not start
+ * @param flags every occurrence of a flag, in order
+ * @param positionalArguments the arguments that are not flags, which would prevent etcd from starting
  */
-record EtcdArguments(List<FlagUse> flags, List<String> others) {
+record EtcdArguments(List<FlagUse> flags, List<String> positionalArguments) {
     private static final Pattern FLAG = Pattern.compile("--?[A-Za-z].*", Pattern.DOTALL);
 
     EtcdArguments {
         flags = List.copyOf(flags);
-        others = List.copyOf(others);
+        positionalArguments = List.copyOf(positionalArguments);
     }
 
     /**
-     * One use of a flag.
+     * One occurrence of a flag on the command line.
      *
-     * @param index the argument's index
-     * @param style how its value is written
+     * @param index the index of the argument
+     * @param style how the value is written
      */
     record FlagUse(String name, String value, int index, ValueStyle style) {}
 
     enum ValueStyle {
-        /** {@code --name=value}. */
+        /** The flag and its value form one argument, as in {@code --name=value}. */
         JOINED,
-        /** {@code --name}, then the value as the next argument. */
+        /** The value is the argument that follows {@code --name}. */
         SEPARATE,
-        /** {@code --name} alone, which means true. */
+        /** The flag {@code --name} has no value, which means true. */
         BARE
     }
 
-    /** @param arguments without the program's name */
+    /**
+     * Parses a command line.
+     *
+     * @param arguments the arguments without the binary's name
+     */
     static EtcdArguments parse(List<String> arguments) {
         List<FlagUse> flags = new ArrayList<>();
-        List<String> others = new ArrayList<>();
+        List<String> positionalArguments = new ArrayList<>();
         for (int index = 0; index < arguments.size(); index++) {
             String argument = arguments.get(index);
             if (!FLAG.matcher(argument).matches()) {
-                others.add(argument);
+                positionalArguments.add(argument);
                 continue;
             }
             String bare = argument.substring(argument.startsWith("--") ? 2 : 1);
             int equals = bare.indexOf('=');
             if (equals >= 0) {
                 flags.add(new FlagUse(bare.substring(0, equals), bare.substring(equals + 1), index, ValueStyle.JOINED));
-            } else if (EtcdFlags.standsAlone(bare)
+            } else if (EtcdFlags.isValidWithoutValue(bare)
                     || index + 1 == arguments.size()
-                    // Of a flag that etcd has, the next word is the value, whatever it looks like.
+                    // For a known flag that takes a value, the next argument is the value even if it looks like a flag.
                     || (!EtcdFlags.takesValue(bare) && looksLikeFlag(arguments.get(index + 1)))) {
                 flags.add(new FlagUse(bare, "true", index, ValueStyle.BARE));
             } else {
@@ -65,27 +69,33 @@ record EtcdArguments(List<FlagUse> flags, List<String> others) {
                 index++;
             }
         }
-        return new EtcdArguments(flags, others);
+        return new EtcdArguments(flags, positionalArguments);
     }
 
-    /** Values by flag, in the order of first use. */
+    /** Returns the values by flag name, in the order of first occurrence. */
     Map<String, String> values() {
         Map<String, String> values = new LinkedHashMap<>();
         flags.forEach(use -> values.put(use.name(), use.value()));
         return Collections.unmodifiableMap(values);
     }
 
-    /** The use that takes effect. */
-    Optional<FlagUse> last(String name) {
+    /** Returns the last occurrence of a flag, which is the one that takes effect. */
+    Optional<FlagUse> lastOccurrence(String name) {
         return flags.reversed().stream().filter(use -> use.name().equals(name)).findFirst();
     }
 
-    /** Whether etcd would parse an argument as a flag, so that it cannot be the separate value of one. */
+    /**
+     * Returns whether etcd would parse an argument as a flag, in which case it cannot be used as a separate flag value.
+     */
     static boolean looksLikeFlag(String argument) {
         return FLAG.matcher(argument).matches();
     }
 
-    /** @throws IllegalArgumentException unless it is a flag's name without dashes */
+    /**
+     * Validates and returns a flag name.
+     *
+     * @throws IllegalArgumentException if the name is not a valid flag name without leading dashes
+     */
     static String checkName(String name) {
         if (!name.matches("[a-z][a-z0-9-]*")) {
             throw new IllegalArgumentException("not a flag name without dashes: '" + name + "'");

@@ -8,62 +8,72 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the etcd container in a pod's manifest, and its arguments, variables and mounts. */
+/** Finds the etcd container in a pod manifest, and reads its arguments, environment variables and mounts. */
 final class EtcdContainer {
     private EtcdContainer() {}
 
-    /** The container named etcd, else the one that runs etcd, else the only one. */
-    static YamlNode find(YamlNode root) throws ConfigProblem {
+    /**
+     * Returns the container named etcd. Falls back to the container whose command is etcd, and then to the only
+     * container.
+     */
+    static YamlNode find(YamlNode root) throws MemberConfigException {
         String kind = YamlPath.text(root, "kind");
         if (!kind.equals("Pod")) {
-            throw new ConfigProblem("it is not a Pod: kind is '" + kind + "'");
+            throw new MemberConfigException("it is not a Pod: kind is '" + kind + "'");
         }
-        YamlNode spec = YamlPath.find(root, "spec").orElseThrow(() -> new ConfigProblem("the Pod has no spec"));
+        YamlNode spec = YamlPath.find(root, "spec").orElseThrow(() -> new MemberConfigException("the Pod has no spec"));
         List<YamlNode> containers = YamlPath.items(spec, "containers");
         for (YamlNode container : containers) {
             if (YamlPath.text(container, "name").equals("etcd")) {
-                return container.resolved();
+                return container.resolveAlias();
             }
         }
         for (YamlNode container : containers) {
             List<YamlNode> command = YamlPath.items(container, "command");
-            if (!command.isEmpty() && program(command.getFirst()).equals("etcd")) {
-                return container.resolved();
+            if (!command.isEmpty() && binaryName(command.getFirst()).equals("etcd")) {
+                return container.resolveAlias();
             }
         }
         if (containers.size() != 1) {
-            throw new ConfigProblem("none of its " + containers.size() + " containers runs etcd");
+            throw new MemberConfigException("none of its " + containers.size() + " containers runs etcd");
         }
-        return containers.getFirst().resolved();
+        return containers.getFirst().resolveAlias();
     }
 
-    /** The words of {@code command} and {@code args}, with the program first where {@code command} is there. */
-    static List<StaticPodManifest.Argument> words(YamlNode container) throws ConfigProblem {
-        List<StaticPodManifest.Argument> words = new ArrayList<>();
+    /**
+     * Returns the items of {@code command} followed by those of {@code args}. If {@code command} is present, the first
+     * item is the binary.
+     */
+    static List<StaticPodManifest.Argument> arguments(YamlNode container) throws MemberConfigException {
+        List<StaticPodManifest.Argument> commandLine = new ArrayList<>();
         for (String key : List.of("command", "args")) {
             Optional<YamlNode> list = YamlPath.find(container, key);
             if (list.isPresent()) {
-                add(words, list.get());
+                addArguments(commandLine, list.get());
             }
         }
-        return List.copyOf(words);
+        return List.copyOf(commandLine);
     }
 
-    private static void add(List<StaticPodManifest.Argument> arguments, YamlNode list) throws ConfigProblem {
+    private static void addArguments(List<StaticPodManifest.Argument> arguments, YamlNode list)
+            throws MemberConfigException {
         if (!(list instanceof YamlNode.Sequence sequence)) {
-            throw new ConfigProblem("line " + list.place().line() + ": expected a list of arguments");
+            throw new MemberConfigException("line " + list.position().line() + ": expected a list of arguments");
         }
         for (int index = 0; index < sequence.items().size(); index++) {
             YamlNode item = sequence.items().get(index);
             String text = YamlPath.text(item)
-                    .orElseThrow(
-                            () -> new ConfigProblem("line " + item.place().line() + ": an argument is not a text"));
+                    .orElseThrow(() -> new MemberConfigException(
+                            "line " + item.position().line() + ": an argument is not a text"));
             arguments.add(new StaticPodManifest.Argument(sequence, index, text));
         }
     }
 
-    /** The list to which a first flag is added. */
-    static YamlNode.Sequence lastList(YamlNode container) throws ConfigProblem {
+    /**
+     * Returns the list to which a flag is appended if there are no flags yet: {@code args} if present, otherwise
+     * {@code command}.
+     */
+    static YamlNode.Sequence lastList(YamlNode container) throws MemberConfigException {
         Optional<YamlNode> list = YamlPath.find(container, "args");
         if (list.isEmpty()) {
             list = YamlPath.find(container, "command");
@@ -71,74 +81,77 @@ final class EtcdContainer {
         if (list.isPresent() && list.get() instanceof YamlNode.Sequence sequence) {
             return sequence;
         }
-        throw new ConfigProblem("line " + container.place().line() + ": the container has neither command nor args");
+        throw new MemberConfigException(
+                "line " + container.position().line() + ": the container has neither command nor args");
     }
 
     /**
-     * The container's variables, in order.
+     * The container's environment variables, in order.
      *
-     * @param values those that are given, or can be told
-     * @param untold the sources of the others, by name, such as {@code fieldRef status.podIP}
+     * @param values the variables whose values are literal or can be resolved
+     * @param unresolved the source of each unresolved variable, such as {@code fieldRef status.podIP}
      */
-    record Variables(Map<String, String> values, Map<String, String> untold) {
+    record Variables(Map<String, String> values, Map<String, String> unresolved) {
         Variables {
             values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
-            untold = Collections.unmodifiableMap(new LinkedHashMap<>(untold));
+            unresolved = Collections.unmodifiableMap(new LinkedHashMap<>(unresolved));
         }
     }
 
-    static Variables variables(YamlNode root, YamlNode container, PodFields fields) throws ConfigProblem {
+    static Variables variables(YamlNode root, YamlNode container, PodFields fields) throws MemberConfigException {
         Map<String, String> values = new LinkedHashMap<>();
-        Map<String, String> untold = new LinkedHashMap<>();
+        Map<String, String> unresolved = new LinkedHashMap<>();
         for (YamlNode variable : YamlPath.items(container, "env")) {
             String name = YamlPath.text(variable, "name");
             Optional<String> value = YamlPath.find(variable, "value").flatMap(YamlPath::text);
             Optional<YamlNode> from = YamlPath.find(variable, "valueFrom");
-            // Of a name that occurs twice the last one counts.
+            // If a name occurs twice, the last definition wins.
             values.remove(name);
-            untold.remove(name);
+            unresolved.remove(name);
             if (from.isEmpty()) {
                 values.put(name, ContainerVariables.expand(value.orElse(""), values));
                 continue;
             }
             Optional<YamlNode> field = YamlPath.find(from.get(), "fieldRef");
             String path = field.isEmpty() ? "" : YamlPath.text(field.get(), "fieldPath");
-            Optional<String> told = field.isEmpty() ? Optional.empty() : told(root, fields, path);
-            if (told.isPresent()) {
-                values.put(name, told.get());
+            Optional<String> resolved = field.isEmpty() ? Optional.empty() : resolveFieldRef(root, fields, path);
+            if (resolved.isPresent()) {
+                values.put(name, resolved.get());
             } else {
-                untold.put(name, field.isEmpty() ? "valueFrom" : "fieldRef " + path);
+                unresolved.put(name, field.isEmpty() ? "valueFrom" : "fieldRef " + path);
             }
         }
-        return new Variables(values, untold);
+        return new Variables(values, unresolved);
     }
 
-    private static Optional<String> told(YamlNode root, PodFields fields, String path) throws ConfigProblem {
+    private static Optional<String> resolveFieldRef(YamlNode root, PodFields fields, String path)
+            throws MemberConfigException {
         Optional<YamlNode> metadata = YamlPath.find(root, "metadata");
         Optional<String> hostNetwork =
                 YamlPath.find(root, "spec", "hostNetwork").flatMap(YamlPath::text);
-        return fields.value(
+        return fields.resolve(
                 path,
                 hostNetwork.filter("true"::equals).isPresent(),
                 metadata.isEmpty() ? "" : YamlPath.text(metadata.get(), "name"),
                 metadata.isEmpty() ? "" : YamlPath.text(metadata.get(), "namespace"));
     }
 
-    /** The value of one of the container's variables, to be replaced. */
-    static YamlNode value(YamlNode container, String variable) throws ConfigProblem {
+    /** Returns the YAML node that holds the value of an environment variable, so that the value can be replaced. */
+    static YamlNode findValueNode(YamlNode container, String variable) throws MemberConfigException {
         Optional<YamlNode> value = Optional.empty();
         for (YamlNode item : YamlPath.items(container, "env")) {
             if (YamlPath.text(item, "name").equals(variable)) {
                 value = YamlPath.findUnresolved(item, "value");
             }
         }
-        return value.orElseThrow(() -> new ConfigProblem("the variable " + variable + " has no value of its own"));
+        return value.orElseThrow(
+                () -> new MemberConfigException("the variable " + variable + " has no value of its own"));
     }
 
-    static ContainerMounts mounts(YamlNode root, YamlNode container) throws ConfigProblem {
+    static ContainerMounts mounts(YamlNode root, YamlNode container) throws MemberConfigException {
         List<ContainerMounts.Mount> mounts = new ArrayList<>();
         for (YamlNode mount : YamlPath.items(container, "volumeMounts")) {
-            mounts.add(mount(mount));
+            mounts.add(parseMount(mount));
         }
         Map<String, String> hostPaths = new HashMap<>();
         for (YamlNode volume : volumes(root)) {
@@ -150,42 +163,42 @@ final class EtcdContainer {
         return new ContainerMounts(mounts, hostPaths);
     }
 
-    private static ContainerMounts.Mount mount(YamlNode mount) throws ConfigProblem {
+    private static ContainerMounts.Mount parseMount(YamlNode mount) throws MemberConfigException {
         return new ContainerMounts.Mount(
                 YamlPath.text(mount, "name"),
-                ContainerMounts.withoutSlash(YamlPath.text(mount, "mountPath")),
+                ContainerMounts.withoutTrailingSlash(YamlPath.text(mount, "mountPath")),
                 YamlPath.text(mount, "subPath"));
     }
 
-    /** The {@code mountPath} of a mount. */
-    static YamlNode mountPath(YamlNode container, ContainerMounts.Mount wanted) throws ConfigProblem {
+    /** Returns the {@code mountPath} node of a volume mount. */
+    static YamlNode findMountPathNode(YamlNode container, ContainerMounts.Mount target) throws MemberConfigException {
         for (YamlNode mount : YamlPath.items(container, "volumeMounts")) {
-            if (mount(mount).equals(wanted)) {
+            if (parseMount(mount).equals(target)) {
                 return YamlPath.findUnresolved(mount, "mountPath").orElseThrow();
             }
         }
-        throw new ConfigProblem("no volume is mounted at " + wanted.mountPath());
+        throw new MemberConfigException("no volume is mounted at " + target.mountPath());
     }
 
-    /** The {@code path} of a hostPath volume. */
-    static YamlNode hostPath(YamlNode root, String volumeName) throws ConfigProblem {
+    /** Returns the {@code path} node of a hostPath volume. */
+    static YamlNode findHostPathNode(YamlNode root, String volumeName) throws MemberConfigException {
         for (YamlNode volume : volumes(root)) {
             Optional<YamlNode> hostPath = YamlPath.find(volume, "hostPath");
             if (hostPath.isPresent() && YamlPath.text(volume, "name").equals(volumeName)) {
                 return YamlPath.findUnresolved(hostPath.get(), "path")
-                        .orElseThrow(() -> new ConfigProblem("the volume " + volumeName + " has no path"));
+                        .orElseThrow(() -> new MemberConfigException("the volume " + volumeName + " has no path"));
             }
         }
-        throw new ConfigProblem("it has no hostPath volume named '" + volumeName + "'");
+        throw new MemberConfigException("it has no hostPath volume named '" + volumeName + "'");
     }
 
-    private static List<YamlNode> volumes(YamlNode root) throws ConfigProblem {
+    private static List<YamlNode> volumes(YamlNode root) throws MemberConfigException {
         Optional<YamlNode> spec = YamlPath.find(root, "spec");
         return spec.isEmpty() ? List.of() : YamlPath.items(spec.get(), "volumes");
     }
 
-    private static String program(YamlNode word) {
-        String path = YamlPath.text(word).orElse("");
+    private static String binaryName(YamlNode argument) {
+        String path = YamlPath.text(argument).orElse("");
         return path.substring(path.lastIndexOf('/') + 1);
     }
 }

@@ -4,49 +4,52 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A URL of a member as etcd reads it (client/pkg/types/urls.go): {@code http} or {@code https}, a host with a port, no path. A
- * host name may have underscores, which {@link java.net.URI} takes for no host.
+ * A member URL as etcd parses it (client/pkg/types/urls.go): {@code http} or {@code https}, a host, a port, and no
+ * path. Unlike in {@link java.net.URI}, a host name may contain underscores.
  *
- * @param host a name, an IPv4 address, or an IPv6 address without brackets
+ * @param host a host name, an IPv4 address, or an IPv6 address without brackets
  */
 public record EtcdUrl(String scheme, String host, int port) {
     private static final Pattern SYNTAX = Pattern.compile(
             "(?<scheme>https?)://(?:\\[(?<six>[0-9a-fA-F:.]+)]|(?<host>[A-Za-z0-9._-]+)):(?<port>[0-9]{1,5})");
-    private static final Pattern FOUR = Pattern.compile("[0-9.]+");
-    private static final Set<String> ANY = Set.of("0.0.0.0", "::");
+    private static final Pattern IPV4 = Pattern.compile("[0-9.]+");
+    private static final Set<String> WILDCARD_ADDRESSES = Set.of("0.0.0.0", "::");
 
     /**
-     * Reads a URL.
+     * Parses a URL.
      *
-     * @throws ConfigProblem when etcd would not start with it
+     * @throws MemberConfigException if etcd would refuse to start with the URL
      */
-    public static EtcdUrl parse(String text) throws ConfigProblem {
+    public static EtcdUrl parse(String text) throws MemberConfigException {
         var matcher = SYNTAX.matcher(text);
         if (!matcher.matches()) {
-            throw new ConfigProblem("'" + text + "' does not have the form https://host:port without a path");
+            throw new MemberConfigException("'" + text + "' does not have the form https://host:port without a path");
         }
         var host = matcher.group("six") == null ? matcher.group("host") : matcher.group("six");
         int port = Integer.parseInt(matcher.group("port"));
         if (port < 1 || port > 65_535) {
-            throw new ConfigProblem("'" + text + "' has a port outside 1 to 65535");
+            throw new MemberConfigException("'" + text + "' has a port outside 1 to 65535");
         }
         return new EtcdUrl(matcher.group("scheme"), host, port);
     }
 
-    /** Whether etcd listens there: on an address or localhost, never on another name (etcd: embed/config.go, checkBindURLs). */
+    /**
+     * Returns whether etcd can listen on this URL. The host must be an IP address or localhost (etcd: embed/config.go,
+     * checkBindURLs).
+     */
     boolean canListen() {
         return host.equals("localhost")
                 || host.contains(":")
-                || FOUR.matcher(host).matches();
+                || IPV4.matcher(host).matches();
     }
 
-    /** Whether it means every address of the host. */
-    public boolean anyAddress() {
-        return ANY.contains(host);
+    /** Returns whether the host is a wildcard address. */
+    public boolean isWildcard() {
+        return WILDCARD_ADDRESSES.contains(host);
     }
 
-    /** Whether a program on the same host reaches it at 127.0.0.1 or localhost. */
-    public boolean onLoopback() {
-        return anyAddress() || host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
+    /** Returns whether a process on the same host can reach this URL through the loopback interface. */
+    public boolean isReachableOnLoopback() {
+        return isWildcard() || host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 }

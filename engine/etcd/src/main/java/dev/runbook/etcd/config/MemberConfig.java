@@ -1,7 +1,7 @@
 package dev.runbook.etcd.config;
 
-import dev.runbook.etcd.config.start.EtcdRelease;
-import dev.runbook.etcd.config.start.Launch;
+import dev.runbook.etcd.config.start.EtcdServerVersion;
+import dev.runbook.etcd.config.start.LaunchCommand;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The configuration of one member. Paths are those of the host, also when the member runs in a container.
+ * The configuration of one member. Paths refer to the host, even if the member runs in a container.
  *
- * @param dataDir relative to the unit's working directory when it is etcd's default
- * @param walDir when it is not inside the data folder
- * @param clientTls empty when clients connect without TLS
- * @param initialCluster as configured, which may differ from the membership: kubeadm writes partial ones, and a member that
- *     has data ignores it
- * @param image of a static pod
- * @param flags all settings, by flag without dashes and as the member sees them
+ * @param dataDir the data directory, which is relative to the unit's working directory if it is etcd's default
+ * @param walDir the WAL directory, if it is outside the data directory
+ * @param clientTls the client TLS files, or empty if clients connect without TLS
+ * @param initialCluster the configured value, which may differ from the membership, because kubeadm writes partial
+ *     lists and a member with data ignores the value
+ * @param image the container image, if the member is a static pod
+ * @param flags all settings as the member sees them, by flag name without dashes
  */
 public record MemberConfig(
         String name,
@@ -43,74 +43,75 @@ public record MemberConfig(
     }
 
     /**
-     * Reads a static pod's manifest.
+     * Reads the configuration from a static pod manifest.
      *
-     * @throws ConfigProblem when etcd would not start like that, the manifest has a {@code --config-file}, or its data is not
-     *     in a folder of the host
+     * @throws MemberConfigException if etcd would not start with this configuration, the manifest uses
+     *     {@code --config-file}, or the data is not in a host directory
      */
-    public static MemberConfig fromManifest(String manifestPath, StaticPodManifest manifest) throws ConfigProblem {
+    public static MemberConfig fromManifest(String manifestPath, StaticPodManifest manifest)
+            throws MemberConfigException {
         Map<String, String> environment = switch (manifest.launch()) {
-            case Launch.Etcd etcd -> etcd.environment();
-            case Launch.Shell _, Launch.ShellLine _ -> Map.of();
-            case Launch.Other other -> throw new ConfigProblem("the container " + other.why());
+            case LaunchCommand.Etcd etcd -> etcd.environment();
+            case LaunchCommand.Shell _, LaunchCommand.ShellLine _ -> Map.of();
+            case LaunchCommand.Other other -> throw new MemberConfigException("the container " + other.reason());
         };
         Optional<String> image = Optional.of(manifest.image()).filter(text -> !text.isEmpty());
-        EffectiveFlags.check(manifest.commandLine(), environment, image.flatMap(EtcdRelease::ofImage));
-        Map<String, String> told = new LinkedHashMap<>(environment);
-        told.keySet().removeAll(manifest.untold().keySet());
-        Map<String, String> flags = EffectiveFlags.of(manifest.flags(), told);
+        EffectiveFlags.check(manifest.commandLine(), environment, image.flatMap(EtcdServerVersion::fromImage));
+        Map<String, String> resolved = new LinkedHashMap<>(environment);
+        resolved.keySet().removeAll(manifest.unresolvedVariables().keySet());
+        Map<String, String> flags = EffectiveFlags.of(manifest.flags(), resolved);
         if (flags.containsKey("config-file")) {
-            throw new ConfigProblem(
+            throw new MemberConfigException(
                     "the manifest starts etcd with --config-file, which is not supported for static pods");
         }
-        EffectiveFlags.checkTogether(flags, image.flatMap(EtcdRelease::ofImage));
-        return new MemberConfigReader(flags, manifest.untold(), manifest::hostPathOf)
+        EffectiveFlags.checkConflicts(flags, image.flatMap(EtcdServerVersion::fromImage));
+        return new MemberConfigReader(flags, manifest.unresolvedVariables(), manifest::hostPathOf)
                 .read(new ConfigSource.StaticPod(manifestPath), image);
     }
 
-    /** The same for a program whose release is not known. */
+    /** Reads the configuration from a systemd unit whose etcd version is unknown. */
     public static MemberConfig fromSystemd(
             String unit, SystemdUnit service, Map<String, EnvironmentFile> files, Optional<ConfigFile> configFile)
-            throws ConfigProblem {
+            throws MemberConfigException {
         return fromSystemd(unit, service, files, configFile, Optional.empty());
     }
 
     /**
-     * Reads a unit. With a config file, etcd reads nothing else.
+     * Reads the configuration from a systemd unit. If the unit names a configuration file, etcd reads nothing else.
      *
-     * @param unit name, for example {@code etcd.service}
-     * @param files contents of the environment files that exist, by path
-     * @param configFile contents of the config file, where {@link #configFilePath} names one
-     * @param release of the program that the unit starts
-     * @throws ConfigProblem when etcd would not start like that, the unit starts another program, or a config file is named and
-     *     not given
+     * @param unit the unit name, such as {@code etcd.service}
+     * @param files the existing environment files, by path
+     * @param configFile the configuration file, if {@link #configFilePath} returns one
+     * @param release the version of the etcd binary that the unit starts
+     * @throws MemberConfigException if etcd would not start with this configuration, the unit starts a different
+     *     binary, or a configuration file is named but not provided
      */
     public static MemberConfig fromSystemd(
             String unit,
             SystemdUnit service,
             Map<String, EnvironmentFile> files,
             Optional<ConfigFile> configFile,
-            Optional<EtcdRelease> release)
-            throws ConfigProblem {
+            Optional<EtcdServerVersion> release)
+            throws MemberConfigException {
         for (SystemdUnit.EnvironmentFileReference file : service.environmentFiles()) {
             if (!file.optional() && !files.containsKey(file.path())) {
-                throw new ConfigProblem("the environment file " + file.path() + " of " + unit
+                throw new MemberConfigException("the environment file " + file.path() + " of " + unit
                         + " does not exist or was not read, and the unit does not start without it");
             }
         }
-        SystemdUnit.Started started = service.started(service.environment(files));
-        EtcdArguments line = started.line();
-        // Up to 3.3 the packages of CentOS repeat each variable as a flag.
-        boolean repeats = started.launch() instanceof Launch.ShellLine && release.isEmpty();
+        SystemdUnit.ResolvedCommand started = service.resolveCommand(service.environment(files));
+        EtcdArguments line = started.etcdArguments();
+        // Up to etcd 3.3, the CentOS packages repeat each variable as a flag.
+        boolean repeats = started.launch() instanceof LaunchCommand.ShellLine && release.isEmpty();
         EffectiveFlags.check(repeats ? EtcdArguments.parse(List.of()) : line, started.environment(), release);
         Optional<String> path = configFilePath(service, files);
         Map<String, String> flags = path.isEmpty()
                 ? EffectiveFlags.of(line.values(), started.environment())
                 : configFile
-                        .orElseThrow(() -> new ConfigProblem(
+                        .orElseThrow(() -> new MemberConfigException(
                                 "the contents of the config file " + path.get() + " of " + unit + " are missing"))
                         .flags();
-        EffectiveFlags.checkTogether(flags, release);
+        EffectiveFlags.checkConflicts(flags, release);
         List<String> environmentFiles = service.environmentFiles().stream()
                 .map(SystemdUnit.EnvironmentFileReference::path)
                 .toList();
@@ -118,11 +119,14 @@ public record MemberConfig(
                 .read(new ConfigSource.SystemdService(unit, environmentFiles, path), Optional.empty());
     }
 
-    /** The config file that a unit names, by flag or variable: to be read before {@link #fromSystemd}. */
+    /**
+     * Returns the path of the configuration file that a unit names in a flag or a variable. Read this file before
+     * calling {@link #fromSystemd}.
+     */
     public static Optional<String> configFilePath(SystemdUnit service, Map<String, EnvironmentFile> files)
-            throws ConfigProblem {
-        SystemdUnit.Started started = service.started(service.environment(files));
-        return Optional.ofNullable(EffectiveFlags.of(started.line().values(), started.environment())
+            throws MemberConfigException {
+        SystemdUnit.ResolvedCommand started = service.resolveCommand(service.environment(files));
+        return Optional.ofNullable(EffectiveFlags.of(started.etcdArguments().values(), started.environment())
                         .get("config-file"))
                 .filter(path -> !path.isEmpty());
     }

@@ -8,33 +8,37 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Reads from a member's flags what a restore needs, with etcd's defaults. */
+/** Extracts the settings that a restore needs from a member's flags, applying etcd's defaults. */
 final class MemberConfigReader {
     private static final String DEFAULT_PEER_URL = "http://localhost:2380";
     private static final Pattern NAME = Pattern.compile("[^\\s,=\\p{Cntrl}]+");
-    private static final String CANNOT_BE_TOLD =
+    private static final String UNRESOLVED_HINT =
             "whose value cannot be told on this host: write the value itself into the manifest";
     private static final String DEFAULT_CLIENT_URL = "http://localhost:2379";
 
     private final Map<String, String> flags;
-    private final Map<String, String> untold;
+    private final Map<String, String> unresolved;
     private final Function<String, Optional<String>> hostPathOf;
 
-    /** @param untold variables whose values cannot be told, with their sources */
+    /**
+     * Creates a reader for a member's flags.
+     *
+     * @param unresolved the source of each variable whose value cannot be resolved
+     */
     MemberConfigReader(
-            Map<String, String> flags, Map<String, String> untold, Function<String, Optional<String>> hostPathOf) {
+            Map<String, String> flags, Map<String, String> unresolved, Function<String, Optional<String>> hostPathOf) {
         this.flags = flags;
-        this.untold = untold;
+        this.unresolved = unresolved;
         this.hostPathOf = hostPathOf;
     }
 
-    MemberConfig read(ConfigSource source, Optional<String> image) throws ConfigProblem {
+    MemberConfig read(ConfigSource source, Optional<String> image) throws MemberConfigException {
         String name = name();
         Optional<String> walDir = flag("wal-dir");
         return new MemberConfig(
                 name,
-                onHost("data-dir", flag("data-dir").orElse(name + ".etcd")),
-                walDir.isEmpty() ? walDir : Optional.of(onHost("wal-dir", walDir.get())),
+                toHostPath("data-dir", flag("data-dir").orElse(name + ".etcd")),
+                walDir.isEmpty() ? walDir : Optional.of(toHostPath("wal-dir", walDir.get())),
                 urls("initial-advertise-peer-urls", DEFAULT_PEER_URL),
                 listenUrls(),
                 urls("advertise-client-urls", DEFAULT_CLIENT_URL),
@@ -46,7 +50,7 @@ final class MemberConfigReader {
                 flags);
     }
 
-    private Optional<ClientTls> clientTls(ConfigSource source) throws ConfigProblem {
+    private Optional<ClientTls> clientTls(ConfigSource source) throws MemberConfigException {
         if (listenUrls().stream().noneMatch(url -> url.startsWith("https:"))) {
             return Optional.empty();
         }
@@ -62,9 +66,10 @@ final class MemberConfigReader {
         ClientTls.Identity identity = switch (source) {
             case ConfigSource.StaticPod pod
             when certFile.get().endsWith("/pki/etcd/server.crt") -> {
-                // kubeadm's liveness probes have a client certificate of their own beside the server's.
-                String folder = certFile.get().substring(0, certFile.get().lastIndexOf('/'));
-                yield new ClientTls.Identity(folder + "/healthcheck-client.crt", folder + "/healthcheck-client.key");
+                // kubeadm stores a separate client certificate for health checks next to the server certificate.
+                String directory = certFile.get().substring(0, certFile.get().lastIndexOf('/'));
+                yield new ClientTls.Identity(
+                        directory + "/healthcheck-client.crt", directory + "/healthcheck-client.key");
             }
             case ConfigSource.StaticPod pod -> new ClientTls.Identity(certFile.get(), keyFile.get());
             case ConfigSource.SystemdService service -> new ClientTls.Identity(certFile.get(), keyFile.get());
@@ -72,37 +77,38 @@ final class MemberConfigReader {
         return Optional.of(new ClientTls(caFile, Optional.of(identity)));
     }
 
-    private Optional<String> hostFile(String name) throws ConfigProblem {
+    private Optional<String> hostFile(String name) throws MemberConfigException {
         Optional<String> path = flag(name);
-        return path.isEmpty() ? path : Optional.of(onHost(name, path.get()));
+        return path.isEmpty() ? path : Optional.of(toHostPath(name, path.get()));
     }
 
-    private String onHost(String flag, String path) throws ConfigProblem {
+    private String toHostPath(String flag, String path) throws MemberConfigException {
         return hostPathOf
                 .apply(path)
                 .filter(found -> !found.isEmpty())
-                .orElseThrow(() -> new ConfigProblem("--" + flag + " " + path + " is not in a folder of the host"));
+                .orElseThrow(
+                        () -> new MemberConfigException("--" + flag + " " + path + " is not in a folder of the host"));
     }
 
-    /** The name is a part of the new cluster's list of members. */
-    private String name() throws ConfigProblem {
+    /** Returns the member name, which must be valid in the new cluster's member list. */
+    private String name() throws MemberConfigException {
         String name = flag("name").orElse("default");
         if (!NAME.matcher(name).matches()) {
-            throw new ConfigProblem(
+            throw new MemberConfigException(
                     "--name is '" + name + "', which has a comma, an equals sign, white space or a control character");
         }
         return name;
     }
 
-    /** Sockets of the file system are left out: no tunnel reaches them. */
-    private List<String> listenUrls() throws ConfigProblem {
+    /** Returns the client listen URLs. Unix sockets are omitted, because a tunnel cannot reach them. */
+    private List<String> listenUrls() throws MemberConfigException {
         List<String> urls = new ArrayList<>();
         for (String url : split("listen-client-urls", DEFAULT_CLIENT_URL)) {
             if (url.startsWith("unix:") || url.startsWith("unixs:")) {
                 continue;
             }
-            if (!parsed("listen-client-urls", url).canListen()) {
-                throw new ConfigProblem("--listen-client-urls has '" + url
+            if (!parseUrl("listen-client-urls", url).canListen()) {
+                throw new MemberConfigException("--listen-client-urls has '" + url
                         + "', and etcd listens on addresses, not on names: it does not start");
             }
             urls.add(url);
@@ -110,40 +116,41 @@ final class MemberConfigReader {
         return urls;
     }
 
-    private List<String> urls(String name, String fallback) throws ConfigProblem {
+    private List<String> urls(String name, String fallback) throws MemberConfigException {
         List<String> urls = split(name, fallback);
         for (String url : urls) {
-            parsed(name, url);
+            parseUrl(name, url);
         }
         return urls;
     }
 
-    private static EtcdUrl parsed(String name, String url) throws ConfigProblem {
+    private static EtcdUrl parseUrl(String name, String url) throws MemberConfigException {
         try {
             return EtcdUrl.parse(url);
-        } catch (ConfigProblem e) {
-            throw new ConfigProblem("a URL of --" + name + ", " + e.getMessage());
+        } catch (MemberConfigException e) {
+            throw new MemberConfigException("a URL of --" + name + ", " + e.getMessage());
         }
     }
 
-    private List<String> split(String name, String fallback) throws ConfigProblem {
+    private List<String> split(String name, String fallback) throws MemberConfigException {
         return Arrays.stream(flag(name).orElse(fallback).split(",", -1))
                 .map(String::strip)
                 .filter(url -> !url.isEmpty())
                 .toList();
     }
 
-    private Optional<String> flag(String name) throws ConfigProblem {
-        String variable = EffectiveFlags.variable(name);
+    private Optional<String> flag(String name) throws MemberConfigException {
+        String variable = EffectiveFlags.toVariableName(name);
         Optional<String> value = Optional.ofNullable(flags.get(name)).filter(text -> !text.isEmpty());
-        if (value.isEmpty() && untold.containsKey(variable)) {
-            throw new ConfigProblem(variable + " comes from " + untold.get(variable) + ", " + CANNOT_BE_TOLD);
+        if (value.isEmpty() && unresolved.containsKey(variable)) {
+            throw new MemberConfigException(
+                    variable + " comes from " + unresolved.get(variable) + ", " + UNRESOLVED_HINT);
         }
-        for (Map.Entry<String, String> source : untold.entrySet()) {
+        for (Map.Entry<String, String> source : unresolved.entrySet()) {
             String reference = "$(" + source.getKey() + ")";
             if (value.isPresent() && value.get().contains(reference)) {
-                throw new ConfigProblem("--" + name + " is " + value.get() + ", and " + reference + " comes from "
-                        + source.getValue() + ", " + CANNOT_BE_TOLD);
+                throw new MemberConfigException("--" + name + " is " + value.get() + ", and " + reference
+                        + " comes from " + source.getValue() + ", " + UNRESOLVED_HINT);
             }
         }
         return value;

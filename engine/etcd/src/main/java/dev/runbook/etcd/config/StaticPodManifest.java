@@ -1,16 +1,16 @@
 package dev.runbook.etcd.config;
 
-import dev.runbook.etcd.config.start.Launch;
+import dev.runbook.etcd.config.start.LaunchCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The manifest of etcd's static pod, as kubeadm writes {@code /etc/kubernetes/manifests/etcd.yaml}.
+ * The manifest of the etcd static pod, such as kubeadm's {@code /etc/kubernetes/manifests/etcd.yaml}.
  *
- * <p>Edits return a new manifest whose text differs in one place: comments, order, quotes and line ends stay. An edit that
- * cannot be made like that is rejected.
+ * <p>Each edit returns a new manifest in which only the edited value differs. Comments, ordering, quotes and line
+ * endings are preserved. An edit that cannot preserve them is rejected.
  */
 public final class StaticPodManifest {
     private final YamlSource yaml;
@@ -20,65 +20,66 @@ public final class StaticPodManifest {
     private final ContainerMounts mounts;
     private final EtcdContainer.Variables variables;
     private final PodFields fields;
-    private final Launch launch;
+    private final LaunchCommand launch;
 
-    private StaticPodManifest(YamlSource yaml, PodFields fields) throws ConfigProblem {
+    private StaticPodManifest(YamlSource yaml, PodFields fields) throws MemberConfigException {
         this.yaml = yaml;
         this.fields = fields;
         this.container = EtcdContainer.find(yaml.root());
         this.variables = EtcdContainer.variables(yaml.root(), container, fields);
         this.mounts = EtcdContainer.mounts(yaml.root(), container);
-        List<Argument> words = EtcdContainer.words(container);
+        List<Argument> words = EtcdContainer.arguments(container);
         List<String> expanded = words.stream()
                 .map(word -> ContainerVariables.expand(word.text(), variables.values()))
                 .toList();
-        // Without a command the image has the program.
-        boolean ofImage = expanded.isEmpty() || EtcdArguments.looksLikeFlag(expanded.getFirst());
-        this.launch = ofImage
-                ? new Launch.Etcd(-1, variables.values())
-                : Launch.of(expanded, environmentWithUntold(variables));
-        int program = switch (launch) {
-            case Launch.Etcd etcd -> etcd.program();
-            // Components of the control plane are read too: their program is the first word.
-            case Launch.Shell _, Launch.ShellLine _, Launch.Other _ -> 0;
+        // If the container has no command, the image's entrypoint provides the binary.
+        boolean usesImageEntrypoint = expanded.isEmpty() || EtcdArguments.looksLikeFlag(expanded.getFirst());
+        this.launch = usesImageEntrypoint
+                ? new LaunchCommand.Etcd(-1, variables.values())
+                : LaunchCommand.of(expanded, environmentWithPlaceholders(variables));
+        int binaryIndex = switch (launch) {
+            case LaunchCommand.Etcd etcd -> etcd.binaryIndex();
+            // This class also reads the manifests of control-plane components, whose binary is the first argument.
+            case LaunchCommand.Shell _, LaunchCommand.ShellLine _, LaunchCommand.Other _ -> 0;
         };
-        this.arguments = words.subList(program + 1, words.size());
-        this.commandLine = EtcdArguments.parse(expanded.subList(program + 1, expanded.size()));
-        if (launch instanceof Launch.Shell || launch instanceof Launch.ShellLine) {
-            throw new ConfigProblem("line " + words.getFirst().list().place().line()
-                    + ": a shell script starts etcd, so its flags are unknown");
+        this.arguments = words.subList(binaryIndex + 1, words.size());
+        this.commandLine = EtcdArguments.parse(expanded.subList(binaryIndex + 1, expanded.size()));
+        if (launch instanceof LaunchCommand.Shell || launch instanceof LaunchCommand.ShellLine) {
+            throw new MemberConfigException(
+                    "line " + words.getFirst().list().position().line()
+                            + ": a shell script starts etcd, so its flags are unknown");
         }
     }
 
-    /** A variable that cannot be told is there nevertheless. */
-    private static Map<String, String> environmentWithUntold(EtcdContainer.Variables variables) {
+    /** Returns the container's environment, with a placeholder for each variable whose value cannot be resolved. */
+    private static Map<String, String> environmentWithPlaceholders(EtcdContainer.Variables variables) {
         Map<String, String> all = new LinkedHashMap<>(variables.values());
-        variables.untold().keySet().forEach(name -> all.put(name, "$(" + name + ")"));
+        variables.unresolved().keySet().forEach(name -> all.put(name, "$(" + name + ")"));
         return all;
     }
 
-    /** An argument, and the list that contains it. */
+    /** A command-line argument and its position in the YAML list that contains it. */
     record Argument(YamlNode.Sequence list, int index, String text) {}
 
     /**
-     * Reads a manifest.
+     * Parses a manifest.
      *
-     * @throws ConfigProblem when it is not a single pod with a container that runs etcd directly
+     * @throws MemberConfigException if the manifest is not a single pod with a container that runs etcd directly
      */
-    public static StaticPodManifest parse(String yaml) throws ConfigProblem {
+    public static StaticPodManifest parse(String yaml) throws MemberConfigException {
         return parse(yaml, PodFields.UNKNOWN);
     }
 
     /**
-     * Reads a manifest of a certain node.
+     * Parses the manifest of a specific node.
      *
-     * @param fields what its {@code fieldRef} variables stand for
+     * @param fields the values of the manifest's {@code fieldRef} variables on that node
      */
-    public static StaticPodManifest parse(String yaml, PodFields fields) throws ConfigProblem {
+    public static StaticPodManifest parse(String yaml, PodFields fields) throws MemberConfigException {
         return new StaticPodManifest(YamlSource.parse(yaml), fields);
     }
 
-    private StaticPodManifest with(YamlSource changed) throws ConfigProblem {
+    private StaticPodManifest withSource(YamlSource changed) throws MemberConfigException {
         return new StaticPodManifest(changed, fields);
     }
 
@@ -86,12 +87,15 @@ public final class StaticPodManifest {
         return yaml.text();
     }
 
-    /** The image's name, empty when there is none. */
-    public String image() throws ConfigProblem {
+    /** Returns the image name, or an empty string if the container has no image. */
+    public String image() throws MemberConfigException {
         return YamlPath.text(container, "image");
     }
 
-    /** etcd's flags without dashes, from {@code command} and {@code args}, with the container's variables replaced. */
+    /**
+     * Returns the etcd flags from {@code command} and {@code args}, without leading dashes and with container variables
+     * expanded.
+     */
     public Map<String, String> flags() {
         return commandLine.values();
     }
@@ -100,22 +104,22 @@ public final class StaticPodManifest {
         return Optional.ofNullable(flags().get(name));
     }
 
-    /** The value of a flag, or of the variable that stands for it. */
+    /** Returns the value of a flag, or else the value of the equivalent environment variable. */
     Optional<String> setting(String name) {
-        return flag(name).or(() -> Optional.ofNullable(environment().get(EffectiveFlags.variable(name))));
+        return flag(name).or(() -> Optional.ofNullable(environment().get(EffectiveFlags.toVariableName(name))));
     }
 
-    /** The container's variables that are given as values, or can be told, in order. */
+    /** Returns the container's environment variables that have a literal or resolvable value, in declaration order. */
     public Map<String, String> environment() {
         return variables.values();
     }
 
-    /** Sources of the variables whose values cannot be told, by name. */
-    Map<String, String> untold() {
-        return variables.untold();
+    /** Returns the source of each variable whose value cannot be resolved, by variable name. */
+    Map<String, String> unresolvedVariables() {
+        return variables.unresolved();
     }
 
-    Launch launch() {
+    LaunchCommand launch() {
         return launch;
     }
 
@@ -123,40 +127,42 @@ public final class StaticPodManifest {
         return commandLine;
     }
 
-    /** The host's paths of hostPath volumes by volume name. */
+    /** Returns the host path of each hostPath volume, by volume name. */
     public Map<String, String> hostPaths() {
         return mounts.hostPaths();
     }
 
-    /** The host's path of a path in the container; empty when it is not in a hostPath volume. */
+    /** Maps a container path to its host path. Returns empty if the path is not in a hostPath volume. */
     public Optional<String> hostPathOf(String containerPath) {
         return mounts.hostPathOf(containerPath);
     }
 
     /**
-     * Sets a flag: in place, or in the variable of the container that stands for it, else at the end of the list of the flags.
+     * Sets a flag. An existing flag, or else its equivalent environment variable, is updated in place. If neither
+     * exists, the flag is appended to the list of flags.
      *
-     * @param name without dashes
+     * @param name the flag name without leading dashes
      */
-    public StaticPodManifest withFlag(String name, String value) throws ConfigProblem {
-        Optional<EtcdArguments.FlagUse> use = commandLine.last(EtcdArguments.checkName(name));
-        String variable = EffectiveFlags.variable(name);
+    public StaticPodManifest withFlag(String name, String value) throws MemberConfigException {
+        Optional<EtcdArguments.FlagUse> use = commandLine.lastOccurrence(EtcdArguments.checkName(name));
+        String variable = EffectiveFlags.toVariableName(name);
         if (use.isEmpty()) {
-            refuseUntold(variable);
+            rejectUnresolvedVariable(variable);
         }
         if (use.isEmpty() && variables.values().containsKey(variable)) {
-            // With both a flag and its variable etcd does not start: "shadowed by corresponding command-line flag".
+            // etcd fails to start if both a flag and its variable are set: "shadowed by corresponding command-line
+            // flag".
             if (value.isEmpty()) {
-                throw new ConfigProblem("etcd takes an empty " + variable + " for one that is not set");
+                throw new MemberConfigException("etcd takes an empty " + variable + " for one that is not set");
             }
             return withVariable(variable, value);
         }
         String escaped = ContainerVariables.escape(value);
         String joined = "--" + name + "=" + escaped;
-        YamlSplice splice = new YamlSplice(yaml);
+        YamlEditor splice = new YamlEditor(yaml);
         YamlSource changed;
         if (use.isEmpty()) {
-            changed = splice.append(listOfFlags(), joined);
+            changed = splice.append(findFlagList(), joined);
         } else {
             changed = switch (use.get().style()) {
                 case JOINED -> {
@@ -167,9 +173,10 @@ public final class StaticPodManifest {
                 case SEPARATE -> {
                     Argument argument = arguments.get(use.get().index() + 1);
                     if (EtcdArguments.looksLikeFlag(value)) {
-                        // Only by its index: without its value, the flag takes the next word for one.
-                        StaticPodManifest without = with(splice.remove(argument.list(), argument.index()));
-                        yield new YamlSplice(without.yaml)
+                        // Locate the flag by index, because once its value is removed the flag would parse the next
+                        // argument as its value.
+                        StaticPodManifest without = withSource(splice.remove(argument.list(), argument.index()));
+                        yield new YamlEditor(without.yaml)
                                 .replace(node(without.arguments.get(use.get().index())), joined);
                     }
                     yield splice.replace(node(argument), escaped);
@@ -177,92 +184,98 @@ public final class StaticPodManifest {
                 case BARE -> splice.replace(node(arguments.get(use.get().index())), joined);
             };
         }
-        return checked(changed, name, Optional.of(value));
+        return verifySetting(changed, name, Optional.of(value));
     }
 
-    private void refuseUntold(String variable) throws ConfigProblem {
-        if (variables.untold().containsKey(variable)) {
-            throw new ConfigProblem("the value of " + variable + " comes from "
-                    + variables.untold().get(variable));
+    private void rejectUnresolvedVariable(String variable) throws MemberConfigException {
+        if (variables.unresolved().containsKey(variable)) {
+            throw new MemberConfigException("the value of " + variable + " comes from "
+                    + variables.unresolved().get(variable));
         }
     }
 
-    private StaticPodManifest withVariable(String variable, String value) throws ConfigProblem {
+    private StaticPodManifest withVariable(String variable, String value) throws MemberConfigException {
         if (value.equals(variables.values().get(variable))) {
             return this;
         }
-        StaticPodManifest changed = with(new YamlSplice(yaml)
-                .replace(EtcdContainer.value(container, variable), ContainerVariables.escape(value)));
+        StaticPodManifest changed = withSource(new YamlEditor(yaml)
+                .replace(EtcdContainer.findValueNode(container, variable), ContainerVariables.escape(value)));
         if (!value.equals(changed.environment().get(variable))
-                || !(changed.launch instanceof Launch.Etcd(int _, Map<String, String> inside))
-                || !value.equals(inside.get(variable))) {
-            throw new ConfigProblem(variable + " would read back as another value");
+                || !(changed.launch instanceof LaunchCommand.Etcd(int _, Map<String, String> etcdEnvironment))
+                || !value.equals(etcdEnvironment.get(variable))) {
+            throw new MemberConfigException(variable + " would read back as another value");
         }
         return changed;
     }
 
-    /** Removes every use of a flag, and empties its variable; returns the same manifest when there is none. */
-    public StaticPodManifest withoutFlag(String name) throws ConfigProblem {
-        Optional<EtcdArguments.FlagUse> use = commandLine.last(EtcdArguments.checkName(name));
+    /**
+     * Removes every occurrence of a flag and clears its environment variable. Returns this manifest if neither is set.
+     */
+    public StaticPodManifest withoutFlag(String name) throws MemberConfigException {
+        Optional<EtcdArguments.FlagUse> use = commandLine.lastOccurrence(EtcdArguments.checkName(name));
         if (use.isEmpty()) {
-            String variable = EffectiveFlags.variable(name);
-            refuseUntold(variable);
+            String variable = EffectiveFlags.toVariableName(name);
+            rejectUnresolvedVariable(variable);
             return variables.values().containsKey(variable) ? withVariable(variable, "") : this;
         }
         int index = use.get().index();
         StaticPodManifest without = this;
         if (use.get().style() == EtcdArguments.ValueStyle.SEPARATE) {
             Argument value = arguments.get(index + 1);
-            without = with(new YamlSplice(yaml).remove(value.list(), value.index()));
+            without = withSource(new YamlEditor(yaml).remove(value.list(), value.index()));
         }
-        // The value followed the flag, so the index of the flag is still the same.
+        // The removed value came after the flag, so the flag's index is unchanged.
         Argument flag = without.arguments.get(index);
-        return with(new YamlSplice(without.yaml).remove(flag.list(), flag.index()))
+        return withSource(new YamlEditor(without.yaml).remove(flag.list(), flag.index()))
                 .withoutFlag(name);
     }
 
-    /** Changes the image of the container that runs etcd. */
-    public StaticPodManifest withImage(String image) throws ConfigProblem {
-        var present = YamlPath.find(container, "image").orElseThrow(() -> new ConfigProblem("it names no image"));
-        return with(new YamlSplice(yaml).replace(present, image));
+    /** Sets the image of the etcd container. */
+    public StaticPodManifest withImage(String image) throws MemberConfigException {
+        var present =
+                YamlPath.find(container, "image").orElseThrow(() -> new MemberConfigException("it names no image"));
+        return withSource(new YamlEditor(yaml).replace(present, image));
     }
 
-    /** Changes the folder of the host of a hostPath volume. */
-    public StaticPodManifest withHostPath(String volumeName, String path) throws ConfigProblem {
-        return with(new YamlSplice(yaml).replace(EtcdContainer.hostPath(yaml.root(), volumeName), path));
+    /** Sets the host directory of a hostPath volume. */
+    public StaticPodManifest withHostPath(String volumeName, String path) throws MemberConfigException {
+        return withSource(new YamlEditor(yaml).replace(EtcdContainer.findHostPathNode(yaml.root(), volumeName), path));
     }
 
     /**
-     * Moves the data folder inside the container: the flag and the mount that contains it. The folder of the host stays.
+     * Moves the data directory inside the container by updating both the flag and the volume mount. The host directory
+     * is unchanged.
      *
-     * @throws ConfigProblem also when another flag has a path in the mount, which would move too
+     * @throws MemberConfigException if the edit is not possible, for example because another flag refers to a path in
+     *     the same mount
      */
-    public StaticPodManifest withDataDir(String path) throws ConfigProblem {
-        String before = setting("data-dir").orElseThrow(() -> new ConfigProblem("it has no --data-dir"));
-        ContainerMounts.Mount mount = mounts.mountOf(before)
-                .orElseThrow(() -> new ConfigProblem("no volume is mounted at --data-dir " + before));
-        StaticPodManifest flagged = withFlag("data-dir", path);
-        if (mount.contains(ContainerMounts.withoutSlash(path))) {
-            return flagged;
+    public StaticPodManifest withDataDir(String path) throws MemberConfigException {
+        String before = setting("data-dir").orElseThrow(() -> new MemberConfigException("it has no --data-dir"));
+        ContainerMounts.Mount mount = mounts.findMount(before)
+                .orElseThrow(() -> new MemberConfigException("no volume is mounted at --data-dir " + before));
+        StaticPodManifest withNewFlag = withFlag("data-dir", path);
+        if (mount.contains(ContainerMounts.withoutTrailingSlash(path))) {
+            return withNewFlag;
         }
-        String rest =
-                ContainerMounts.withoutSlash(before).substring(mount.mountPath().length());
+        String rest = ContainerMounts.withoutTrailingSlash(before)
+                .substring(mount.mountPath().length());
         if (!path.endsWith(rest) || path.length() == rest.length()) {
-            throw new ConfigProblem("the data folder is " + rest + " below its mount " + mount.mountPath() + ", and "
-                    + path + " does not end with that");
+            throw new MemberConfigException("the data folder is " + rest + " below its mount " + mount.mountPath()
+                    + ", and " + path + " does not end with that");
         }
         for (Map.Entry<String, String> flag : flags().entrySet()) {
             if (!flag.getKey().equals("data-dir") && mount.contains(flag.getValue())) {
-                throw new ConfigProblem(
+                throw new MemberConfigException(
                         "--" + flag.getKey() + " " + flag.getValue() + " is in the mount that would move");
             }
         }
-        YamlNode mountPath = EtcdContainer.mountPath(flagged.container, mount);
+        YamlNode mountPath = EtcdContainer.findMountPathNode(withNewFlag.container, mount);
         String mountedAt = path.substring(0, path.length() - rest.length());
-        return with(new YamlSplice(flagged.yaml).replace(mountPath, mountedAt)).checked("data-dir", Optional.of(path));
+        return withSource(new YamlEditor(withNewFlag.yaml).replace(mountPath, mountedAt))
+                .verifySetting("data-dir", Optional.of(path));
     }
 
-    private YamlNode.Sequence listOfFlags() throws ConfigProblem {
+    private YamlNode.Sequence findFlagList() throws MemberConfigException {
         return commandLine.flags().isEmpty()
                 ? EtcdContainer.lastList(container)
                 : arguments.get(commandLine.flags().getLast().index()).list();
@@ -272,13 +285,14 @@ public final class StaticPodManifest {
         return argument.list().items().get(argument.index());
     }
 
-    private StaticPodManifest checked(YamlSource changed, String name, Optional<String> value) throws ConfigProblem {
-        return with(changed).checked(name, value);
+    private StaticPodManifest verifySetting(YamlSource changed, String name, Optional<String> value)
+            throws MemberConfigException {
+        return withSource(changed).verifySetting(name, value);
     }
 
-    private StaticPodManifest checked(String name, Optional<String> value) throws ConfigProblem {
+    private StaticPodManifest verifySetting(String name, Optional<String> value) throws MemberConfigException {
         if (!setting(name).equals(value)) {
-            throw new ConfigProblem(
+            throw new MemberConfigException(
                     "--" + name + " would read back as " + setting(name).orElse("nothing"));
         }
         return this;

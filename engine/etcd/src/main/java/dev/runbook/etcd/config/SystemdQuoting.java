@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a line of a unit into words like systemd, with quotes and C escapes, and quotes a word so that it reads back
- * (systemd: man systemd.syntax, "Quoting"; src/basic/extract-word.c).
+ * Splits a unit file line into words as systemd does, handling quotes and C escapes, and quotes words so that systemd
+ * parses them unchanged (systemd: man systemd.syntax, "Quoting"; src/basic/extract-word.c).
  */
 final class SystemdQuoting {
     private static final String SEPARATORS = " \t\n\r";
 
     private SystemdQuoting() {}
 
-    /** Specifiers ({@code %i}) and variables ({@code $NAME}) are not replaced. */
-    static List<SystemdWord> split(String line) throws ConfigProblem {
+    /** Splits a line into words. Specifiers ({@code %i}) and variables ({@code $NAME}) are not expanded. */
+    static List<SystemdWord> split(String line) throws MemberConfigException {
         List<SystemdWord> words = new ArrayList<>();
         int index = 0;
         while (index < line.length()) {
@@ -22,20 +22,20 @@ final class SystemdQuoting {
                 continue;
             }
             StringBuilder value = new StringBuilder();
-            int end = word(line, index, value);
+            int end = readWord(line, index, value);
             words.add(new SystemdWord(line.substring(index, end), value.toString()));
             index = end;
         }
         return List.copyOf(words);
     }
 
-    private static int word(String line, int start, StringBuilder value) throws ConfigProblem {
+    private static int readWord(String line, int start, StringBuilder value) throws MemberConfigException {
         char quote = 0;
         int index = start;
         for (; index < line.length(); index++) {
             char character = line.charAt(index);
             if (character == '\\') {
-                index = escape(line, index + 1, value);
+                index = readEscape(line, index + 1, value);
             } else if (quote != 0) {
                 if (character == quote) {
                     quote = 0;
@@ -51,13 +51,16 @@ final class SystemdQuoting {
             }
         }
         if (quote != 0) {
-            throw new ConfigProblem("unclosed quote in: " + line);
+            throw new MemberConfigException("unclosed quote in: " + line);
         }
         return index;
     }
 
-    /** @return index of the escape's last character */
-    private static int escape(String line, int index, StringBuilder value) throws ConfigProblem {
+    /**
+     * Decodes an escape sequence, appends the result to the value, and returns the index of the sequence's last
+     * character.
+     */
+    private static int readEscape(String line, int index, StringBuilder value) throws MemberConfigException {
         char kind = index < line.length() ? line.charAt(index) : ' ';
         int digits = switch (kind) {
             case 'x' -> 2;
@@ -75,13 +78,13 @@ final class SystemdQuoting {
         }
         int simple = "abfnrtvs\\\"'".indexOf(kind);
         if (simple < 0) {
-            throw new ConfigProblem("the escape \\" + kind + " is unknown, in: " + line);
+            throw new MemberConfigException("the escape \\" + kind + " is unknown, in: " + line);
         }
         value.append("\u0007\b\f\n\r\t\u000b \\\"'".charAt(simple));
         return index;
     }
 
-    /** Quotes an argument without specifiers and variables. */
+    /** Quotes an argument so that systemd expands no specifiers or variables in it. */
     static String quote(String value) {
         if (value.matches("[A-Za-z0-9_./:=,@+~\\[\\]-]+")) {
             return value;

@@ -16,7 +16,7 @@ final class SystemdShowParser {
 
     private SystemdShowParser() {}
 
-    static SystemdUnit parse(String output) throws ConfigProblem {
+    static SystemdUnit parse(String output) throws MemberConfigException {
         List<SystemdWord> command = new ArrayList<>();
         Map<String, String> environment = new LinkedHashMap<>();
         List<SystemdUnit.EnvironmentFileReference> files = new ArrayList<>();
@@ -26,11 +26,11 @@ final class SystemdShowParser {
             switch (line.substring(0, Math.max(equals, 0))) {
                 case "ExecStart" -> {
                     if (!command.isEmpty()) {
-                        throw new ConfigProblem("the unit has several ExecStart lines");
+                        throw new MemberConfigException("the unit has several ExecStart lines");
                     }
-                    command.addAll(command(value));
+                    command.addAll(parseCommand(value));
                 }
-                case "Environment" -> environment.putAll(SystemdUnitParser.assignments(value));
+                case "Environment" -> environment.putAll(SystemdUnitParser.parseAssignments(value));
                 case "EnvironmentFiles" -> {
                     Matcher file = ENVIRONMENT_FILE.matcher(value);
                     if (file.matches()) {
@@ -42,27 +42,30 @@ final class SystemdShowParser {
             }
         }
         if (command.isEmpty()) {
-            throw new ConfigProblem("systemctl show has no ExecStart: the unit does not exist, or starts no program");
+            throw new MemberConfigException(
+                    "systemctl show has no ExecStart: the unit does not exist, or starts no program");
         }
         return new SystemdUnit(command, environment, files);
     }
 
-    /** {@code systemctl show} does not replace variables. */
-    private static String raw(String argument) {
+    /**
+     * Quotes an argument but leaves variable references intact, because {@code systemctl show} prints them unexpanded.
+     */
+    private static String quoteKeepingVariables(String argument) {
         return argument.matches("[A-Za-z0-9_./:=,@+~\\[\\]${}-]+")
                 ? argument
                 : SystemdQuoting.quote(argument).replace("$$", "$");
     }
 
-    /** The arguments are joined with blanks and not quoted. */
-    private static List<SystemdWord> command(String value) throws ConfigProblem {
+    /** Parses the ExecStart property, in which the arguments are separated by spaces and are not quoted. */
+    private static List<SystemdWord> parseCommand(String value) throws MemberConfigException {
         Matcher matcher = EXEC_START.matcher(value);
         if (!matcher.matches()) {
-            throw new ConfigProblem("ExecStart of systemctl show cannot be parsed: " + value);
+            throw new MemberConfigException("ExecStart of systemctl show cannot be parsed: " + value);
         }
         List<SystemdWord> words = new ArrayList<>();
         for (String argument : matcher.group("argv").strip().split("\\s+", -1)) {
-            words.add(new SystemdWord(raw(argument), argument));
+            words.add(new SystemdWord(quoteKeepingVariables(argument), argument));
         }
         words.set(0, new SystemdWord(SystemdQuoting.quote(matcher.group("path")), matcher.group("path")));
         return words;

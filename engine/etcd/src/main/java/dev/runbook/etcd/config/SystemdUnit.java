@@ -2,7 +2,7 @@ package dev.runbook.etcd.config;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.runbook.etcd.config.start.Launch;
+import dev.runbook.etcd.config.start.LaunchCommand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -13,10 +13,10 @@ import java.util.Optional;
 /**
  * The systemd unit that starts etcd.
  *
- * @param command program and arguments
- * @param environment of {@code Environment=}
- * @param environmentFiles of {@code EnvironmentFile=}, in order: a later one overrides an earlier one, and all override
- *     {@code environment}
+ * @param command the binary and its arguments
+ * @param environment the variables from {@code Environment=}
+ * @param environmentFiles the files from {@code EnvironmentFile=}, in order. Later files override earlier files, and
+ *     all files override {@code Environment=}.
  */
 public record SystemdUnit(
         List<SystemdWord> command, Map<String, String> environment, List<EnvironmentFileReference> environmentFiles) {
@@ -30,118 +30,128 @@ public record SystemdUnit(
     }
 
     /**
-     * A file of variables.
+     * A reference to an environment file.
      *
-     * @param optional whether the unit starts without it
+     * @param optional whether the unit starts even if the file is missing
      */
     public record EnvironmentFileReference(String path, boolean optional) {}
 
     /**
-     * Parses the output of {@code systemctl show -p ExecStart,Environment,EnvironmentFiles UNIT}. Specifiers are already
-     * replaced there. An argument with white space looks like several, so prefer the text of the unit where it is available.
+     * Parses the output of {@code systemctl show -p ExecStart,Environment,EnvironmentFiles UNIT}, in which specifiers
+     * are already expanded. An argument that contains whitespace is indistinguishable from several arguments, so prefer
+     * the unit file if it is available.
      */
-    public static SystemdUnit parseShow(String output) throws ConfigProblem {
+    public static SystemdUnit parseShow(String output) throws MemberConfigException {
         return SystemdShowParser.parse(output);
     }
 
-    /** Parses the output of {@code systemctl cat UNIT}: the unit and its drop-ins. Specifiers ({@code %i}) are not replaced. */
-    public static SystemdUnit parseUnit(String text) throws ConfigProblem {
+    /**
+     * Parses the output of {@code systemctl cat UNIT}, which contains the unit and its drop-ins. Specifiers
+     * ({@code %i}) are not expanded.
+     */
+    public static SystemdUnit parseUnit(String text) throws MemberConfigException {
         return SystemdUnitParser.parse(text);
     }
 
     /**
-     * What the command starts.
+     * The unit's command after variable expansion.
      *
-     * @param variables the whole environment, see {@link #environment(Map)}
-     * @param words of the command, with variables replaced
+     * @param variables the complete environment, see {@link #environment(Map)}
+     * @param words the binary and its arguments, with variables expanded
      */
-    record Started(Launch launch, List<String> words, Map<String, String> variables) {
+    record ResolvedCommand(LaunchCommand launch, List<String> words, Map<String, String> variables) {
         /**
-         * etcd's own command line.
+         * Returns the arguments that are passed to etcd.
          *
-         * @throws ConfigProblem when something else is started
+         * @throws MemberConfigException if the command starts something other than etcd
          */
-        EtcdArguments line() throws ConfigProblem {
+        EtcdArguments etcdArguments() throws MemberConfigException {
             return switch (launch) {
-                case Launch.Etcd etcd -> EtcdArguments.parse(words.subList(etcd.program() + 1, words.size()));
-                case Launch.ShellLine line ->
+                case LaunchCommand.Etcd etcd ->
+                    EtcdArguments.parse(words.subList(etcd.binaryIndex() + 1, words.size()));
+                case LaunchCommand.ShellLine line ->
                     EtcdArguments.parse(line.flags().stream()
-                            .map(flag -> "--" + flag + "=" + variables.getOrDefault(EffectiveFlags.variable(flag), ""))
+                            .map(flag ->
+                                    "--" + flag + "=" + variables.getOrDefault(EffectiveFlags.toVariableName(flag), ""))
                             .toList());
-                case Launch.Shell shell ->
-                    throw new ConfigProblem("ExecStart runs a shell, " + shell.program()
+                case LaunchCommand.Shell shell ->
+                    throw new MemberConfigException("ExecStart runs a shell, " + shell.binary()
                             + ": a shell script starts etcd, so its flags are unknown; give ExecStart etcd itself, and"
                             + " its settings in an environment file");
-                case Launch.Other other -> throw new ConfigProblem("ExecStart " + other.why());
+                case LaunchCommand.Other other -> throw new MemberConfigException("ExecStart " + other.reason());
             };
         }
 
-        /** The environment as it reaches etcd. */
+        /** Returns the environment that the etcd process receives. */
         Map<String, String> environment() {
-            return launch instanceof Launch.Etcd etcd ? etcd.environment() : variables;
+            return launch instanceof LaunchCommand.Etcd etcd ? etcd.environment() : variables;
         }
-    }
-
-    /** @param variables the whole environment, see {@link #environment(Map)} */
-    Started started(Map<String, String> variables) throws ConfigProblem {
-        List<String> words = new ArrayList<>();
-        words.add(SystemdUnitParser.withoutPrefix(command.getFirst().value()));
-        for (SystemdWord word : command.subList(1, command.size())) {
-            words.addAll(SystemdVariables.expand(word.value(), variables));
-        }
-        Launch launch = Launch.of(words, variables);
-        if (launch instanceof Launch.Shell) {
-            // The well-known line is known by its variables.
-            launch = Launch.of(plainWords(), variables);
-        }
-        return new Started(launch, words, variables);
     }
 
     /**
-     * Path of the program of etcd, as the command has it.
+     * Expands the variables in the command and determines what the command starts.
      *
-     * @param variables the whole environment, see {@link #environment(Map)}
+     * @param variables the complete environment, see {@link #environment(Map)}
      */
-    public Optional<String> program(Map<String, String> variables) throws ConfigProblem {
-        Started started = started(variables);
-        return switch (started.launch()) {
-            case Launch.Etcd etcd -> Optional.of(started.words().get(etcd.program()));
-            case Launch.ShellLine line -> Optional.of(line.program());
-            case Launch.Shell _, Launch.Other _ -> Optional.empty();
+    ResolvedCommand resolveCommand(Map<String, String> variables) throws MemberConfigException {
+        List<String> words = new ArrayList<>();
+        words.add(SystemdUnitParser.stripPrefixes(command.getFirst().value()));
+        for (SystemdWord word : command.subList(1, command.size())) {
+            words.addAll(SystemdVariables.expand(word.value(), variables));
+        }
+        LaunchCommand launch = LaunchCommand.of(words, variables);
+        if (launch instanceof LaunchCommand.Shell) {
+            // The supported shell command line is recognized by its unexpanded variable references.
+            launch = LaunchCommand.of(unexpandedWords(), variables);
+        }
+        return new ResolvedCommand(launch, words, variables);
+    }
+
+    /**
+     * Returns the path of the etcd binary as it appears in the command.
+     *
+     * @param variables the complete environment, see {@link #environment(Map)}
+     */
+    public Optional<String> binaryPath(Map<String, String> variables) throws MemberConfigException {
+        ResolvedCommand resolved = resolveCommand(variables);
+        return switch (resolved.launch()) {
+            case LaunchCommand.Etcd etcd -> Optional.of(resolved.words().get(etcd.binaryIndex()));
+            case LaunchCommand.ShellLine line -> Optional.of(line.binary());
+            case LaunchCommand.Shell _, LaunchCommand.Other _ -> Optional.empty();
         };
     }
 
     /**
-     * Whether a shell starts etcd, with the one line whose flags only repeat variables: it is edited in an environment file
-     * alone.
+     * Returns whether etcd is started by the supported shell command line, whose flags only repeat environment
+     * variables. Such a unit is reconfigured only through its environment file.
      */
-    public boolean startsShellLine(Map<String, String> variables) throws ConfigProblem {
-        return started(variables).launch() instanceof Launch.ShellLine;
+    public boolean usesShellLine(Map<String, String> variables) throws MemberConfigException {
+        return resolveCommand(variables).launch() instanceof LaunchCommand.ShellLine;
     }
 
     /**
-     * Flags of the command without dashes, with the variables in it replaced.
+     * Returns the command's flags, without leading dashes and with variables expanded.
      *
-     * @param variables the whole environment, see {@link #environment(Map)}
+     * @param variables the complete environment, see {@link #environment(Map)}
      */
-    public Map<String, String> flags(Map<String, String> variables) throws ConfigProblem {
-        return started(variables).line().values();
+    public Map<String, String> flags(Map<String, String> variables) throws MemberConfigException {
+        return resolveCommand(variables).etcdArguments().values();
     }
 
-    /** The words of the command as {@code systemctl show} prints them after {@code argv[]=}. */
-    public String shownCommand() {
+    /** Returns the command as {@code systemctl show} prints it after {@code argv[]=}. */
+    public String formatCommand() {
         return command.stream().map(SystemdWord::value).collect(joining(" "));
     }
 
-    /** The unit with a drop-in that takes effect after all others. */
-    public SystemdUnit withDropIn(String text) throws ConfigProblem {
+    /** Returns this unit with an additional drop-in that is applied after all others. */
+    public SystemdUnit withDropIn(String text) throws MemberConfigException {
         return SystemdUnitParser.parse(this, text);
     }
 
     /**
-     * The environment of etcd.
+     * Returns the complete environment of etcd.
      *
-     * @param files contents of the {@link #environmentFiles()} that exist, by path
+     * @param files the contents of those {@link #environmentFiles()} that exist, by path
      */
     public Map<String, String> environment(Map<String, EnvironmentFile> files) {
         Map<String, String> all = new LinkedHashMap<>(environment);
@@ -155,30 +165,33 @@ public record SystemdUnit(
     }
 
     /**
-     * The text of a drop-in that starts etcd with one flag changed or added. Every other word stays as it is.
+     * Returns the text of a drop-in that starts etcd with one flag changed or added. All other arguments are unchanged.
      *
-     * @param flag without dashes
-     * @param variables the whole environment, see {@link #environment(Map)}
-     * @throws ConfigProblem when the flag comes from a variable of the command, because it must be changed there
+     * @param flag the flag name without leading dashes
+     * @param variables the complete environment, see {@link #environment(Map)}
+     * @throws MemberConfigException if the flag comes from a variable in the command, in which case the variable must
+     *     be changed instead
      */
-    public String dropIn(String flag, String value, Map<String, String> variables) throws ConfigProblem {
-        return dropIn(flag, Optional.of(value), variables);
+    public String renderDropIn(String flag, String value, Map<String, String> variables) throws MemberConfigException {
+        return renderDropIn(flag, Optional.of(value), variables);
     }
 
-    /** The same without the last use of the flag. */
-    public String dropInWithout(String flag, Map<String, String> variables) throws ConfigProblem {
-        return dropIn(flag, Optional.empty(), variables);
+    /** Returns the text of a drop-in that starts etcd without the last occurrence of a flag. */
+    public String renderDropInWithout(String flag, Map<String, String> variables) throws MemberConfigException {
+        return renderDropIn(flag, Optional.empty(), variables);
     }
 
-    private String dropIn(String flag, Optional<String> value, Map<String, String> variables) throws ConfigProblem {
+    private String renderDropIn(String flag, Optional<String> value, Map<String, String> variables)
+            throws MemberConfigException {
         List<String> values = command.stream().map(SystemdWord::value).toList();
-        int first = firstArgument(variables);
+        int first = firstArgumentIndex(variables);
         EtcdArguments line = EtcdArguments.parse(values.subList(first, values.size()));
-        Optional<EtcdArguments.FlagUse> use = line.last(EtcdArguments.checkName(flag));
+        Optional<EtcdArguments.FlagUse> use = line.lastOccurrence(EtcdArguments.checkName(flag));
         List<String> words =
                 new ArrayList<>(command.stream().map(SystemdWord::raw).toList());
         if (use.isEmpty() && flags(variables).containsKey(flag)) {
-            throw new ConfigProblem("--" + flag + " comes from a variable that ExecStart uses; change the variable");
+            throw new MemberConfigException(
+                    "--" + flag + " comes from a variable that ExecStart uses; change the variable");
         }
         int at = use.map(found -> found.index() + first).orElse(words.size());
         if (use.isPresent()) {
@@ -191,21 +204,22 @@ public record SystemdUnit(
         return "[Service]\nExecStart=\nExecStart=" + words.stream().collect(joining(" ")) + "\n";
     }
 
-    /** The words of the command as the unit has them, without quotes. */
-    private List<String> plainWords() {
+    /** Returns the binary and its arguments, unquoted but with variables unexpanded. */
+    private List<String> unexpandedWords() {
         List<String> words =
                 new ArrayList<>(command.stream().map(SystemdWord::value).toList());
-        words.set(0, SystemdUnitParser.withoutPrefix(words.getFirst()));
+        words.set(0, SystemdUnitParser.stripPrefixes(words.getFirst()));
         return words;
     }
 
-    /** Index of the first word after etcd, among the words as the unit has them. */
-    private int firstArgument(Map<String, String> variables) throws ConfigProblem {
-        Started started = started(variables);
-        if (started.launch() instanceof Launch.Etcd
-                && Launch.of(plainWords(), Map.of()) instanceof Launch.Etcd(int program, Map<String, String> _)) {
+    /** Returns the index of etcd's first argument in the unexpanded command. */
+    private int firstArgumentIndex(Map<String, String> variables) throws MemberConfigException {
+        ResolvedCommand resolved = resolveCommand(variables);
+        if (resolved.launch() instanceof LaunchCommand.Etcd
+                && LaunchCommand.of(unexpandedWords(), Map.of())
+                        instanceof LaunchCommand.Etcd(int program, Map<String, String> _)) {
             return program + 1;
         }
-        throw new ConfigProblem("ExecStart does not start etcd directly, so a flag cannot be added to it");
+        throw new MemberConfigException("ExecStart does not start etcd directly, so a flag cannot be added to it");
     }
 }

@@ -13,12 +13,12 @@ final class SystemdUnitParser {
 
     private SystemdUnitParser() {}
 
-    static SystemdUnit parse(String text) throws ConfigProblem {
+    static SystemdUnit parse(String text) throws MemberConfigException {
         return new SystemdUnitParser().read(text);
     }
 
-    /** A unit with one more drop-in. */
-    static SystemdUnit parse(SystemdUnit before, String dropIn) throws ConfigProblem {
+    /** Applies an additional drop-in to a unit. */
+    static SystemdUnit parse(SystemdUnit before, String dropIn) throws MemberConfigException {
         SystemdUnitParser unit = new SystemdUnitParser();
         unit.command.addAll(before.command());
         unit.environment.putAll(before.environment());
@@ -26,26 +26,29 @@ final class SystemdUnitParser {
         return unit.read(dropIn);
     }
 
-    private SystemdUnit read(String text) throws ConfigProblem {
+    private SystemdUnit read(String text) throws MemberConfigException {
         String section = "";
         for (String line : logicalLines(text)) {
             int equals = line.indexOf('=');
             if (line.startsWith("[")) {
                 section = line;
             } else if (section.equals("[Service]") && equals > 0) {
-                add(
+                applyDirective(
                         line.substring(0, equals).strip(),
                         line.substring(equals + 1).strip());
             }
         }
         if (command.isEmpty()) {
-            throw new ConfigProblem("the unit has no ExecStart");
+            throw new MemberConfigException("the unit has no ExecStart");
         }
         return new SystemdUnit(command, environment, files);
     }
 
-    /** A program's path without systemd's prefixes (systemd: man systemd.service, "Special executable prefixes"). */
-    static String withoutPrefix(String word) {
+    /**
+     * Removes systemd's prefixes from the path of a binary (systemd: man systemd.service, "Special executable
+     * prefixes").
+     */
+    static String stripPrefixes(String word) {
         int start = 0;
         while (start < word.length() && "-@:+!|".indexOf(word.charAt(start)) >= 0) {
             start++;
@@ -53,7 +56,7 @@ final class SystemdUnitParser {
         return word.substring(start);
     }
 
-    private void add(String key, String value) throws ConfigProblem {
+    private void applyDirective(String key, String value) throws MemberConfigException {
         switch (key) {
             case "ExecStart" -> {
                 if (value.isEmpty()) {
@@ -63,14 +66,14 @@ final class SystemdUnitParser {
                         command.add(new SystemdWord(word.raw(), word.value().replace("%%", "%")));
                     }
                 } else {
-                    throw new ConfigProblem("the unit has several ExecStart lines");
+                    throw new MemberConfigException("the unit has several ExecStart lines");
                 }
             }
             case "Environment" -> {
                 if (value.isEmpty()) {
                     environment.clear();
                 } else {
-                    environment.putAll(assignments(value));
+                    environment.putAll(parseAssignments(value));
                 }
             }
             case "EnvironmentFile" -> {
@@ -85,8 +88,8 @@ final class SystemdUnitParser {
         }
     }
 
-    /** {@code NAME=value "OTHER=with blanks"}. */
-    static Map<String, String> assignments(String line) throws ConfigProblem {
+    /** Parses variable assignments of the form {@code NAME=value "OTHER=with blanks"}. */
+    static Map<String, String> parseAssignments(String line) throws MemberConfigException {
         Map<String, String> assignments = new LinkedHashMap<>();
         for (SystemdWord word : SystemdQuoting.split(line)) {
             int equals = word.value().indexOf('=');
@@ -99,7 +102,9 @@ final class SystemdUnitParser {
         return assignments;
     }
 
-    /** Joins lines that a backslash continues, and drops comments, also those between continued lines. */
+    /**
+     * Joins lines that are continued with a backslash and drops comments, including comments between continued lines.
+     */
     private static List<String> logicalLines(String text) {
         List<String> lines = new ArrayList<>();
         StringBuilder line = new StringBuilder();

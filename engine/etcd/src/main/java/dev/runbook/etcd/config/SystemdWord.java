@@ -1,9 +1,9 @@
 package dev.runbook.etcd.config;
 
 /**
- * A word of a line of a unit.
+ * A word in a line of a systemd unit file.
  *
- * @param raw as the unit has it
- * @param value without quotes and escapes; variables ({@code $NAME}) are not replaced
+ * @param raw the text as written in the unit file
+ * @param value the text with quotes and escapes resolved. Variables ({@code $NAME}) are not expanded.
  */
 public record SystemdWord(String raw, String value) {}

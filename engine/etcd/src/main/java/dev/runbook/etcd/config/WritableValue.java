@@ -1,15 +1,15 @@
 package dev.runbook.etcd.config;
 
-/** Checks values before they are written into files. */
+/** Validates values before they are written to configuration files. */
 final class WritableValue {
     private WritableValue() {}
 
-    /** Rejects what a UTF-8 file or an argument of a program cannot contain. */
-    static String check(String value) throws ConfigProblem {
+    /** Rejects a value that cannot be stored in a UTF-8 file or passed as a command-line argument. */
+    static String check(String value) throws MemberConfigException {
         boolean unpaired = value.codePoints()
                 .anyMatch(character -> character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE);
         if (unpaired || value.indexOf('\0') >= 0) {
-            throw new ConfigProblem("a value has a NUL byte or an unpaired surrogate");
+            throw new MemberConfigException("a value has a NUL byte or an unpaired surrogate");
         }
         return value;
     }

@@ -5,35 +5,36 @@ import org.snakeyaml.engine.v2.common.ScalarStyle;
 
 /** A node of a YAML document and its position in the text. */
 sealed interface YamlNode {
-    Place place();
+    Position position();
 
     /**
-     * The position of a node.
+     * The position of a node in the YAML text.
      *
-     * @param start index of its first character
-     * @param end index after its last character
-     * @param line first line, counted from 1
-     * @param firstEvent index of the parser's first event for it
-     * @param lastEvent index of the last one
-     * @param marked whether it has an anchor or a tag: its text is used in other places, or has another meaning
+     * @param start the index of the node's first character
+     * @param end the index after the node's last character
+     * @param line the first line, starting at 1
+     * @param firstEvent the index of the node's first parser event
+     * @param lastEvent the index of the node's last parser event
+     * @param hasAnchorOrTag whether the node has an anchor or a tag, which means that its text is reused elsewhere or
+     *     is interpreted differently
      */
-    record Place(int start, int end, int line, int firstEvent, int lastEvent, boolean marked) {}
+    record Position(int start, int end, int line, int firstEvent, int lastEvent, boolean hasAnchorOrTag) {}
 
-    record Scalar(Place place, String value, ScalarStyle style) implements YamlNode {}
+    record Scalar(Position position, String value, ScalarStyle style) implements YamlNode {}
 
-    record Sequence(Place place, List<YamlNode> items, boolean flow) implements YamlNode {}
+    record Sequence(Position position, List<YamlNode> items, boolean flow) implements YamlNode {}
 
-    record Mapping(Place place, List<Entry> entries, boolean flow) implements YamlNode {}
+    record Mapping(Position position, List<Entry> entries, boolean flow) implements YamlNode {}
 
-    /** {@code *name}. */
-    record Alias(Place place, YamlNode target) implements YamlNode {}
+    /** A YAML alias, written as {@code *name}. */
+    record Alias(Position position, YamlNode target) implements YamlNode {}
 
     record Entry(YamlNode key, YamlNode value) {}
 
-    /** The target of an alias, or the node itself. */
-    default YamlNode resolved() {
+    /** Returns the target if this node is an alias, and otherwise this node. */
+    default YamlNode resolveAlias() {
         return switch (this) {
-            case Alias(Place place, YamlNode target) -> target;
+            case Alias(Position position, YamlNode target) -> target;
             case Scalar scalar -> scalar;
             case Sequence sequence -> sequence;
             case Mapping mapping -> mapping;

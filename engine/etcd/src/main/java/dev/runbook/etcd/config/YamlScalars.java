@@ -4,41 +4,47 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 
-/** Spellings of a YAML scalar. */
+/** Generates the plain and quoted representations of a YAML scalar. */
 final class YamlScalars {
-    /** Text that every parser reads as a string without quotes, where it is allowed at all. */
+    /**
+     * Matches text that every YAML parser reads as a string when it is unquoted, provided that a plain scalar is
+     * allowed there.
+     */
     private static final Pattern TEXT = Pattern.compile("(--?[A-Za-z]|/|[A-Za-z]).*", Pattern.DOTALL);
 
-    /** Words that are not strings in YAML 1.1, which Kubernetes and etcd read. */
+    /** Matches words that are not strings in YAML 1.1, the version that Kubernetes and etcd parse. */
     private static final Pattern RESERVED =
             Pattern.compile("y|yes|n|no|on|off|true|false|null|-?\\.(inf|nan)", Pattern.CASE_INSENSITIVE);
 
     private YamlScalars() {}
 
     /**
-     * Spellings of a value, the one most like the old value first. The parser decides whether one fits.
+     * Returns the candidate representations of a value, starting with the one closest to the old style. The caller
+     * validates each candidate by parsing it.
      *
-     * @param before the old value, in this style
+     * @param oldValue the old value, which was written in the given style
      */
-    static List<String> spellings(String value, ScalarStyle style, String before) {
-        String single = "'" + value.replace("'", "''") + "'";
-        String doubled = doubleQuoted(value);
+    static List<String> candidateRepresentations(String value, ScalarStyle style, String oldValue) {
+        String singleQuoted = "'" + value.replace("'", "''") + "'";
+        String doubleQuoted = doubleQuote(value);
         return switch (style) {
-            case DOUBLE_QUOTED -> List.of(doubled);
-            case SINGLE_QUOTED -> List.of(single, doubled);
+            case DOUBLE_QUOTED -> List.of(doubleQuoted);
+            case SINGLE_QUOTED -> List.of(singleQuoted, doubleQuoted);
             case PLAIN, LITERAL, FOLDED, JSON_SCALAR_STYLE -> {
-                // A number or boolean that was plain stays plain, because quotes would make it a string.
-                boolean plain = isText(value) || (!isText(before) && !before.isEmpty());
-                yield plain && !value.isEmpty() ? List.of(value, single, doubled) : List.of(single, doubled);
+                // An unquoted number or boolean stays unquoted, because quotes would turn it into a string.
+                boolean plain = isPlainString(value) || (!isPlainString(oldValue) && !oldValue.isEmpty());
+                yield plain && !value.isEmpty()
+                        ? List.of(value, singleQuoted, doubleQuoted)
+                        : List.of(singleQuoted, doubleQuoted);
             }
         };
     }
 
-    private static boolean isText(String value) {
+    private static boolean isPlainString(String value) {
         return TEXT.matcher(value).matches() && !RESERVED.matcher(value).matches();
     }
 
-    private static String doubleQuoted(String value) {
+    private static String doubleQuote(String value) {
         StringBuilder quoted = new StringBuilder("\"");
         value.codePoints().forEach(character -> {
             switch (character) {
@@ -48,7 +54,7 @@ final class YamlScalars {
                 case '\r' -> quoted.append("\\r");
                 case '\t' -> quoted.append("\\t");
                 default -> {
-                    if (printable(character)) {
+                    if (isPrintable(character)) {
                         quoted.appendCodePoint(character);
                     } else {
                         quoted.append("\\u%04x".formatted(character));
@@ -59,7 +65,7 @@ final class YamlScalars {
         return quoted.append('"').toString();
     }
 
-    private static boolean printable(int character) {
+    private static boolean isPrintable(int character) {
         return (character >= 0x20 && character < 0x7f)
                 || (character >= 0xa0
                         && character != 0x2028

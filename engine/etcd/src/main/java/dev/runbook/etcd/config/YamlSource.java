@@ -20,43 +20,46 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * A YAML text with one document, its tree, and the parser's events.
+ * A single-document YAML text with its node tree and parser events.
  *
- * @param text as it was read
- * @param root the document's node
- * @param meaning the content of the text, event by event, without styles, comments and spaces
+ * @param text the original text
+ * @param root the root node of the document
+ * @param content the content of each parser event, without styles, comments and whitespace
  */
-record YamlSource(String text, YamlNode root, List<Meaning> meaning) {
+record YamlSource(String text, YamlNode root, List<EventContent> content) {
     private static final int MAX_DEPTH = 64;
 
-    /** The content of one event, apart from its spelling. */
-    record Meaning(Event.ID kind, String value, Optional<String> anchor, Optional<String> tag) {}
+    /** The content of one parser event, independent of its formatting. */
+    record EventContent(Event.ID kind, String value, Optional<String> anchor, Optional<String> tag) {}
 
-    static YamlSource parse(String text) throws ConfigProblem {
+    static YamlSource parse(String text) throws MemberConfigException {
         if (text.startsWith("\uFEFF")) {
-            throw new ConfigProblem("it starts with a byte order mark");
+            throw new MemberConfigException("it starts with a byte order mark");
         }
         List<Event> events = new ArrayList<>();
         try {
-            // In one read, because snakeyaml-engine 3.0.1 fails where its buffer ends between the halves of a
-            // character.
+            // Read the text in one buffer, because snakeyaml-engine 3.0.1 fails if a buffer boundary splits a surrogate
+            // pair.
             var settings = LoadSettings.builder().setBufferSize(text.length() + 1);
             new Parse(settings.build()).parseString(text).forEach(events::add);
         } catch (YamlEngineException malformed) {
-            throw new ConfigProblem("it is not YAML: " + reason(malformed));
+            throw new MemberConfigException("it is not YAML: " + describeError(malformed));
         }
-        long documents = documents(events);
+        long documents = countDocuments(events);
         if (documents != 1) {
-            throw new ConfigProblem("it has " + documents + " YAML documents instead of one");
+            throw new MemberConfigException("it has " + documents + " YAML documents instead of one");
         }
-        // The stream's and the document's start come before the first node.
-        YamlNode root = new NodeBuilder(text, events).node(2, 0);
+        // The stream-start and document-start events precede the first node.
+        YamlNode root = new NodeBuilder(text, events).buildNode(2, 0);
         return new YamlSource(
                 text, root, events.stream().map(YamlSource::meaning).toList());
     }
 
-    /** Documents; empty ones after the first, as a trailing {@code ---} makes one, do not count: the kubelet reads the first. */
-    private static long documents(List<Event> events) {
+    /**
+     * Counts the YAML documents. Empty documents after the first, such as the one created by a trailing {@code ---},
+     * are ignored because the kubelet reads the first document.
+     */
+    private static long countDocuments(List<Event> events) {
         long documents = 0;
         for (int index = 0; index < events.size(); index++) {
             if (events.get(index) instanceof DocumentStartEvent) {
@@ -71,22 +74,23 @@ record YamlSource(String text, YamlNode root, List<Meaning> meaning) {
         return documents;
     }
 
-    private static String reason(YamlEngineException malformed) {
-        if (malformed instanceof MarkedYamlEngineException marked
-                && marked.getProblemMark().isPresent()) {
-            Mark mark = marked.getProblemMark().get();
-            return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1) + ": " + marked.getProblem();
+    private static String describeError(YamlEngineException malformed) {
+        if (malformed instanceof MarkedYamlEngineException hasAnchorOrTag
+                && hasAnchorOrTag.getProblemMark().isPresent()) {
+            Mark mark = hasAnchorOrTag.getProblemMark().get();
+            return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1) + ": "
+                    + hasAnchorOrTag.getProblem();
         }
         return String.valueOf(malformed.getMessage()).replaceAll("\\s+", " ");
     }
 
-    private static Meaning meaning(Event event) {
+    private static EventContent meaning(Event event) {
         return switch (event) {
             case ScalarEvent scalar ->
-                new Meaning(scalar.getEventId(), scalar.getValue(), anchor(scalar), scalar.getTag());
-            case CollectionStartEvent start -> new Meaning(start.getEventId(), "", anchor(start), start.getTag());
-            case NodeEvent alias -> new Meaning(alias.getEventId(), "", anchor(alias), Optional.empty());
-            default -> new Meaning(event.getEventId(), "", Optional.empty(), Optional.empty());
+                new EventContent(scalar.getEventId(), scalar.getValue(), anchor(scalar), scalar.getTag());
+            case CollectionStartEvent start -> new EventContent(start.getEventId(), "", anchor(start), start.getTag());
+            case NodeEvent alias -> new EventContent(alias.getEventId(), "", anchor(alias), Optional.empty());
+            default -> new EventContent(event.getEventId(), "", Optional.empty(), Optional.empty());
         };
     }
 
@@ -94,7 +98,7 @@ record YamlSource(String text, YamlNode root, List<Meaning> meaning) {
         return event.getAnchor().map(Anchor::getValue);
     }
 
-    /** Builds nodes from events. */
+    /** Builds the node tree from parser events. */
     private static final class NodeBuilder {
         private final String text;
         private final List<Event> events;
@@ -107,68 +111,74 @@ record YamlSource(String text, YamlNode root, List<Meaning> meaning) {
             this.oneUnitPerCharacter = text.codePointCount(0, text.length()) == text.length();
         }
 
-        YamlNode node(int index, int depth) throws ConfigProblem {
+        YamlNode buildNode(int index, int depth) throws MemberConfigException {
             if (depth > MAX_DEPTH) {
-                throw new ConfigProblem("it is nested deeper than " + MAX_DEPTH + " levels");
+                throw new MemberConfigException("it is nested deeper than " + MAX_DEPTH + " levels");
             }
             return switch (events.get(index)) {
                 case ScalarEvent scalar ->
-                    named(
+                    registerAnchor(
                             scalar,
                             new YamlNode.Scalar(
-                                    place(index, index, marked(scalar, scalar.getTag())),
+                                    positionOf(index, index, hasAnchorOrTag(scalar, scalar.getTag())),
                                     scalar.getValue(),
                                     scalar.getScalarStyle()));
                 case AliasEvent alias -> {
                     String name = alias.getAlias().getValue();
                     YamlNode target = anchors.get(name);
                     if (target == null) {
-                        throw new ConfigProblem("the alias *" + name + " has no anchor before it");
+                        throw new MemberConfigException("the alias *" + name + " has no anchor before it");
                     }
-                    yield new YamlNode.Alias(place(index, index, true), target);
+                    yield new YamlNode.Alias(positionOf(index, index, true), target);
                 }
-                case CollectionStartEvent start -> named(start, collection(start, index, depth));
-                default -> throw new ConfigProblem("it has no content");
+                case CollectionStartEvent start -> registerAnchor(start, buildCollection(start, index, depth));
+                default -> throw new MemberConfigException("it has no content");
             };
         }
 
-        private YamlNode collection(CollectionStartEvent start, int index, int depth) throws ConfigProblem {
+        private YamlNode buildCollection(CollectionStartEvent start, int index, int depth)
+                throws MemberConfigException {
             List<YamlNode> children = new ArrayList<>();
             int next = index + 1;
             while (events.get(next) instanceof NodeEvent) {
-                YamlNode child = node(next, depth + 1);
+                YamlNode child = buildNode(next, depth + 1);
                 children.add(child);
-                next = child.place().lastEvent() + 1;
+                next = child.position().lastEvent() + 1;
             }
-            YamlNode.Place place = place(index, next, marked(start, start.getTag()));
+            YamlNode.Position position = positionOf(index, next, hasAnchorOrTag(start, start.getTag()));
             if (start instanceof SequenceStartEvent) {
-                return new YamlNode.Sequence(place, List.copyOf(children), start.isFlow());
+                return new YamlNode.Sequence(position, List.copyOf(children), start.isFlow());
             }
             List<YamlNode.Entry> entries = new ArrayList<>();
             for (int child = 0; child + 1 < children.size(); child += 2) {
                 entries.add(new YamlNode.Entry(children.get(child), children.get(child + 1)));
             }
-            return new YamlNode.Mapping(place, List.copyOf(entries), start.isFlow());
+            return new YamlNode.Mapping(position, List.copyOf(entries), start.isFlow());
         }
 
-        private YamlNode named(NodeEvent event, YamlNode node) {
+        private YamlNode registerAnchor(NodeEvent event, YamlNode node) {
             anchor(event).ifPresent(name -> anchors.put(name, node));
             return node;
         }
 
-        private static boolean marked(NodeEvent event, Optional<String> tag) {
+        private static boolean hasAnchorOrTag(NodeEvent event, Optional<String> tag) {
             return event.getAnchor().isPresent() || tag.isPresent();
         }
 
-        private YamlNode.Place place(int first, int last, boolean marked) {
+        private YamlNode.Position positionOf(int first, int last, boolean hasAnchorOrTag) {
             Mark start = events.get(first).getStartMark().orElseThrow();
             Mark end = events.get(last).getEndMark().orElseThrow();
-            return new YamlNode.Place(
-                    unit(start.getIndex()), unit(end.getIndex()), start.getLine() + 1, first, last, marked);
+            return new YamlNode.Position(
+                    toCharIndex(start.getIndex()),
+                    toCharIndex(end.getIndex()),
+                    start.getLine() + 1,
+                    first,
+                    last,
+                    hasAnchorOrTag);
         }
 
-        /** The index in the string: the parser counts code points, a string counts UTF-16 units. */
-        private int unit(int character) {
+        /** Converts a code point index from the parser to a UTF-16 index in the string. */
+        private int toCharIndex(int character) {
             return oneUnitPerCharacter ? character : text.offsetByCodePoints(0, character);
         }
     }

@@ -1,8 +1,9 @@
 /**
- * A member's configuration: where it is, how to read it, and how to change one value of it and no other byte:
- * static pod manifests, systemd units and their environment files, etcd's own config file.
+ * Locates and reads a member's configuration, and changes individual values while leaving every other byte intact.
+ * Supports static pod manifests, systemd units with their environment files, and the etcd configuration file.
  *
- * <p>Pure functions over text. May touch the JDK and SnakeYAML Engine (comes with Jackson's YAML).
+ * <p>Contains only pure functions over text. May depend on the JDK and SnakeYAML Engine, which Jackson's YAML module
+ * provides.
  */
 @NullMarked
 package dev.runbook.etcd.config;

@@ -1,15 +1,15 @@
 package dev.runbook.etcd.identity;
 
 /**
- * A raised alarm. It survives a restore: with {@code NOSPACE} the restored cluster refuses writes.
+ * An active etcd alarm. Alarms survive a restore, so a cluster restored with a {@code NOSPACE} alarm rejects writes.
  *
- * @param member the member that raised it; in a snapshot, a member of the old cluster
- * @param type {@code NOSPACE}, {@code CORRUPT}, or the number of a newer type (etcd: api/etcdserverpb/rpc.proto)
+ * @param member the member that raised the alarm. In a snapshot, this is a member of the old cluster.
+ * @param type {@code NOSPACE}, {@code CORRUPT}, or the numeric value of a newer type (etcd: api/etcdserverpb/rpc.proto)
  */
 public record Alarm(MemberId member, String type) {
 
     /**
-     * The alarm of a type.
+     * Creates an alarm from its numeric type.
      *
      * @param type 1 for {@code NOSPACE}, 2 for {@code CORRUPT}
      */

@@ -4,17 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 
 /**
- * The ID of an etcd cluster: an unsigned 64-bit number, printed in hexadecimal without padding as etcd does.
+ * The ID of an etcd cluster, an unsigned 64-bit number. Like etcd, this class prints the ID in hexadecimal without
+ * padding.
  *
- * @param value the 64 bits; negative for IDs of 2^63 and above
+ * @param value the ID as a signed long, which is negative for IDs of 2^63 and above
  */
 public record ClusterId(long value) {
 
     /**
-     * The ID of a new or restored cluster with these members (etcd: genID in
-     * server/etcdserver/api/membership/cluster.go). It does not change when members join or leave later.
+     * Computes the ID of a new or restored cluster from its member IDs (etcd: genID in
+     * server/etcdserver/api/membership/cluster.go). The cluster ID does not change when members later join or leave.
      *
-     * @throws IllegalArgumentException when there are no members
+     * @throws IllegalArgumentException if there are no members
      */
     public static ClusterId of(Collection<MemberId> members) {
         if (members.isEmpty()) {
@@ -26,9 +27,9 @@ public record ClusterId(long value) {
     }
 
     /**
-     * Reads an ID as etcd prints it.
+     * Parses a cluster ID in etcd's hexadecimal format.
      *
-     * @throws IllegalArgumentException when the text is not a hexadecimal number of at most 64 bits
+     * @throws IllegalArgumentException if the text is not a hexadecimal number of at most 64 bits
      */
     public static ClusterId parse(String hexadecimal) {
         return new ClusterId(Hexadecimal.parse("cluster ID", hexadecimal));

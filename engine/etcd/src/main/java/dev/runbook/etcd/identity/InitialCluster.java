@@ -12,17 +12,21 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The members with which a cluster is bootstrapped or restored: the value of etcd's {@code --initial-cluster}.
+ * The members with which a cluster is bootstrapped or restored, as given by etcd's {@code --initial-cluster} flag.
  *
- * <p>Prints as etcd does, {@code n1=https://..:2380,n2=https://..:2380}, sorted by name and URL
+ * <p>The string form matches etcd's, {@code n1=https://..:2380,n2=https://..:2380}, and is sorted by name and URL
  * (etcd: client/pkg/types/urlsmap.go).
  *
- * @param members peer URLs by member name; each member has at least one, and no URL occurs twice
+ * @param members the peer URLs by member name. Each member has at least one URL, and all URLs are distinct.
  */
 public record InitialCluster(SortedMap<String, List<PeerUrl>> members) {
     private static final Pattern NAME = Pattern.compile("[^\\s,=\\p{Cntrl}]+");
 
-    /** @throws IllegalArgumentException with a message for the operator */
+    /**
+     * Validates the member names and peer URLs.
+     *
+     * @throws IllegalArgumentException if they are invalid. The message is suitable for the operator.
+     */
     public InitialCluster {
         if (members.isEmpty()) {
             throw new IllegalArgumentException("an initial cluster needs at least one member");
@@ -49,24 +53,24 @@ public record InitialCluster(SortedMap<String, List<PeerUrl>> members) {
         members = Collections.unmodifiableSortedMap(copy);
     }
 
-    /** A cluster in which each member has one peer URL. */
+    /** Creates an initial cluster in which each member has one peer URL. */
     public static InitialCluster of(Map<String, String> peerUrlByName) {
         SortedMap<String, List<PeerUrl>> members = new TreeMap<>();
         peerUrlByName.forEach((name, url) -> members.put(name, List.of(new PeerUrl(url))));
         return new InitialCluster(members);
     }
 
-    /** The same with one more member, in place of one of its name. */
-    public InitialCluster with(String name, List<String> peerUrls) {
+    /** Returns a copy with the given member added, replacing any member of the same name. */
+    public InitialCluster withMember(String name, List<String> peerUrls) {
         var more = new TreeMap<>(members);
         more.put(name, peerUrls.stream().map(PeerUrl::new).toList());
         return new InitialCluster(more);
     }
 
     /**
-     * Reads {@code n1=url,n2=url,n2=url}. Empty parts are skipped, as etcd does.
+     * Parses text of the form {@code n1=url,n2=url,n2=url}. Like etcd, this method skips empty entries.
      *
-     * @throws IllegalArgumentException with a message for the operator
+     * @throws IllegalArgumentException if the text is invalid. The message is suitable for the operator.
      */
     public static InitialCluster parse(String text) {
         SortedMap<String, List<PeerUrl>> members = new TreeMap<>();
@@ -85,9 +89,10 @@ public record InitialCluster(SortedMap<String, List<PeerUrl>> members) {
     }
 
     /**
-     * The IDs that every member of this cluster computes when it is bootstrapped or restored with this token.
+     * Returns the member IDs and cluster ID that etcd computes when it bootstraps or restores this cluster with the
+     * given token.
      *
-     * @param clusterToken {@code --initial-cluster-token}
+     * @param clusterToken the value of {@code --initial-cluster-token}
      */
     public Membership membership(String clusterToken) {
         SortedMap<String, MemberId> ids = new TreeMap<>();

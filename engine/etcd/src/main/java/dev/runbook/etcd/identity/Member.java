@@ -3,11 +3,11 @@ package dev.runbook.etcd.identity;
 import java.util.List;
 
 /**
- * A member from a cluster's member list, or from a snapshot's bucket {@code members}. In a snapshot it may be a member of an
- * older cluster, because a restore by etcd 3.4 does not delete the old members.
+ * An entry in a cluster's member list or in a snapshot's {@code members} bucket. A snapshot may also list members of an
+ * earlier cluster, because etcd 3.4 does not delete old members during a restore.
  *
- * @param name empty for a member that was added and never started
- * @param learner whether it has no vote
+ * @param name the member name, which is empty if the member was added but never started
+ * @param learner whether the member is a non-voting learner
  */
 public record Member(MemberId id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
     public Member {

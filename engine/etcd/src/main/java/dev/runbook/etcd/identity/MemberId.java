@@ -3,21 +3,22 @@ package dev.runbook.etcd.identity;
 import java.util.Collection;
 
 /**
- * The ID of an etcd member: an unsigned 64-bit number.
+ * The ID of an etcd member, an unsigned 64-bit number.
  *
- * <p>Orders and prints as etcd does: unsigned, in hexadecimal without padding (etcd: client/pkg/types/id.go).
+ * <p>Like etcd, this class compares IDs as unsigned numbers and prints them in hexadecimal without padding (etcd:
+ * client/pkg/types/id.go).
  *
- * @param value the 64 bits; negative for IDs of 2^63 and above
+ * @param value the ID as a signed long, which is negative for IDs of 2^63 and above
  */
 public record MemberId(long value) implements Comparable<MemberId> {
 
     /**
-     * The ID of a member of a new or restored cluster, which etcd derives from its peer URLs and the token alone; its
-     * name does not matter (etcd: server/etcdserver/api/membership/member.go).
+     * Computes the ID of a member of a new or restored cluster. etcd derives the ID only from the peer URLs and the
+     * cluster token, not from the member name (etcd: server/etcdserver/api/membership/member.go).
      *
-     * <p>A member that joined later through {@code member add} has an ID that depends on the time as well.
+     * <p>The ID of a member that joins later through {@code member add} also depends on the current time.
      *
-     * @throws IllegalArgumentException when there are no peer URLs
+     * @throws IllegalArgumentException if there are no peer URLs
      */
     public static MemberId of(Collection<PeerUrl> peerUrls, String clusterToken) {
         if (peerUrls.isEmpty()) {
@@ -29,9 +30,9 @@ public record MemberId(long value) implements Comparable<MemberId> {
     }
 
     /**
-     * Reads an ID as etcd prints it.
+     * Parses a member ID in etcd's hexadecimal format.
      *
-     * @throws IllegalArgumentException when the text is not a hexadecimal number of at most 64 bits
+     * @throws IllegalArgumentException if the text is not a hexadecimal number of at most 64 bits
      */
     public static MemberId parse(String hexadecimal) {
         return new MemberId(Hexadecimal.parse("member ID", hexadecimal));

@@ -6,10 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The members of a cluster and their IDs.
+ * The member IDs and the cluster ID of a cluster.
  *
- * @param members IDs by member name; no two are the same
- * @param clusterId the cluster's ID
+ * @param members the member IDs by member name, all of which are distinct
+ * @param clusterId the cluster ID
  */
 public record Membership(SortedMap<String, MemberId> members, ClusterId clusterId) {
     public Membership {
@@ -23,9 +23,9 @@ public record Membership(SortedMap<String, MemberId> members, ClusterId clusterI
     }
 
     /**
-     * The ID of one member.
+     * Returns the ID of the named member.
      *
-     * @throws IllegalArgumentException when no member has that name
+     * @throws IllegalArgumentException if no member has that name
      */
     public MemberId member(String name) {
         MemberId id = members.get(name);

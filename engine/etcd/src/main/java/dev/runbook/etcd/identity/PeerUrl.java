@@ -4,18 +4,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A URL at which the other members reach a member.
+ * The URL at which a member receives requests from its peers.
  *
- * <p>As strict as etcd (client/pkg/types/urls.go): {@code http} or {@code https}, a host with a port, and no path. The
- * text is hashed into the member's ID, so a URL that Go would print differently is rejected.
+ * <p>Validation is as strict as etcd's (client/pkg/types/urls.go). The URL must use {@code http} or {@code https}, have
+ * a host and port, and have no path. Because the text is hashed into the member ID, a URL that Go would print
+ * differently is rejected.
  *
- * @param text for example {@code https://10.0.0.1:2380}, {@code https://[fd00::1]:2380}
+ * @param text the URL, such as {@code https://10.0.0.1:2380} or {@code https://[fd00::1]:2380}
  */
 public record PeerUrl(String text) implements Comparable<PeerUrl> {
     private static final Pattern SYNTAX =
             Pattern.compile("(?<scheme>[a-z]+)://(?<host>\\[[0-9a-fA-F:.]+]|[A-Za-z0-9._-]+):(?<port>[0-9]{1,5})");
 
-    /** @throws IllegalArgumentException with a message for the operator */
+    /**
+     * Validates the URL.
+     *
+     * @throws IllegalArgumentException if the URL is invalid. The message is suitable for the operator.
+     */
     public PeerUrl {
         Matcher matcher = SYNTAX.matcher(text);
         if (!matcher.matches()) {
@@ -32,7 +37,7 @@ public record PeerUrl(String text) implements Comparable<PeerUrl> {
         }
     }
 
-    /** The host as a socket takes it: an IPv6 address without its brackets. */
+    /** Returns the host name or IP address. An IPv6 address is returned without brackets, as sockets require. */
     public String host() {
         var host = text.substring(text.indexOf("//") + 2, text.lastIndexOf(':'));
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
@@ -42,7 +47,7 @@ public record PeerUrl(String text) implements Comparable<PeerUrl> {
         return Integer.parseInt(text.substring(text.lastIndexOf(':') + 1));
     }
 
-    public boolean tls() {
+    public boolean usesTls() {
         return text.startsWith("https:");
     }
 

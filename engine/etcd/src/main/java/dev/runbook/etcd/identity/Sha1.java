@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** etcd's IDs are the first eight bytes, big-endian, of a SHA-1. */
+/** Computes etcd IDs, which are the first eight bytes of a SHA-1 digest in big-endian order. */
 final class Sha1 {
     private Sha1() {}
 

@@ -1,7 +1,7 @@
 /**
- * Member and cluster IDs, and the initial cluster from which etcd computes them.
+ * Member IDs, cluster IDs, and the initial cluster from which etcd computes them.
  *
- * <p>May touch nothing but the JDK.
+ * <p>May depend only on the JDK.
  */
 @NullMarked
 package dev.runbook.etcd.identity;

@@ -9,21 +9,24 @@ import java.util.Optional;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The kinds of {@code k8s.io/api} and {@code apiextensions-apiserver}, in all versions that {@link Schemas} holds. */
+/**
+ * Decodes the built-in Kubernetes kinds from {@code k8s.io/api} and {@code apiextensions-apiserver}, in every API
+ * version that {@link Schemas} contains.
+ */
 public final class BuiltInKinds {
     private BuiltInKinds() {}
 
-    /** Whether a kind has a schema. */
+    /** Returns whether a schema is available for the kind. */
     public static boolean contains(String apiVersion, String kind) {
         return Schemas.find(apiVersion, kind).isPresent();
     }
 
     /**
-     * Decodes an object; empty for a kind without a schema.
+     * Decodes an object. Returns empty if no schema is available for its kind.
      *
-     * @param apiVersion such as {@code apps/v1}, {@code v1}
-     * @param raw the message of the kind, without the envelope
-     * @throws InvalidProtocolBufferException when the bytes are damaged
+     * @param apiVersion the API version, such as {@code apps/v1} or {@code v1}
+     * @param raw the object's protobuf message, without the storage envelope
+     * @throws InvalidProtocolBufferException if the bytes are corrupt
      */
     public static Optional<DecodedObject> decode(String apiVersion, String kind, ByteString raw)
             throws InvalidProtocolBufferException {
@@ -35,7 +38,7 @@ public final class BuiltInKinds {
         tree.put("apiVersion", apiVersion);
         tree.put("kind", kind);
         List<String> undecoded = new ArrayList<>();
-        new MessageTree(undecoded).print(DynamicMessage.parseFrom(type.get(), raw), "", tree);
+        new ProtobufJsonConverter(undecoded).writeFields(DynamicMessage.parseFrom(type.get(), raw), "", tree);
         return Optional.of(new DecodedObject(tree, undecoded));
     }
 }

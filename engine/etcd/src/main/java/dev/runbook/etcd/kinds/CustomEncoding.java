@@ -13,83 +13,88 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/** Types with their own {@code MarshalJSON} in Go, whose JSON is not an object of their fields. */
+/**
+ * The Kubernetes types that implement {@code MarshalJSON} in Go, and whose JSON form is therefore not a plain object of
+ * their fields.
+ */
 enum CustomEncoding {
     TIME("k8s.io.apimachinery.pkg.apis.meta.v1.Time") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return time(message, place, tree, false);
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return convertTimestamp(message, path, tree, false);
         }
     },
     MICRO_TIME("k8s.io.apimachinery.pkg.apis.meta.v1.MicroTime") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return time(message, place, tree, true);
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return convertTimestamp(message, path, tree, true);
         }
     },
     DURATION("k8s.io.apimachinery.pkg.apis.meta.v1.Duration") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return text(GoDuration.format((Long) get(message, "duration")));
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return stringNode(GoDuration.format((Long) fieldValue(message, "duration")));
         }
     },
     FIELDS("k8s.io.apimachinery.pkg.apis.meta.v1.FieldsV1") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return embedded((ByteString) get(message, "Raw"), place, tree);
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return parseEmbeddedJson((ByteString) fieldValue(message, "Raw"), path, tree);
         }
     },
     QUANTITY("k8s.io.apimachinery.pkg.api.resource.Quantity") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return text((String) get(message, "string"));
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return stringNode((String) fieldValue(message, "string"));
         }
     },
     INT_OR_STRING("k8s.io.apimachinery.pkg.util.intstr.IntOrString") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return ((Number) get(message, "type")).longValue() == 0
-                    ? Optional.of(JsonNodeFactory.instance.numberNode((Integer) get(message, "intVal")))
-                    : text((String) get(message, "strVal"));
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return ((Number) fieldValue(message, "type")).longValue() == 0
+                    ? Optional.of(JsonNodeFactory.instance.numberNode((Integer) fieldValue(message, "intVal")))
+                    : stringNode((String) fieldValue(message, "strVal"));
         }
     },
     RAW_EXTENSION("k8s.io.apimachinery.pkg.runtime.RawExtension") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return embedded((ByteString) get(message, "raw"), place, tree);
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return parseEmbeddedJson((ByteString) fieldValue(message, "raw"), path, tree);
         }
     },
-    /** In every version of apiextensions, as the three that follow. */
+    /** This type and the next three exist in every version of apiextensions. */
     JSON(".apiextensions.*.JSON") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return embedded((ByteString) get(message, "raw"), place, tree);
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return parseEmbeddedJson((ByteString) fieldValue(message, "raw"), path, tree);
         }
     },
     SCHEMA_OR_ARRAY(".apiextensions.*.JSONSchemaPropsOrArray") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return tree.field(message, "jSONSchemas", place).or(() -> tree.field(message, "schema", place));
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return tree.convertField(message, "jSONSchemas", path).or(() -> tree.convertField(message, "schema", path));
         }
     },
     SCHEMA_OR_BOOL(".apiextensions.*.JSONSchemaPropsOrBool") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return tree.field(message, "schema", place)
-                    .or(() -> Optional.of(JsonNodeFactory.instance.booleanNode((Boolean) get(message, "allows"))));
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return tree.convertField(message, "schema", path)
+                    .or(() ->
+                            Optional.of(JsonNodeFactory.instance.booleanNode((Boolean) fieldValue(message, "allows"))));
         }
     },
     SCHEMA_OR_STRINGS(".apiextensions.*.JSONSchemaPropsOrStringArray") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return tree.field(message, "property", place).or(() -> tree.field(message, "schema", place));
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return tree.convertField(message, "property", path).or(() -> tree.convertField(message, "schema", path));
         }
     },
-    /** A named slice of strings in Go, such as Verbs and ExtraValue, which protobuf must wrap. */
+    /** A named string slice in Go, such as Verbs or ExtraValue, which protobuf has to wrap in a message. */
     WRAPPED_LIST("") {
         @Override
-        Optional<JsonNode> json(Message message, String place, MessageTree tree) {
-            return Optional.of(tree.field(message, "items", place).orElseGet(JsonNodeFactory.instance::arrayNode));
+        Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree) {
+            return Optional.of(
+                    tree.convertField(message, "items", path).orElseGet(JsonNodeFactory.instance::arrayNode));
         }
     };
 
@@ -101,10 +106,10 @@ enum CustomEncoding {
         this.type = type;
     }
 
-    /** Empty for null in JSON. */
-    abstract Optional<JsonNode> json(Message message, String place, MessageTree tree);
+    /** Converts a message to JSON. Returns empty if the JSON value is null. */
+    abstract Optional<JsonNode> json(Message message, String path, ProtobufJsonConverter tree);
 
-    /** The encoding of a message; empty for an object of its fields. */
+    /** Returns the custom encoding of a message type, or empty if the type is encoded as a plain JSON object. */
     static Optional<CustomEncoding> of(Descriptor message) {
         if (message.getFields().size() == 1) {
             FieldDescriptor only = message.getFields().getFirst();
@@ -112,10 +117,12 @@ enum CustomEncoding {
                 return Optional.of(WRAPPED_LIST);
             }
         }
-        return Arrays.stream(values()).filter(own -> own.is(message)).findFirst();
+        return Arrays.stream(values())
+                .filter(encoding -> encoding.matches(message))
+                .findFirst();
     }
 
-    private boolean is(Descriptor message) {
+    private boolean matches(Descriptor message) {
         int star = type.indexOf('*');
         return star < 0
                 ? message.getFullName().equals(type)
@@ -123,43 +130,44 @@ enum CustomEncoding {
                         && message.getName().equals(type.substring(star + 2));
     }
 
-    private static Object get(Message message, String field) {
+    private static Object fieldValue(Message message, String field) {
         return message.getField(message.getDescriptorForType().findFieldByName(field));
     }
 
-    private static Optional<JsonNode> text(String text) {
+    private static Optional<JsonNode> stringNode(String text) {
         return Optional.of(JsonNodeFactory.instance.stringNode(text));
     }
 
-    /** A zero time is a message without fields. */
-    private static Optional<JsonNode> time(Message message, String place, MessageTree tree, boolean micros) {
+    /** Converts a timestamp to JSON. Go's zero time is stored as a message without fields. */
+    private static Optional<JsonNode> convertTimestamp(
+            Message message, String path, ProtobufJsonConverter tree, boolean micros) {
         if (message.getAllFields().isEmpty()) {
             return Optional.empty();
         }
-        long seconds = (Long) get(message, "seconds");
-        int nanos = (Integer) get(message, "nanos");
+        long seconds = (Long) fieldValue(message, "seconds");
+        int nanos = (Integer) fieldValue(message, "nanos");
         try {
-            Instant whole = Instant.ofEpochSecond(seconds);
-            String text = whole.toString();
-            return text(
+            Instant instant = Instant.ofEpochSecond(seconds);
+            String text = instant.toString();
+            return stringNode(
                     micros
                             ? text.substring(0, text.length() - 1)
                                     + ".%06dZ".formatted(Math.floorMod(nanos, 1_000_000_000) / 1000)
                             : text);
-        } catch (DateTimeException far) {
-            tree.addUndecoded(place + ": a time " + seconds + " s after 1970");
+        } catch (DateTimeException outOfRange) {
+            tree.addUndecoded(path + ": a time " + seconds + " s after 1970");
             return Optional.empty();
         }
     }
 
-    private static Optional<JsonNode> embedded(ByteString raw, String place, MessageTree tree) {
+    private static Optional<JsonNode> parseEmbeddedJson(ByteString raw, String path, ProtobufJsonConverter tree) {
         if (raw.isEmpty()) {
             return Optional.empty();
         }
         try {
             return Optional.of(MAPPER.readTree(raw.toByteArray()));
         } catch (JacksonException notJson) {
-            tree.addUndecoded(place + ": " + raw.size() + " bytes that are not JSON");
+            tree.addUndecoded(path + ": " + raw.size() + " bytes that are not JSON");
             return Optional.empty();
         }
     }

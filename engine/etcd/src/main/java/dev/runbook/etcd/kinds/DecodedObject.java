@@ -4,10 +4,12 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An object of a built-in kind.
+ * A decoded object of a built-in Kubernetes kind.
  *
- * @param tree as an API server writes it in JSON, {@code apiVersion} and {@code kind} first; the caller may change it
- * @param undecoded paths of stored fields that are not in the tree: fields of a newer Kubernetes, values that are not JSON
+ * @param tree the object in the API server's JSON form, starting with {@code apiVersion} and {@code kind}. The caller
+ *     may modify the tree.
+ * @param undecoded the paths of stored fields that are missing from the tree, such as fields from a newer Kubernetes
+ *     version or values that are not JSON
  */
 public record DecodedObject(ObjectNode tree, List<String> undecoded) {
     public DecodedObject {

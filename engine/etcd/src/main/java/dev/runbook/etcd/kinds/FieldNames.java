@@ -12,11 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Field names that differ between the schemas and JSON, as {@code MESSAGE.FIELD} in any group; taken from the tags in
- * {@code types.go} of k8s.io/api, apimachinery and apiextensions-apiserver.
+ * The field names that differ between the protobuf schemas and JSON. Each name has the form {@code MESSAGE.FIELD} and
+ * applies to all API groups. The names come from the struct tags in {@code types.go} of k8s.io/api, apimachinery and
+ * apiextensions-apiserver.
  */
 final class FieldNames {
-    /** Go embeds these structs: {@code json:",inline"}. */
+    /** The fields that Go embeds in their parent struct with {@code json:",inline"}. */
     static final Set<String> INLINED = Set.of(
             "ConfigMapEnvSource.localObjectReference",
             "ConfigMapKeySelector.localObjectReference",
@@ -54,23 +55,23 @@ final class FieldNames {
             Map.entry("Variable.Expression", "expression"),
             Map.entry("Variable.Name", "name"));
 
-    private static final Set<String> OMITTED_WHEN_ZERO = read("omitted-when-zero.txt");
+    private static final Set<String> OMITTED_WHEN_ZERO = loadNames("omitted-when-zero.txt");
 
     private FieldNames() {}
 
-    static boolean inlined(FieldDescriptor field) {
-        return INLINED.contains(qualified(field));
+    static boolean isInlined(FieldDescriptor field) {
+        return INLINED.contains(qualifiedName(field));
     }
 
-    static String json(FieldDescriptor field) {
-        return RENAMED.getOrDefault(qualified(field), field.getName());
+    static String jsonName(FieldDescriptor field) {
+        return RENAMED.getOrDefault(qualifiedName(field), field.getName());
     }
 
     /**
-     * Whether Go's encoder omits a value: a zero behind a pointer differs from an absent field ({@code replicas: 0}, {@code
-     * storageClassName: ""}), any other zero does not.
+     * Returns whether Go's JSON encoder omits a value. Zero values of pointer fields, such as {@code replicas: 0} or
+     * {@code storageClassName: ""}, are kept because they differ from an absent field. Other zero values are omitted.
      */
-    static boolean omitted(FieldDescriptor field, Object value) {
+    static boolean isOmitted(FieldDescriptor field, Object value) {
         boolean zero = switch (value) {
             case String text -> text.isEmpty();
             case Boolean flag -> !flag;
@@ -80,14 +81,15 @@ final class FieldNames {
             case ByteString bytes -> bytes.isEmpty();
             default -> false;
         };
-        return zero && (OMITTED_WHEN_ZERO.contains(field.getName()) || OMITTED_WHEN_ZERO.contains(qualified(field)));
+        return zero
+                && (OMITTED_WHEN_ZERO.contains(field.getName()) || OMITTED_WHEN_ZERO.contains(qualifiedName(field)));
     }
 
-    static String qualified(FieldDescriptor field) {
+    static String qualifiedName(FieldDescriptor field) {
         return field.getContainingType().getName() + "." + field.getName();
     }
 
-    private static Set<String> read(String name) {
+    private static Set<String> loadNames(String name) {
         try (var resource = Objects.requireNonNull(FieldNames.class.getResourceAsStream(name), name)) {
             return new String(resource.readAllBytes(), UTF_8)
                     .lines()

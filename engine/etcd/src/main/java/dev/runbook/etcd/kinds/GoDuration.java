@@ -2,7 +2,7 @@ package dev.runbook.etcd.kinds;
 
 import java.math.BigDecimal;
 
-/** Formats durations like Go: {@code 1h0m0.5s}, {@code 1.5ms}, {@code 0s}. */
+/** Formats durations as Go does, for example {@code 1h0m0.5s}, {@code 1.5ms} or {@code 0s}. */
 final class GoDuration {
     private GoDuration() {}
 
@@ -16,19 +16,19 @@ final class GoDuration {
             int digits = size.precision();
             return sign
                     + (digits > 6
-                            ? number(size, 6) + "ms"
-                            : digits > 3 ? number(size, 3) + "\u00b5s" : number(size, 0) + "ns");
+                            ? formatDecimal(size, 6) + "ms"
+                            : digits > 3 ? formatDecimal(size, 3) + "\u00b5s" : formatDecimal(size, 0) + "ns");
         }
         BigDecimal[] minutes = size.divideAndRemainder(BigDecimal.valueOf(60_000_000_000L));
-        long whole = minutes[0].longValueExact();
+        long totalMinutes = minutes[0].longValueExact();
         return sign
-                + (whole >= 60 ? whole / 60 + "h" : "")
-                + (whole > 0 ? whole % 60 + "m" : "")
-                + number(minutes[1], 9)
+                + (totalMinutes >= 60 ? totalMinutes / 60 + "h" : "")
+                + (totalMinutes > 0 ? totalMinutes % 60 + "m" : "")
+                + formatDecimal(minutes[1], 9)
                 + "s";
     }
 
-    private static String number(BigDecimal nanos, int digits) {
+    private static String formatDecimal(BigDecimal nanos, int digits) {
         BigDecimal scaled = nanos.movePointLeft(digits);
         return scaled.signum() == 0 ? "0" : scaled.stripTrailingZeros().toPlainString();
     }

@@ -14,16 +14,18 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 /**
- * The protobuf schemas of Kubernetes' kinds: the descriptors of the official client's {@code client-java-proto}, without
- * its classes (reasons: docs/architecture.md). A test asserts that the resource equals that library.
+ * The protobuf schemas of the built-in Kubernetes kinds. The descriptors are copied from the official client's
+ * {@code client-java-proto} library, without its classes (see docs/architecture.md for the reasons). A test checks that
+ * the copy matches the library.
  */
 final class Schemas {
     static final String RESOURCE = "kubernetes-descriptors.gz";
 
     /**
-     * Versions that the library lacks, each with one that has the same fields; a run on Kubernetes' own test data proves it.
+     * Maps each API version that the library lacks to a version with identical fields. The mapping was verified against
+     * the Kubernetes test data.
      */
-    private static final Map<String, String> SAME_AS = Map.ofEntries(
+    private static final Map<String, String> EQUIVALENT_VERSIONS = Map.ofEntries(
             Map.entry("networking.k8s.io/v1beta1 Ingress", "extensions/v1beta1"),
             Map.entry("networking.k8s.io/v1beta1 IngressClass", "networking.k8s.io/v1"),
             Map.entry("networking.k8s.io/v1beta1 IPAddress", "networking.k8s.io/v1"),
@@ -57,7 +59,10 @@ final class Schemas {
                     "admissionregistration.k8s.io/v1alpha1 ValidatingAdmissionPolicyBinding",
                     "admissionregistration.k8s.io/v1beta1"));
 
-    /** Groups whose name is not that of their folder with {@code .k8s.io}; the oldest have no domain. */
+    /**
+     * The API groups whose name is not the directory name followed by {@code .k8s.io}. The oldest groups have no
+     * domain.
+     */
     private static final Map<String, String> GROUPS = Map.of(
             "core", "",
             "apps", "apps",
@@ -70,53 +75,57 @@ final class Schemas {
             "apiserverinternal", "internal.apiserver.k8s.io");
 
     private final Map<String, FileDescriptorProto> sources = new HashMap<>();
-    private final Map<String, String> sourceOfVersion = new HashMap<>();
-    private final Map<String, FileDescriptor> built = new HashMap<>();
+    private final Map<String, String> fileByApiVersion = new HashMap<>();
+    private final Map<String, FileDescriptor> descriptorCache = new HashMap<>();
 
     private Schemas() {
         try (var resource = Objects.requireNonNull(Schemas.class.getResourceAsStream(RESOURCE), RESOURCE);
-                var unpacked = new GZIPInputStream(resource)) {
-            FileDescriptorSet.parseFrom(unpacked).getFileList().forEach(file -> {
+                var decompressed = new GZIPInputStream(resource)) {
+            FileDescriptorSet.parseFrom(decompressed).getFileList().forEach(file -> {
                 sources.put(file.getName(), file);
-                apiVersion(file.getPackage()).ifPresent(version -> sourceOfVersion.put(version, file.getName()));
+                toApiVersion(file.getPackage()).ifPresent(version -> fileByApiVersion.put(version, file.getName()));
             });
         } catch (IOException damaged) {
             throw new UncheckedIOException("the jar of runbook is damaged: " + RESOURCE, damaged);
         }
     }
 
-    /** Loaded at its first use, because most commands do not need it. */
+    /** Loads the schemas lazily, because most commands do not need them. */
     private static final class Holder {
         static final Schemas LOADED = new Schemas();
     }
 
-    /** The message of a kind. */
+    /** Returns the protobuf descriptor of a Kubernetes kind. */
     static Optional<Descriptor> find(String apiVersion, String kind) {
-        return Holder.LOADED.message(SAME_AS.getOrDefault(apiVersion + " " + kind, apiVersion), kind);
+        return Holder.LOADED.findDescriptor(
+                EQUIVALENT_VERSIONS.getOrDefault(apiVersion + " " + kind, apiVersion), kind);
     }
 
-    /** {@code k8s.io.api.apps.v1} is {@code apps/v1}; empty for a package without kinds. */
-    private static Optional<String> apiVersion(String protobufPackage) {
+    /**
+     * Converts a protobuf package such as {@code k8s.io.api.apps.v1} to an API version such as {@code apps/v1}. Returns
+     * empty if the package contains no kinds.
+     */
+    private static Optional<String> toApiVersion(String protobufPackage) {
         if (!protobufPackage.contains(".api.") && !protobufPackage.contains(".apis.apiextensions.")) {
             return Optional.empty();
         }
         String[] words = protobufPackage.split("\\.", -1);
-        String folder = words[words.length - 2];
+        String directory = words[words.length - 2];
         String version = words[words.length - 1];
-        String group = GROUPS.getOrDefault(folder, folder + ".k8s.io");
+        String group = GROUPS.getOrDefault(directory, directory + ".k8s.io");
         return Optional.of(group.isEmpty() ? version : group + "/" + version);
     }
 
-    private synchronized Optional<Descriptor> message(String apiVersion, String kind) {
-        return Optional.ofNullable(sourceOfVersion.get(apiVersion))
+    private synchronized Optional<Descriptor> findDescriptor(String apiVersion, String kind) {
+        return Optional.ofNullable(fileByApiVersion.get(apiVersion))
                 .map(this::build)
                 .map(file -> file.findMessageTypeByName(kind))
-                // Spec, status and the like have no metadata, so they are not kinds.
+                // Spec, status and similar messages have no metadata, so they are not kinds.
                 .filter(type -> type.findFieldByName("metadata") != null);
     }
 
     private FileDescriptor build(String name) {
-        FileDescriptor known = built.get(name);
+        FileDescriptor known = descriptorCache.get(name);
         if (known != null) {
             return known;
         }
@@ -125,15 +134,15 @@ final class Schemas {
                 source.getDependencyList().stream().map(this::build).toArray(FileDescriptor[]::new);
         try {
             FileDescriptor file = FileDescriptor.buildFrom(source, imports);
-            built.put(name, file);
+            descriptorCache.put(name, file);
             return file;
         } catch (DescriptorValidationException damaged) {
             throw new IllegalStateException("the jar of runbook is damaged: " + RESOURCE, damaged);
         }
     }
 
-    /** All messages, for tests of the tables. */
-    static synchronized Iterable<FileDescriptor> all() {
+    /** Returns all file descriptors, so that tests can validate the field name tables. */
+    static synchronized Iterable<FileDescriptor> allFileDescriptors() {
         Schemas schemas = Holder.LOADED;
         return schemas.sources.keySet().stream().sorted().map(schemas::build).toList();
     }

@@ -1,7 +1,7 @@
 /**
- * Decodes Kubernetes' built-in kinds from protobuf to the JSON that the API server writes.
+ * Decodes the built-in Kubernetes kinds from protobuf to the JSON that the API server produces.
  *
- * <p>May touch the JDK, Jackson and protobuf's runtime.
+ * <p>May depend on the JDK, Jackson and the protobuf runtime.
  */
 @NullMarked
 package dev.runbook.etcd.kinds;

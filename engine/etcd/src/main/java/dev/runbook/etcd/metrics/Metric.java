@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A value that conditions on a member may use, by its name in lower case. Counters begin at 0 when the member starts. */
+/** A member metric that conditions can refer to by its lowercase name. Counters reset to 0 when the member starts. */
 public enum Metric {
     DB_SIZE(
             Unit.BYTES,
@@ -47,12 +47,12 @@ public enum Metric {
             Unit.COUNT,
             "etcd_server_proposals_pending",
             "writes queue up: look at the other members, at fsync_p99 and at the load that clients cause"),
-    /** Not in the page: etcd has no metric for it. */
+    /** The number of alarms, which etcd does not expose as a Prometheus metric. */
     ALARMS(Unit.COUNT, "", "`etcdctl alarm list` names them; remove the cause, then `etcdctl alarm disarm`");
 
-    private static final double RANK = 0.99;
+    private static final double QUANTILE = 0.99;
 
-    /** What a value is, which decides its type in conditions. */
+    /** The unit of a metric, which determines its type in conditions. */
     private enum Unit {
         BYTES,
         TIME,
@@ -69,58 +69,66 @@ public enum Metric {
         this.remedy = remedy;
     }
 
-    /** Its name in conditions. */
+    /** Returns the name of this metric in conditions. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    public static Metric labelled(String label) {
+    public static Metric fromLabel(String label) {
         return valueOf(label.toUpperCase(Locale.ROOT));
     }
 
-    /** Its name in etcd's page; empty for {@link #ALARMS}. */
+    /** Returns the name of the Prometheus series, or an empty string for {@link #ALARMS}. */
     public String series() {
         return series;
     }
 
-    /** What a value beyond its limit means, and what to do. */
+    /** Returns what it means when this metric exceeds its limit, and how to fix the problem. */
     public String remedy() {
         return remedy;
     }
 
-    /** A value of each, by label, in the type that conditions use: Double for bytes, Duration, or Long. */
+    /**
+     * Returns a sample value for each metric, by label. Each value has the type that conditions use, which is Double
+     * for bytes, Duration for times and Long for counts.
+     */
     public static Map<String, Object> samples() {
-        return Arrays.stream(values()).collect(Collectors.toMap(Metric::label, metric -> metric.typed(1)));
+        return Arrays.stream(values()).collect(Collectors.toMap(Metric::label, metric -> metric.toTypedValue(1)));
     }
 
-    /** Its value; empty where the page lacks it, because of the member's version or because nothing was measured yet. */
-    public Optional<Object> in(MetricsPage page) {
-        var found = unit == Unit.TIME ? page.quantile(series, RANK) : page.value(series);
-        return found.isPresent() ? Optional.of(typed(found.getAsDouble())) : Optional.empty();
+    /**
+     * Returns the value of this metric, or empty if the member's version lacks the metric or nothing has been measured
+     * yet.
+     */
+    public Optional<Object> readFrom(MetricsPage page) {
+        var found = unit == Unit.TIME ? page.quantile(series, QUANTILE) : page.value(series);
+        return found.isPresent() ? Optional.of(toTypedValue(found.getAsDouble())) : Optional.empty();
     }
 
-    private Object typed(double value) {
+    private Object toTypedValue(double value) {
         return switch (unit) {
-            // etcd shows a quota that is switched off as a negative one.
+            // etcd reports a disabled quota as a negative value.
             case BYTES -> value < 0 ? Double.POSITIVE_INFINITY : value;
             case TIME -> Duration.ofNanos(Math.round(value * 1e9));
             case COUNT -> Math.round(value);
         };
     }
 
-    /** A value of {@link #in} as text with its unit. */
+    /** Formats a value returned by {@link #readFrom}, including its unit. */
     public static String format(Object value) {
         return switch (value) {
-            case Duration time -> number(time.toNanos() / 1e6) + " ms";
+            case Duration time -> formatNumber(time.toNanos() / 1e6) + " ms";
             case Double bytes when bytes.isInfinite() -> "unlimited";
-            case Double bytes when bytes >= 1 << 30 -> number(bytes / (1 << 30)) + " GiB";
-            case Double bytes -> number(bytes / (1 << 20)) + " MiB";
+            case Double bytes when bytes >= 1 << 30 -> formatNumber(bytes / (1 << 30)) + " GiB";
+            case Double bytes -> formatNumber(bytes / (1 << 20)) + " MiB";
             default -> value.toString();
         };
     }
 
-    /** Three digits are more than a bucket of a histogram tells. */
-    private static String number(double value) {
+    /**
+     * Formats a number with about three significant digits, which already exceeds the precision of a histogram bucket.
+     */
+    private static String formatNumber(double value) {
         return value >= 100
                 ? String.valueOf(Math.round(value))
                 : String.format(Locale.ROOT, value >= 10 ? "%.1f" : "%.2f", value)

@@ -10,16 +10,20 @@ import java.util.OptionalDouble;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 
-/** A page in Prometheus's text format, version 0.0.4. Comments and lines of another form are skipped. */
+/** A parsed metrics response in the Prometheus text format, version 0.0.4. Comments and malformed lines are skipped. */
 public final class MetricsPage {
     private static final Pattern LINE = Pattern.compile(
             "(?<name>[A-Za-z_:][\\w:]*)\\s*(?:\\{(?<labels>.*)})?\\s*(?<value>[^\\s{}]+)(?:\\s+-?\\d+)?");
     private static final Pattern UPPER_BOUND = Pattern.compile("(?:^|,)\\s*le=\"([^\"]*)\"");
 
-    /** @param labels as written, without braces */
+    /**
+     * One sample of a metric.
+     *
+     * @param labels the labels as written, without the braces
+     */
     private record Sample(String labels, double value) {}
 
-    /** Observations up to a bound, those of lower buckets included. */
+    /** A histogram bucket with the cumulative number of observations up to its upper bound. */
     private record Bucket(double upperBound, double count) {}
 
     private final Map<String, List<Sample>> samples;
@@ -35,21 +39,21 @@ public final class MetricsPage {
             if (parts.matches()) {
                 var labels = parts.group("labels");
                 samples.computeIfAbsent(parts.group("name"), _ -> new ArrayList<>())
-                        .add(new Sample(labels == null ? "" : labels, number(parts.group("value"))));
+                        .add(new Sample(labels == null ? "" : labels, parseNumber(parts.group("value"))));
             }
         });
         return new MetricsPage(samples);
     }
 
-    private static double number(String text) {
+    private static double parseNumber(String text) {
         return switch (text) {
             case "+Inf", "Inf" -> Double.POSITIVE_INFINITY;
             case "-Inf" -> Double.NEGATIVE_INFINITY;
-            default -> finite(text);
+            default -> parseDoubleOrNaN(text);
         };
     }
 
-    private static double finite(String text) {
+    private static double parseDoubleOrNaN(String text) {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException noNumber) {
@@ -57,7 +61,7 @@ public final class MetricsPage {
         }
     }
 
-    /** The value of a counter or gauge without labels. */
+    /** Returns the value of a counter or gauge that has no labels. */
     public OptionalDouble value(String name) {
         return samples.getOrDefault(name, List.of()).stream()
                 .filter(sample -> sample.labels().isEmpty() && !Double.isNaN(sample.value()))
@@ -65,37 +69,40 @@ public final class MetricsPage {
                 .findFirst();
     }
 
-    /** The sum over all labels. */
+    /** Returns the sum of a metric over all label combinations. */
     public double sum(String name) {
         return samples.getOrDefault(name, List.of()).stream()
                 .mapToDouble(Sample::value)
                 .sum();
     }
 
-    /** What counters and histograms have counted since an earlier page, or since a restart between the two. */
-    public MetricsPage since(MetricsPage earlier) {
+    /**
+     * Returns the increase in counters and histograms since an earlier scrape. If the member restarted in between,
+     * returns the increase since the restart.
+     */
+    public MetricsPage deltaSince(MetricsPage earlier) {
         var start = "process_start_time_seconds";
         if (!value(start).equals(earlier.value(start))) {
             return this;
         }
-        var counted = new HashMap<String, List<Sample>>();
+        var deltas = new HashMap<String, List<Sample>>();
         samples.forEach((name, now) -> {
             var before = new HashMap<String, Double>();
             earlier.samples
                     .getOrDefault(name, List.of())
                     .forEach(sample -> before.put(sample.labels(), sample.value()));
-            counted.put(
+            deltas.put(
                     name,
                     now.stream()
                             .map(sample -> new Sample(
                                     sample.labels(), sample.value() - before.getOrDefault(sample.labels(), 0.0)))
                             .toList());
         });
-        return new MetricsPage(counted);
+        return new MetricsPage(deltas);
     }
 
-    /** The label of the one sample that is 1, as etcd tells versions. */
-    public Optional<String> labelOfOne(String name, String label) {
+    /** Returns a label of the sample whose value is 1, which is how etcd reports versions. */
+    public Optional<String> infoLabel(String name, String label) {
         var value = Pattern.compile("(?:^|,)\\s*" + Pattern.quote(label) + "=\"([^\"]*)\"");
         return samples.getOrDefault(name, List.of()).stream()
                 .filter(sample -> sample.value() == 1)
@@ -105,23 +112,23 @@ public final class MetricsPage {
     }
 
     /**
-     * A quantile of a histogram as Prometheus's histogram_quantile estimates it: by linear interpolation within a bucket. Of
-     * several histograms that differ in their labels, such as one for each peer, the highest. Empty before the first
-     * observation.
+     * Estimates a quantile by linear interpolation within a bucket, like Prometheus's histogram_quantile. If there are
+     * several label sets, such as one per peer, returns the highest estimate. Returns empty if there are no
+     * observations.
      *
-     * @param rank 0 to 1
+     * @param rank the quantile, from 0 to 1
      */
     public OptionalDouble quantile(String histogram, double rank) {
         return quantiles(histogram, rank).max();
     }
 
-    /** The same of each of them. */
+    /** Estimates a quantile for each label set of a histogram. */
     public DoubleStream quantiles(String histogram, double rank) {
         var histograms = new HashMap<String, List<Bucket>>();
         for (var sample : samples.getOrDefault(histogram + "_bucket", List.of())) {
             var bound = UPPER_BOUND.matcher(sample.labels());
             if (bound.find()) {
-                var bucket = new Bucket(number(bound.group(1)), sample.value());
+                var bucket = new Bucket(parseNumber(bound.group(1)), sample.value());
                 histograms
                         .computeIfAbsent(bound.replaceFirst(""), _ -> new ArrayList<>())
                         .add(bucket);
@@ -132,20 +139,20 @@ public final class MetricsPage {
 
     private static OptionalDouble quantile(List<Bucket> buckets, double rank) {
         buckets.sort(Comparator.comparingDouble(Bucket::upperBound));
-        var wanted = rank * buckets.getLast().count();
-        if (!(wanted > 0)) {
+        var targetCount = rank * buckets.getLast().count();
+        if (!(targetCount > 0)) {
             return OptionalDouble.empty();
         }
         var below = new Bucket(0, 0);
         for (var bucket : buckets) {
-            if (bucket.count() >= wanted) {
-                // Nothing is known above the last finite bound.
+            if (bucket.count() >= targetCount) {
+                // The distribution above the last finite bound is unknown, so that bound is used.
                 return OptionalDouble.of(
                         Double.isInfinite(bucket.upperBound())
                                 ? below.upperBound()
                                 : below.upperBound()
                                         + (bucket.upperBound() - below.upperBound())
-                                                * (wanted - below.count())
+                                                * (targetCount - below.count())
                                                 / (bucket.count() - below.count()));
             }
             below = bucket;

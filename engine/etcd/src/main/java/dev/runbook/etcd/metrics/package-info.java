@@ -1,8 +1,7 @@
 /**
- * What a running member says of itself in its metrics: the page in Prometheus's text format, and the values in it that an
- * operator sets limits for.
+ * Parses the Prometheus metrics of a running member and defines the metrics for which an operator can set limits.
  *
- * <p>Knows the JDK only.
+ * <p>May depend only on the JDK.
  */
 @NullMarked
 package dev.runbook.etcd.metrics;

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /** Counts changes by resource and namespace. */
 public final class DiffCounts implements Consumer<KeyChange> {
-    /** A resource in a namespace: a row of the summary. */
+    /** A resource type within a namespace, which forms one row of the diff summary. */
     public record NamespacedResource(String resource, String namespace) implements Comparable<NamespacedResource> {
         @Override
         public int compareTo(NamespacedResource other) {

@@ -3,17 +3,18 @@ package dev.runbook.etcd.objects;
 /**
  * The effect of a restore on one key.
  *
- * @param snapshotRevision revision of the key's last change in the snapshot, 0 when the snapshot lacks it
- * @param currentRevision revision of the key's last change in the current store, 0 when that lacks it
+ * @param snapshotRevision the key's modification revision in the snapshot, or 0 if the key is not in the snapshot
+ * @param currentRevision the key's modification revision in the current store, or 0 if the key is not in the current
+ *     store
  */
 public record KeyChange(Effect effect, String key, long snapshotRevision, long currentRevision) {
-    /** What the restore does. */
+    /** The way in which a restore changes a key. */
     public enum Effect {
-        /** The key is in the current store only. */
+        /** The key exists only in the current store. */
         DELETED,
-        /** The key is in the snapshot only. */
+        /** The key exists only in the snapshot. */
         RESTORED,
-        /** The key is in both, with another value or history. */
+        /** The key exists in both the snapshot and the current store, but its value or history differs. */
         REVERTED
     }
 

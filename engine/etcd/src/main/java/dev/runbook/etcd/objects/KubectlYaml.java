@@ -9,36 +9,42 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 
-/** Writes YAML that kubectl reads back unchanged: it reads YAML 1.1, in which many plain words are not strings. */
+/**
+ * Writes YAML that kubectl parses without changing any value. kubectl uses YAML 1.1, in which many unquoted words are
+ * not strings.
+ */
 public final class KubectlYaml {
-    /** Line breaks to YAML 1.1 and none to 1.2, by which snakeyaml-engine writes blocks: kubectl 1.36 refuses or shortens them. */
-    private static final Pattern BREAKS_OF_YAML_1_1 = Pattern.compile("[\\x{85}\\x{2028}\\x{2029}]");
+    /**
+     * Characters that are line breaks in YAML 1.1 but not in YAML 1.2, which snakeyaml-engine follows. kubectl 1.36
+     * rejects or truncates block scalars that contain them.
+     */
+    private static final Pattern YAML_1_1_LINE_BREAKS = Pattern.compile("[\\x{85}\\x{2028}\\x{2029}]");
 
-    /** Controls for bidirectional text, which can make a terminal show the characters of a line in another order. */
+    /** Bidirectional text control characters, which can make a terminal reorder the characters in a line. */
     private static final Pattern BIDI_CONTROLS =
             Pattern.compile("[\\x{61c}\\x{200e}\\x{200f}\\x{202a}-\\x{202e}\\x{2066}-\\x{2069}]");
 
-    private static final YAMLMapper YAML = mapper(true);
-    private static final YAMLMapper ESCAPED = mapper(false);
+    private static final YAMLMapper YAML = createMapper(true);
+    private static final YAMLMapper ESCAPED = createMapper(false);
 
     private KubectlYaml() {}
 
-    /** YAML that ends in a line break. */
+    /** Serializes a JSON tree as YAML with a trailing newline. */
     public static String of(JsonNode tree) {
         String text = YAML.writeValueAsString(tree);
-        return BREAKS_OF_YAML_1_1.matcher(text).find()
+        return YAML_1_1_LINE_BREAKS.matcher(text).find()
                         || BIDI_CONTROLS.matcher(text).find()
                 ? ESCAPED.writeValueAsString(tree)
                 : text;
     }
 
-    private static YAMLMapper mapper(boolean unicode) {
+    private static YAMLMapper createMapper(boolean unicode) {
         var settings = DumpSettings.builder()
                 .setDefaultFlowStyle(FlowStyle.BLOCK)
                 .setSplitLines(false)
                 .setUseUnicodeEncoding(unicode);
         return YAMLMapper.builder(YAMLFactory.builder()
-                        .stringQuotingChecker(new Quoting())
+                        .stringQuotingChecker(new StrictQuotingChecker())
                         .dumperOptions(settings.build())
                         .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
                         .enable(YAMLWriteFeature.MINIMIZE_QUOTES)
@@ -47,11 +53,14 @@ public final class KubectlYaml {
                 .build();
     }
 
-    /** Quotes everything except words that are strings to every reader. */
-    private static final class Quoting extends StringQuotingChecker {
+    /** Quotes everything except words that every YAML parser reads as strings. */
+    private static final class StrictQuotingChecker extends StringQuotingChecker {
         private static final long serialVersionUID = 1;
 
-        /** Possessive, because Java's other loops over groups need stack for each round: 3,000 words of a text were too many. */
+        /**
+         * Uses possessive quantifiers, because Java's other group quantifiers consume stack on each repetition and
+         * overflowed on a 3,000-word text.
+         */
         private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@+-]*+"
                 + "(?::[A-Za-z0-9_./@+-]++)*+(?: [A-Za-z0-9_./@+-]++)*+|[0-9]+(?:m|[KMGTPE]i)|\\([a-z]+\\)");
 

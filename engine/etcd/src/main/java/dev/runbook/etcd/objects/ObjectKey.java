@@ -5,24 +5,28 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A key under which an API server stores an object: {@code /registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME}, or below another prefix where
- * several clusters share an etcd
+ * The etcd key under which an API server stores an object, in the form
+ * {@code /registry/[GROUP/]RESOURCE/[NAMESPACE/]NAME}. The prefix differs if several clusters share one etcd
  * (kubernetes: pkg/registry, staging/src/k8s.io/apiserver/pkg/registry/generic).
  *
- * @param resource plural, with its group where the key has one: {@code pods}, {@code example.org/widgets}
- * @param namespace empty for cluster-scoped objects
- * @param name the whole key, when it is not the key of an object
+ * @param resource the plural resource name, including the group if the key has one, such as {@code pods} or
+ *     {@code example.org/widgets}
+ * @param namespace the namespace, which is empty for cluster-scoped objects
+ * @param name the object name, or the entire key if the key does not belong to a Kubernetes object
  */
 public record ObjectKey(String resource, String namespace, String name) {
-    /** Resources stored under two words, unlike others of the built-in groups. */
-    private static final Set<List<String>> TWO_WORDS =
+    /** The built-in resources whose key prefix has two path segments instead of one. */
+    private static final Set<List<String>> TWO_SEGMENT_RESOURCES =
             Set.of(List.of("services", "specs"), List.of("services", "endpoints"));
 
-    /** Words of an {@code --etcd-prefix}. */
-    private static final int LONGEST_PREFIX = 2;
+    /** The maximum supported number of path segments in {@code --etcd-prefix}. */
+    private static final int MAX_PREFIX_SEGMENTS = 2;
 
-    /** Resources that tell a prefix: nearly every object of a cluster is of one, or of a group, which has a dot. */
-    private static final Set<String> USUAL = Set.of(
+    /**
+     * Well-known resources, used to detect a custom key prefix. Almost every object belongs either to one of these
+     * resources or to an API group, whose name contains a dot.
+     */
+    private static final Set<String> WELL_KNOWN_RESOURCES = Set.of(
             "apiextensions.k8s.io",
             "apiregistration.k8s.io",
             "clusterrolebindings",
@@ -61,43 +65,47 @@ public record ObjectKey(String resource, String namespace, String name) {
             "statefulsets",
             "storageclasses");
 
-    /** Keys of other programs have no namespace, and the whole key as name. */
+    /** Parses a key. A key written by another application gets an empty namespace and the entire key as its name. */
     public static ObjectKey of(String key) {
         if (key.startsWith("/registry/")) {
             return of(key, List.of(key.substring("/registry/".length()).split("/", -1)));
         }
-        List<String> words = key.startsWith("/") ? List.of(key.substring(1).split("/", -1)) : List.of();
-        for (int prefix = 1; prefix <= LONGEST_PREFIX && prefix + 1 < words.size(); prefix++) {
-            if (USUAL.contains(words.get(prefix))) {
-                return of(key, words.subList(prefix, words.size()));
+        List<String> segments = key.startsWith("/") ? List.of(key.substring(1).split("/", -1)) : List.of();
+        for (int prefix = 1; prefix <= MAX_PREFIX_SEGMENTS && prefix + 1 < segments.size(); prefix++) {
+            if (WELL_KNOWN_RESOURCES.contains(segments.get(prefix))) {
+                return of(key, segments.subList(prefix, segments.size()));
             }
         }
         return new ObjectKey("", "", key);
     }
 
-    private static ObjectKey of(String key, List<String> words) {
-        if (words.size() >= 2 && TWO_WORDS.contains(words.subList(0, 2))) {
-            String resource = words.get(1).equals("specs") ? "services" : "endpoints";
-            return rest(resource, words.subList(2, words.size()), key);
+    private static ObjectKey of(String key, List<String> segments) {
+        if (segments.size() >= 2 && TWO_SEGMENT_RESOURCES.contains(segments.subList(0, 2))) {
+            String resource = segments.get(1).equals("specs") ? "services" : "endpoints";
+            return fromRemainingSegments(resource, segments.subList(2, segments.size()), key);
         }
-        // A group has a dot, which no resource has.
-        int resource = words.getFirst().contains(".") ? 2 : 1;
-        if (words.size() <= resource) {
-            return new ObjectKey(words.getFirst(), "", key);
+        // API group names contain a dot, and resource names do not.
+        int resource = segments.getFirst().contains(".") ? 2 : 1;
+        if (segments.size() <= resource) {
+            return new ObjectKey(segments.getFirst(), "", key);
         }
-        String plural = String.join("/", words.subList(0, resource));
-        // Nodes are stored under their name before Kubernetes 1.0.
-        return rest(plural.equals("minions") ? "nodes" : plural, words.subList(resource, words.size()), key);
+        String plural = String.join("/", segments.subList(0, resource));
+        // Nodes are stored under "minions", their name before Kubernetes 1.0.
+        return fromRemainingSegments(
+                plural.equals("minions") ? "nodes" : plural, segments.subList(resource, segments.size()), key);
     }
 
-    /** What the keys of all objects of the resource begin with; the whole key, when it is not the key of an object. */
-    public static String family(String key) {
+    /**
+     * Returns the key prefix shared by all objects of the key's resource, or the entire key if it does not belong to a
+     * Kubernetes object.
+     */
+    public static String resourcePrefix(String key) {
         var object = of(key);
         int namespace = object.namespace.isEmpty() ? 0 : object.namespace.length() + 1;
         return object.name.equals(key) ? key : key.substring(0, key.length() - namespace - object.name.length());
     }
 
-    private static ObjectKey rest(String resource, List<String> rest, String key) {
+    private static ObjectKey fromRemainingSegments(String resource, List<String> rest, String key) {
         return switch (rest.size()) {
             case 1 -> new ObjectKey(resource, "", rest.getFirst());
             case 2 -> new ObjectKey(resource, rest.getFirst(), rest.getLast());
@@ -106,28 +114,30 @@ public record ObjectKey(String resource, String namespace, String name) {
     }
 
     /**
-     * Whether it is of a kind as the operator writes it: {@code ConfigMap}, {@code configmaps}, {@code widgets.example.org}.
+     * Returns whether the key belongs to a kind or resource that the operator specified, such as {@code ConfigMap},
+     * {@code configmaps} or {@code widgets.example.org}.
      *
-     * @param kind case-insensitive
+     * @param kind the kind or resource name, which is case-insensitive
      */
     public boolean isKind(String kind) {
-        String wanted = kind.toLowerCase(Locale.ROOT);
+        String lowercaseKind = kind.toLowerCase(Locale.ROOT);
         String plural = plural();
         String group = resource.length() == plural.length() ? "" : resource.substring(0, resource.indexOf('/'));
-        return wanted.equals(plural)
-                || wanted.equals(plural + "." + group)
-                || plural.equals(wanted + "s")
-                || plural.equals(wanted + "es")
-                || (wanted.endsWith("y") && plural.equals(wanted.substring(0, wanted.length() - 1) + "ies"));
+        return lowercaseKind.equals(plural)
+                || lowercaseKind.equals(plural + "." + group)
+                || plural.equals(lowercaseKind + "s")
+                || plural.equals(lowercaseKind + "es")
+                || (lowercaseKind.endsWith("y")
+                        && plural.equals(lowercaseKind.substring(0, lowercaseKind.length() - 1) + "ies"));
     }
 
-    /** {@code resource/namespace/name}, as {@code snapshot get} takes it. */
+    /** Returns the key in the form {@code resource/namespace/name}, which {@code snapshot get} accepts. */
     @Override
     public String toString() {
         return resource.isEmpty() ? name : resource + (namespace.isEmpty() ? "" : "/" + namespace) + "/" + name;
     }
 
-    /** The resource without its group. */
+    /** Returns the plural resource name without its API group. */
     public String plural() {
         return resource.substring(resource.indexOf('/') + 1);
     }

@@ -11,23 +11,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads ObjectMeta, field 1 of every kind, from a protobuf object (k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto),
- * with the names of JSON and without {@code managedFields}.
+ * Decodes the ObjectMeta of a protobuf object, which is field 1 of every kind
+ * (k8s.io/apimachinery/pkg/apis/meta/v1/generated.proto). The result uses JSON field names and omits
+ * {@code managedFields}.
  */
 public final class ObjectMeta {
     private ObjectMeta() {}
 
     /**
-     * The metadata of an object.
+     * Decodes the metadata of an object.
      *
-     * @throws IOException when the bytes are damaged
+     * @throws IOException if the bytes are corrupt
      */
     public static Map<String, Object> of(ByteString object) throws IOException {
         Map<String, Object> metadata = new LinkedHashMap<>();
         var message = object.newCodedInput();
         for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
             if (WireFormat.getTagFieldNumber(tag) == 1) {
-                read(ProtobufEnvelope.bytes(message, tag).newCodedInput(), metadata);
+                read(ProtobufEnvelope.readBytesField(message, tag).newCodedInput(), metadata);
             } else {
                 message.skipField(tag);
             }
@@ -38,45 +39,47 @@ public final class ObjectMeta {
     private static void read(CodedInputStream meta, Map<String, Object> metadata) throws IOException {
         for (int tag = meta.readTag(); tag != 0; tag = meta.readTag()) {
             switch (WireFormat.getTagFieldNumber(tag)) {
-                case 1 -> text(meta, tag, "name", metadata);
-                case 2 -> text(meta, tag, "generateName", metadata);
-                case 3 -> text(meta, tag, "namespace", metadata);
-                case 5 -> text(meta, tag, "uid", metadata);
-                case 7 -> metadata.put("generation", number(meta, tag));
-                case 8 -> metadata.put("creationTimestamp", time(ProtobufEnvelope.bytes(meta, tag)));
-                case 9 -> metadata.put("deletionTimestamp", time(ProtobufEnvelope.bytes(meta, tag)));
-                case 11 -> entry(ProtobufEnvelope.bytes(meta, tag), "labels", metadata);
-                case 12 -> entry(ProtobufEnvelope.bytes(meta, tag), "annotations", metadata);
-                case 13 -> list("ownerReferences", metadata).add(owner(ProtobufEnvelope.bytes(meta, tag)));
+                case 1 -> readString(meta, tag, "name", metadata);
+                case 2 -> readString(meta, tag, "generateName", metadata);
+                case 3 -> readString(meta, tag, "namespace", metadata);
+                case 5 -> readString(meta, tag, "uid", metadata);
+                case 7 -> metadata.put("generation", readVarint(meta, tag));
+                case 8 -> metadata.put("creationTimestamp", parseTimestamp(ProtobufEnvelope.readBytesField(meta, tag)));
+                case 9 -> metadata.put("deletionTimestamp", parseTimestamp(ProtobufEnvelope.readBytesField(meta, tag)));
+                case 11 -> addMapEntry(ProtobufEnvelope.readBytesField(meta, tag), "labels", metadata);
+                case 12 -> addMapEntry(ProtobufEnvelope.readBytesField(meta, tag), "annotations", metadata);
+                case 13 ->
+                    getOrCreateList("ownerReferences", metadata)
+                            .add(parseOwnerReference(ProtobufEnvelope.readBytesField(meta, tag)));
                 case 14 ->
-                    list("finalizers", metadata)
-                            .add(ProtobufEnvelope.bytes(meta, tag).toStringUtf8());
+                    getOrCreateList("finalizers", metadata)
+                            .add(ProtobufEnvelope.readBytesField(meta, tag).toStringUtf8());
                 default -> meta.skipField(tag);
             }
         }
     }
 
-    private static void text(CodedInputStream message, int tag, String name, Map<String, Object> into)
+    private static void readString(CodedInputStream message, int tag, String name, Map<String, Object> target)
             throws IOException {
-        var text = ProtobufEnvelope.bytes(message, tag).toStringUtf8();
+        var text = ProtobufEnvelope.readBytesField(message, tag).toStringUtf8();
         if (!text.isEmpty()) {
-            into.put(name, text);
+            target.put(name, text);
         }
     }
 
-    private static long number(CodedInputStream message, int tag) throws IOException {
+    private static long readVarint(CodedInputStream message, int tag) throws IOException {
         if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_VARINT) {
             throw new IOException("field " + WireFormat.getTagFieldNumber(tag) + " is not a number");
         }
         return message.readInt64();
     }
 
-    private static String time(ByteString timestamp) throws IOException {
+    private static String parseTimestamp(ByteString timestamp) throws IOException {
         long seconds = 0;
         var message = timestamp.newCodedInput();
         for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
             if (WireFormat.getTagFieldNumber(tag) == 1) {
-                seconds = number(message, tag);
+                seconds = readVarint(message, tag);
             } else {
                 message.skipField(tag);
             }
@@ -87,14 +90,14 @@ public final class ObjectMeta {
     }
 
     @SuppressWarnings("unchecked")
-    private static void entry(ByteString pair, String name, Map<String, Object> metadata) throws IOException {
+    private static void addMapEntry(ByteString pair, String name, Map<String, Object> metadata) throws IOException {
         var key = "";
         var value = "";
         var message = pair.newCodedInput();
         for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
             switch (WireFormat.getTagFieldNumber(tag)) {
-                case 1 -> key = ProtobufEnvelope.bytes(message, tag).toStringUtf8();
-                case 2 -> value = ProtobufEnvelope.bytes(message, tag).toStringUtf8();
+                case 1 -> key = ProtobufEnvelope.readBytesField(message, tag).toStringUtf8();
+                case 2 -> value = ProtobufEnvelope.readBytesField(message, tag).toStringUtf8();
                 default -> message.skipField(tag);
             }
         }
@@ -102,17 +105,17 @@ public final class ObjectMeta {
                 .put(key, value);
     }
 
-    private static Map<String, Object> owner(ByteString reference) throws IOException {
+    private static Map<String, Object> parseOwnerReference(ByteString reference) throws IOException {
         Map<String, Object> owner = new LinkedHashMap<>();
         var message = reference.newCodedInput();
         for (int tag = message.readTag(); tag != 0; tag = message.readTag()) {
             switch (WireFormat.getTagFieldNumber(tag)) {
-                case 1 -> text(message, tag, "kind", owner);
-                case 3 -> text(message, tag, "name", owner);
-                case 4 -> text(message, tag, "uid", owner);
-                case 5 -> text(message, tag, "apiVersion", owner);
-                case 6 -> owner.put("controller", number(message, tag) != 0);
-                case 7 -> owner.put("blockOwnerDeletion", number(message, tag) != 0);
+                case 1 -> readString(message, tag, "kind", owner);
+                case 3 -> readString(message, tag, "name", owner);
+                case 4 -> readString(message, tag, "uid", owner);
+                case 5 -> readString(message, tag, "apiVersion", owner);
+                case 6 -> owner.put("controller", readVarint(message, tag) != 0);
+                case 7 -> owner.put("blockOwnerDeletion", readVarint(message, tag) != 0);
                 default -> message.skipField(tag);
             }
         }
@@ -120,7 +123,7 @@ public final class ObjectMeta {
     }
 
     @SuppressWarnings("unchecked")
-    private static List<Object> list(String name, Map<String, Object> metadata) {
+    private static List<Object> getOrCreateList(String name, Map<String, Object> metadata) {
         return (List<Object>) metadata.computeIfAbsent(name, _ -> new ArrayList<>());
     }
 }

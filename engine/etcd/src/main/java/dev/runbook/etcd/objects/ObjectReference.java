@@ -1,6 +1,6 @@
 package dev.runbook.etcd.objects;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.StoreView;
 import dev.runbook.etcd.store.StoredKey;
 import java.util.ArrayList;
@@ -8,20 +8,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An object as the operator names it: {@code deployments/shop/web}, {@code node/cp1}, or the etcd key.
+ * A reference to an object as the operator enters it, such as {@code deployments/shop/web}, {@code node/cp1} or an etcd
+ * key.
  *
- * @param text as it was written
+ * @param text the original text
  */
-public record ObjectReference(String text, List<String> words) {
+public record ObjectReference(String text, List<String> segments) {
     public ObjectReference {
-        words = List.copyOf(words);
+        segments = List.copyOf(segments);
     }
 
-    /** Empty for a text that names no object. */
+    /** Parses a reference. Returns empty if the text is not an object reference. */
     public static Optional<ObjectReference> parse(String text) {
-        var words = List.of(text.split("/", 3));
-        return text.startsWith("/") || words.size() > 1
-                ? Optional.of(new ObjectReference(text, words))
+        var segments = List.of(text.split("/", 3));
+        return text.startsWith("/") || segments.size() > 1
+                ? Optional.of(new ObjectReference(text, segments))
                 : Optional.empty();
     }
 
@@ -30,13 +31,13 @@ public record ObjectReference(String text, List<String> words) {
             return key.equals(text);
         }
         var object = ObjectKey.of(key);
-        return object.isKind(words.getFirst())
-                && object.name().equals(words.getLast())
-                && object.namespace().equals(words.size() == 3 ? words.get(1) : "");
+        return object.isKind(segments.getFirst())
+                && object.name().equals(segments.getLast())
+                && object.namespace().equals(segments.size() == 3 ? segments.get(1) : "");
     }
 
-    /** Several where resources of different groups have the same name. */
-    public List<StoredKey> find(StoreView view) throws BadSnapshot {
+    /** Returns the matching keys. Several keys can match if different API groups have resources with the same name. */
+    public List<StoredKey> find(StoreView view) throws InvalidSnapshotException {
         var found = new ArrayList<StoredKey>();
         view.forEach(key -> matches(key.nameText()), found::add);
         return found;

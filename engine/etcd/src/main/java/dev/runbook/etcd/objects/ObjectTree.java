@@ -9,10 +9,10 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * An object with all of its fields, in any encoding.
+ * A fully decoded object, independent of its storage encoding.
  *
- * @param fields as in JSON; the caller may change them
- * @param undecoded paths of stored fields that are not among the fields
+ * @param fields the object in JSON form, which the caller may modify
+ * @param undecoded the paths of stored fields that could not be decoded
  */
 public record ObjectTree(ObjectNode fields, List<String> undecoded) {
     public ObjectTree {
@@ -20,15 +20,15 @@ public record ObjectTree(ObjectNode fields, List<String> undecoded) {
     }
 
     /**
-     * Decodes an object; empty for an unknown kind, for a value that is not an object, and for an encrypted one.
+     * Decodes an object. Returns empty if the value is encrypted, has an unknown kind, or is not an object.
      *
-     * @throws IOException when a protobuf object is damaged
+     * @throws IOException if a protobuf object is corrupt
      */
     public static Optional<ObjectTree> of(StoredObject object) throws IOException {
         return switch (object) {
             case StoredObject.Json(var tree) ->
                 tree.deepCopy() instanceof ObjectNode copy
-                        ? Optional.of(new ObjectTree(ServedDefinition.of(copy), List.of()))
+                        ? Optional.of(new ObjectTree(CrdVersionConverter.toServedVersion(copy), List.of()))
                         : Optional.empty();
             case StoredObject.Protobuf(var apiVersion, var kind, var raw) -> {
                 Optional<DecodedObject> decoded = BuiltInKinds.decode(apiVersion, kind, raw);
@@ -39,7 +39,7 @@ public record ObjectTree(ObjectNode fields, List<String> undecoded) {
         };
     }
 
-    String text(String field) {
+    String stringField(String field) {
         return fields.path(field).asString("");
     }
 
@@ -47,7 +47,7 @@ public record ObjectTree(ObjectNode fields, List<String> undecoded) {
         return fields.path("metadata");
     }
 
-    /** The UID of the object's controller, if it has one. */
+    /** Returns the UID of the object's controller, if it has one. */
     Optional<String> controllerUid() {
         for (JsonNode owner : metadata().path("ownerReferences")) {
             if (owner.path("controller").asBoolean(false)) {

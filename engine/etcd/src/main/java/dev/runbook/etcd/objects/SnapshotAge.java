@@ -1,6 +1,6 @@
 package dev.runbook.etcd.objects;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.StoreView;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -10,42 +10,43 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Estimates when a snapshot was taken, which no field of it records: not before its youngest object was created. A cluster
- * creates events all the time, so the estimate is seldom off by more than minutes.
+ * Estimates when a snapshot was taken, which the snapshot does not record. The creation time of the newest object is a
+ * lower bound. Because a cluster creates events continuously, the estimate is rarely off by more than a few minutes.
  */
 public final class SnapshotAge {
     private SnapshotAge() {}
 
     /**
-     * Creation time of the youngest object, empty when no object has one.
+     * Returns the creation time of the newest object, or empty if no object has a creation time.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public static Optional<Instant> youngest(StoreView store) throws BadSnapshot {
-        return store.createdLast().stream()
-                .flatMap(key -> created(StoredObject.of(key.valueBytes())).stream())
+    public static Optional<Instant> newestCreationTime(StoreView store) throws InvalidSnapshotException {
+        return store.recentlyCreatedKeys().stream()
+                .flatMap(key -> creationTime(StoredObject.of(key.valueBytes())).stream())
                 .max(Comparator.naturalOrder());
     }
 
-    private static Optional<Instant> created(StoredObject object) {
+    private static Optional<Instant> creationTime(StoredObject object) {
         try {
             return switch (object) {
                 case StoredObject.Json(var tree) ->
-                    parse(tree.path("metadata").path("creationTimestamp").asString(""));
+                    parseTimestamp(
+                            tree.path("metadata").path("creationTimestamp").asString(""));
                 case StoredObject.Protobuf protobuf -> {
                     Map<String, Object> metadata = ObjectMeta.of(protobuf.raw());
-                    yield parse(String.valueOf(metadata.getOrDefault("creationTimestamp", "")));
+                    yield parseTimestamp(String.valueOf(metadata.getOrDefault("creationTimestamp", "")));
                 }
                 case StoredObject.Encrypted encrypted -> Optional.empty();
                 case StoredObject.Other other -> Optional.empty();
             };
         } catch (IOException damaged) {
-            // A damaged object has no creation time.
+            // A corrupt object has no readable creation time.
             return Optional.empty();
         }
     }
 
-    private static Optional<Instant> parse(String text) {
+    private static Optional<Instant> parseTimestamp(String text) {
         try {
             return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
         } catch (DateTimeException noTime) {

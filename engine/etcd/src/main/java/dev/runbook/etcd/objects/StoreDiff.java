@@ -2,61 +2,60 @@ package dev.runbook.etcd.objects;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.snapshot.StoreView;
 import dev.runbook.etcd.store.StoredKey;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Compares a snapshot with a current store, whose keys are passed one by one. For one thread.
- */
+/** Compares a snapshot with the current store, whose keys are supplied one at a time. Not thread-safe. */
 public final class StoreDiff {
     private final Consumer<KeyChange> changes;
-    private final StoreView.Matches matches;
+    private final StoreView.MatchTracker matches;
 
     public StoreDiff(StoreView snapshot, Consumer<KeyChange> changes) {
         this.changes = changes;
-        this.matches = snapshot.new Matches();
+        this.matches = snapshot.new MatchTracker();
     }
 
-    /** The history of a key: in one cluster, the same history means the same value. */
+    /** The revision metadata of a key. Within one cluster, identical metadata implies an identical value. */
     public record History(long createRevision, long modRevision, long version) {}
 
     /**
-     * The effects of a restore of one snapshot on the store of another.
+     * Reports the changes that restoring one snapshot would make to the store in another snapshot.
      *
-     * @throws BadSnapshot when a file turns out to be damaged
+     * @throws InvalidSnapshotException if either snapshot is corrupt
      */
-    public static void between(StoreView snapshot, StoreView now, Consumer<KeyChange> changes) throws BadSnapshot {
+    public static void compareStores(StoreView snapshot, StoreView current, Consumer<KeyChange> changes)
+            throws InvalidSnapshotException {
         StoreDiff diff = new StoreDiff(snapshot, changes);
-        now.forEach(key -> {
-            var before = diff.compare(key.nameBytes(), history(key));
-            // The files may be of two clusters, whose revisions cannot be compared.
+        current.forEach(key -> {
+            var before = diff.compare(key.nameBytes(), historyOf(key));
+            // Compare the values too, because the snapshots may come from different clusters with unrelated revisions.
             if (before.isPresent()
-                    && history(before.get()).equals(history(key))
+                    && historyOf(before.get()).equals(historyOf(key))
                     && before.get().value().mismatch(key.value()) >= 0) {
                 changes.accept(new KeyChange(
                         KeyChange.Effect.REVERTED, key.nameText(), before.get().modRevision(), key.modRevision()));
             }
         });
-        diff.end();
+        diff.finish();
     }
 
     /**
-     * Accepts the next key of the current store.
+     * Compares the next key of the current store with the snapshot.
      *
-     * @throws BadSnapshot when the snapshot turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public void current(byte[] name, History history) throws BadSnapshot {
+    public void acceptCurrentKey(byte[] name, History history) throws InvalidSnapshotException {
         compare(name, history);
     }
 
-    private Optional<StoredKey> compare(byte[] name, History history) throws BadSnapshot {
+    private Optional<StoredKey> compare(byte[] name, History history) throws InvalidSnapshotException {
         var before = matches.find(name);
         if (before.isEmpty()) {
             changes.accept(new KeyChange(KeyChange.Effect.DELETED, new String(name, UTF_8), 0, history.modRevision()));
-        } else if (!history(before.get()).equals(history)) {
+        } else if (!historyOf(before.get()).equals(history)) {
             changes.accept(new KeyChange(
                     KeyChange.Effect.REVERTED,
                     before.get().nameText(),
@@ -67,24 +66,25 @@ public final class StoreDiff {
     }
 
     /**
-     * Ends the comparison: the current store has no more keys.
+     * Finishes the comparison after the last key of the current store, and reports the keys that exist only in the
+     * snapshot.
      *
-     * @throws BadSnapshot when the snapshot turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public void end() throws BadSnapshot {
-        matches.forEachOther(this::restored);
+    public void finish() throws InvalidSnapshotException {
+        matches.forEachUnmatched(this::reportRestored);
     }
 
-    /** The same for who only counts: what would be restored comes in no order. */
-    public void endUnsorted() throws BadSnapshot {
-        matches.forEachOtherAsStored(this::restored);
+    /** Finishes the comparison without sorting the restored keys, for callers that only count changes. */
+    public void finishUnsorted() throws InvalidSnapshotException {
+        matches.forEachUnmatchedInFileOrder(this::reportRestored);
     }
 
-    private void restored(StoredKey key) {
+    private void reportRestored(StoredKey key) {
         changes.accept(new KeyChange(KeyChange.Effect.RESTORED, key.nameText(), key.modRevision(), 0));
     }
 
-    private static History history(StoredKey key) {
+    private static History historyOf(StoredKey key) {
         return new History(key.createRevision(), key.modRevision(), key.version());
     }
 }

@@ -1,23 +1,29 @@
 package dev.runbook.etcd.objects;
 
 import com.google.protobuf.ByteString;
-import dev.runbook.etcd.atrest.Envelope;
+import dev.runbook.etcd.atrest.EncryptionPrefix;
 import java.nio.charset.StandardCharsets;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A value as an API server stores it, by its encoding. A value that only looks like one of the encodings is {@link Other}. */
+/**
+ * A value stored by an API server, classified by its encoding. A value that only resembles one of the encodings is
+ * classified as {@link Other}.
+ */
 public sealed interface StoredObject {
-    /** As in its manifest, such as {@code Deployment}; empty when the value has none. */
+    /** Returns the object's kind, such as {@code Deployment}, or an empty string if the value has no kind. */
     default String kind() {
         return "";
     }
 
-    /** The encoding in a word, for lists. */
+    /** Returns a short name of the encoding, for use in listings. */
     String encoding();
 
-    /** A custom resource, or a built-in one of an API server that is configured to store JSON. */
+    /**
+     * A JSON value, which is either a custom resource or a built-in resource from an API server configured to store
+     * JSON.
+     */
     record Json(JsonNode tree) implements StoredObject {
         @Override
         public String kind() {
@@ -31,9 +37,10 @@ public sealed interface StoredObject {
     }
 
     /**
-     * A built-in resource in Kubernetes' envelope: {@code k8s\0} and a message runtime.Unknown.
+     * A built-in resource in the Kubernetes protobuf envelope, which consists of {@code k8s\0} and a runtime.Unknown
+     * message.
      *
-     * @param raw the message of the kind itself
+     * @param raw the object's own protobuf message
      */
     record Protobuf(String apiVersion, String kind, ByteString raw) implements StoredObject {
         @Override
@@ -43,10 +50,10 @@ public sealed interface StoredObject {
     }
 
     /**
-     * Encrypted at rest: {@code k8s:enc:PROVIDER:VERSION:KEY:...}
+     * A value that is encrypted at rest, with the prefix {@code k8s:enc:PROVIDER:VERSION:KEY:}.
      *
-     * @param provider such as aescbc, secretbox, kms
-     * @param keyName as in the API server's EncryptionConfiguration
+     * @param provider the provider name, such as aescbc, secretbox or kms
+     * @param keyName the key name in the API server's EncryptionConfiguration
      */
     record Encrypted(String provider, String version, String keyName) implements StoredObject {
         @Override
@@ -55,7 +62,7 @@ public sealed interface StoredObject {
         }
     }
 
-    /** Any other value, such as a compaction marker or another program's value. */
+    /** Any other value, such as a compaction marker or a value written by another application. */
     record Other() implements StoredObject {
         @Override
         public String encoding() {
@@ -68,7 +75,7 @@ public sealed interface StoredObject {
         if (startsWith(value, "k8s\0")) {
             return ProtobufEnvelope.read(value);
         }
-        var encrypted = Envelope.of(value);
+        var encrypted = EncryptionPrefix.of(value);
         if (encrypted.isPresent()) {
             var envelope = encrypted.get();
             return new Encrypted(envelope.provider(), envelope.version(), envelope.keyName());
@@ -84,12 +91,12 @@ public sealed interface StoredObject {
     }
 
     private static boolean startsWith(byte[] value, String prefix) {
-        var wanted = prefix.getBytes(StandardCharsets.ISO_8859_1);
-        return value.length >= wanted.length
-                && java.util.Arrays.equals(value, 0, wanted.length, wanted, 0, wanted.length);
+        var prefixBytes = prefix.getBytes(StandardCharsets.ISO_8859_1);
+        return value.length >= prefixBytes.length
+                && java.util.Arrays.equals(value, 0, prefixBytes.length, prefixBytes, 0, prefixBytes.length);
     }
 
-    /** Holder, because constants of an interface are public. */
+    /** Holds the JSON mapper, which would be public if it were a constant of the interface. */
     final class Mappers {
         static final JsonMapper JSON = JsonMapper.builder().build();
 

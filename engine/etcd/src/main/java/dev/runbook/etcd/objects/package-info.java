@@ -1,7 +1,9 @@
 /**
- * Kubernetes objects as API servers store them in etcd: keys, encodings, metadata, and the differences between two stores.
+ * Models how API servers store Kubernetes objects in etcd, including keys, encodings and metadata, and compares two
+ * stores.
  *
- * <p>May touch {@code dev.runbook.etcd.snapshot}, {@code dev.runbook.etcd.kinds}, the JDK, Jackson and protobuf's runtime.
+ * <p>May depend on {@code dev.runbook.etcd.snapshot}, {@code dev.runbook.etcd.kinds}, the JDK, Jackson and the protobuf
+ * runtime.
  */
 @NullMarked
 package dev.runbook.etcd.objects;

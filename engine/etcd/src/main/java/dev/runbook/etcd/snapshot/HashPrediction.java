@@ -1,12 +1,12 @@
 package dev.runbook.etcd.snapshot;
 
 /**
- * The HashKV that every member reports once it has started from restored data.
+ * The HashKV that every member reports after it starts from restored data.
  *
- * @param revision the revision to query; the current revision may be higher by then
- * @param compactRevision the store's compact revision right after the start, -1 when there was no compaction. Before etcd
- *     3.4.27 and 3.5.10, HashKV returns {@code ErrCompacted} for exactly this revision.
- * @param hash 0 to 2^32 - 1, as {@code etcdctl endpoint hashkv} prints it
+ * @param revision the revision to query. The member's current revision may be higher by the time of the query.
+ * @param compactRevision the store's compact revision immediately after startup, or -1 if the store was never
+ *     compacted. Before etcd 3.4.27 and 3.5.10, HashKV returns {@code ErrCompacted} for exactly this revision.
+ * @param hash the hash as {@code etcdctl endpoint hashkv} prints it, from 0 to 2^32 - 1
  */
 public record HashPrediction(long revision, long compactRevision, long hash) {
     public HashPrediction {

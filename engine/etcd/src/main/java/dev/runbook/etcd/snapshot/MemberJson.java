@@ -8,16 +8,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads a member from the JSON that etcd stores (etcd: server/etcdserver/api/membership/member.go). */
+/** Parses the JSON in which etcd stores a member (etcd: server/etcdserver/api/membership/member.go). */
 public final class MemberJson {
     private static final JsonMapper MAPPER = new JsonMapper();
 
     private MemberJson() {}
 
     /**
-     * Reads a member.
+     * Parses a member.
      *
-     * @throws IllegalArgumentException when the JSON is not a member
+     * @throws IllegalArgumentException if the JSON does not describe a member
      */
     public static Member read(MemberId id, byte[] json) {
         try {
@@ -28,15 +28,15 @@ public final class MemberJson {
             return new Member(
                     id,
                     member.path("name").asString(""),
-                    texts(member.path("peerURLs")),
-                    texts(member.path("clientURLs")),
+                    toStringList(member.path("peerURLs")),
+                    toStringList(member.path("clientURLs")),
                     member.path("isLearner").asBoolean(false));
         } catch (JacksonException malformed) {
             throw new IllegalArgumentException(malformed.getOriginalMessage(), malformed);
         }
     }
 
-    private static List<String> texts(JsonNode array) {
+    private static List<String> toStringList(JsonNode array) {
         List<String> texts = new ArrayList<>();
         for (JsonNode element : array) {
             texts.add(element.asString(""));

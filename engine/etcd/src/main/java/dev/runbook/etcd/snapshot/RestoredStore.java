@@ -1,70 +1,77 @@
 package dev.runbook.etcd.snapshot;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.store.Crc32c;
 import dev.runbook.etcd.store.KeyRevision;
 import java.util.OptionalLong;
 
 /**
- * The key-value store that a restore of a snapshot gives, as far as HashKV covers it. One read of the file predicts for any
- * bump.
+ * The properties of a restored key-value store that determine its HashKV. One pass over the snapshot is enough to
+ * predict the hash for any revision bump.
  *
- * <p>HashKV is the CRC-32C of the word {@code key} and then the entries of that bucket that a compaction leaves
- * (etcd: server/storage/mvcc/hash.go; the same hash from 3.4.23 to 3.7, with etcdutl/snapshot/v3_snapshot.go for the bump).
+ * <p>HashKV is the CRC-32C of the bucket name {@code key}, followed by the entries of that bucket that survive
+ * compaction. The hash is the same from etcd 3.4.23 to 3.7 (etcd: server/storage/mvcc/hash.go, and
+ * etcdutl/snapshot/v3_snapshot.go for the bump).
  *
- * @param lastEntry main revision of the last entry, 0 without entries; a bump is added to it
- * @param compactRevision compact revision of a member that starts from the data, -1 when there was no compaction
- * @param liveKeys number of keys that a client can see: not deleted, and not the record of a bump
- * @param unbumpedHash HashKV at the revision of a restore without a bump, 0 to 2^32 - 1
- * @param liveHash CRC-32C of {@code key} and the newest entry of each live key, 0 to 2^32 - 1
+ * @param lastEntryRevision the main revision of the last entry, or 0 if there are no entries. A bump is added to this
+ *     revision.
+ * @param compactRevision the compact revision of a member that starts from this data, or -1 if the store was never
+ *     compacted
+ * @param liveKeys the number of keys visible to clients, which excludes deleted keys and the bump record
+ * @param unbumpedHash the HashKV after a restore without a bump, from 0 to 2^32 - 1
+ * @param liveHash the CRC-32C of {@code key} and the newest entry of each live key, from 0 to 2^32 - 1
  */
-public record RestoredStore(long lastEntry, long compactRevision, long liveKeys, long unbumpedHash, long liveHash) {
+public record RestoredStore(
+        long lastEntryRevision, long compactRevision, long liveKeys, long unbumpedHash, long liveHash) {
     public RestoredStore {
-        if (lastEntry < 0 || compactRevision < -1 || liveKeys < 0) {
+        if (lastEntryRevision < 0 || compactRevision < -1 || liveKeys < 0) {
             throw new IllegalArgumentException("negative revision or number of keys");
         }
     }
 
     /**
-     * Walks the bucket {@code key} once.
+     * Computes the restored state in one pass over the {@code key} bucket.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public static RestoredStore read(SnapshotFile snapshot) throws BadSnapshot {
-        return StoreView.latest(snapshot).restored();
+    public static RestoredStore read(SnapshotFile snapshot) throws InvalidSnapshotException {
+        return StoreView.latest(snapshot).restoredStore();
     }
 
     /**
-     * Predicts for one snapshot.
+     * Predicts the HashKV of a cluster restored from the snapshot.
      *
-     * @param bump as {@link #predict(OptionalLong)} takes it
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @param bump the revision bump, see {@link #predict(OptionalLong)}
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public static HashPrediction predict(SnapshotFile snapshot, OptionalLong bump) throws BadSnapshot {
+    public static HashPrediction predict(SnapshotFile snapshot, OptionalLong bump) throws InvalidSnapshotException {
         return read(snapshot).predict(bump);
     }
 
     /**
-     * The predicted result of HashKV.
+     * Predicts the HashKV of the restored cluster.
      *
-     * <p>With a bump it follows from the live keys alone, at any progress of a compaction. Without a bump, and only when no
-     * key is live, members may report another hash, because etcd then hashes what its compaction has not deleted yet.
+     * <p>With a bump, the hash depends only on the live keys, regardless of compaction progress. Without a bump,
+     * members may report a different hash if there are no live keys, because etcd then hashes the entries that
+     * compaction has not yet deleted.
      *
-     * @param bump revisions to add: {@code --bump-revision} together with {@code --mark-compacted}; empty for neither
-     * @throws IllegalArgumentException when the bump is not positive, or exceeds 2^63 - 1
+     * @param bump the number of revisions to add ({@code --bump-revision} with {@code --mark-compacted}), or empty to
+     *     use neither flag
+     * @throws IllegalArgumentException if the bump is not positive or the resulting revision exceeds 2^63 - 1
      */
     public HashPrediction predict(OptionalLong bump) {
         if (bump.isEmpty()) {
-            // A store starts at revision 1, and never below what it has compacted.
-            return new HashPrediction(Math.max(Math.max(lastEntry, 1), compactRevision), compactRevision, unbumpedHash);
+            // A store's revision is at least 1 and is never below its compact revision.
+            return new HashPrediction(
+                    Math.max(Math.max(lastEntryRevision, 1), compactRevision), compactRevision, unbumpedHash);
         }
-        if (bump.getAsLong() <= 0 || lastEntry > Long.MAX_VALUE - bump.getAsLong()) {
+        if (bump.getAsLong() <= 0 || lastEntryRevision > Long.MAX_VALUE - bump.getAsLong()) {
             throw new IllegalArgumentException(
                     "a bump must be positive, and the bumped revision at most 2^63 - 1: " + bump.getAsLong());
         }
-        KeyRevision bumped = new KeyRevision(lastEntry + bump.getAsLong(), 0, false);
-        // A snapshot whose last entries were compacted away has its compact revision above its last entry.
+        KeyRevision bumped = new KeyRevision(lastEntryRevision + bump.getAsLong(), 0, false);
+        // The compact revision can exceed the last entry's revision if the newest entries were compacted away.
         long compacted = Math.max(bumped.main(), compactRevision);
-        return new HashPrediction(compacted, compacted, Crc32c.continued(liveHash, bumped.bytes()));
+        return new HashPrediction(compacted, compacted, Crc32c.extend(liveHash, bumped.toBytes()));
     }
 }

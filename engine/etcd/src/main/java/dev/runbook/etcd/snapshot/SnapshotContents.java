@@ -1,8 +1,8 @@
 package dev.runbook.etcd.snapshot;
 
 /**
- * All that one pass over a snapshot tells.
+ * The results of one pass over a snapshot.
  *
- * @param keys readable while the file is open
+ * @param keys a view of the keys, which is valid while the file is open
  */
 public record SnapshotContents(SnapshotSummary summary, StoreView keys) {}

@@ -1,17 +1,17 @@
 package dev.runbook.etcd.snapshot;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.bbolt.BboltFile;
 import dev.runbook.etcd.bbolt.Bucket;
 import dev.runbook.etcd.bbolt.Cursor;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedBytes;
 import dev.runbook.etcd.store.KeyRevision;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 
 /**
- * A snapshot that {@code etcdctl snapshot save} wrote, or a copied {@code member/snap/db} of a stopped member, opened
- * for reading. Several threads may use it, as they may its {@link BboltFile}.
+ * An etcd snapshot opened for reading. The file is either the output of {@code etcdctl snapshot save} or a copy of a
+ * stopped member's {@code member/snap/db}. Like the underlying {@link BboltFile}, this class is thread-safe.
  */
 public final class SnapshotFile implements AutoCloseable {
     private final BboltFile database;
@@ -21,26 +21,26 @@ public final class SnapshotFile implements AutoCloseable {
     }
 
     /**
-     * Opens a file and checks its meta pages, its size, and that it is etcd's. {@link #summarize()} checks the trailing
-     * SHA-256, because that takes as long as reading the whole file.
+     * Opens a file and checks its meta pages, its size and the presence of etcd's buckets. The trailing SHA-256 is
+     * verified only by {@link #summarize()}, because that requires reading the entire file.
      *
-     * @throws BadSnapshot when it is not a readable snapshot
+     * @throws InvalidSnapshotException if the file is not a readable snapshot
      */
-    public static SnapshotFile open(Path path) throws BadSnapshot {
+    public static SnapshotFile open(Path path) throws InvalidSnapshotException {
         BboltFile database = BboltFile.open(path);
         try {
             return of(database);
-        } catch (BadSnapshot | RuntimeException | Error failure) {
+        } catch (InvalidSnapshotException | RuntimeException | Error failure) {
             database.close();
             throw failure;
         }
     }
 
-    /** As {@link #open}, for a database that is open; closing the result closes the database. */
-    public static SnapshotFile of(BboltFile database) throws BadSnapshot {
+    /** Like {@link #open}, but wraps a database that is already open. Closing the result closes the database. */
+    public static SnapshotFile of(BboltFile database) throws InvalidSnapshotException {
         SnapshotFile opened = new SnapshotFile(database);
-        opened.require("key");
-        opened.require("meta");
+        opened.requireBucket("key");
+        opened.requireBucket("meta");
         return opened;
     }
 
@@ -48,108 +48,112 @@ public final class SnapshotFile implements AutoCloseable {
         return database.path();
     }
 
-    /** Bytes, trailer included. */
+    /** Returns the file size in bytes, including the checksum trailer. */
     public long size() {
         return database.size();
     }
 
-    /** Bytes a page has, a power of two. */
+    /** Returns the page size in bytes, which is a power of two. */
     public int pageSize() {
         return database.pages().meta().pageSize();
     }
 
-    /** ID of bbolt's last transaction. */
-    public long transaction() {
+    /** Returns the ID of the last bbolt transaction. */
+    public long transactionId() {
         return database.pages().meta().transaction();
     }
 
-    /** Bytes of the pages in use, which {@code snapshot status} prints as total size. */
+    /** Returns the size in bytes of the pages in use, which {@code snapshot status} prints as the total size. */
     public long totalSize() {
         return database.pages().meta().usedBytes();
     }
 
     /**
-     * Reads the whole file once.
+     * Reads the entire file in one pass.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public SnapshotContents read() throws BadSnapshot {
-        return new Summarizer(this, database).readHashed();
+    public SnapshotContents read() throws InvalidSnapshotException {
+        return new SnapshotSummarizer(this, database).readWithChecksum();
     }
 
     /**
-     * As {@link #read()} without the SHA-256: keys or values that were changed after the file was saved are not detected.
+     * Like {@link #read()}, but skips the SHA-256, so keys or values modified after the snapshot was saved go
+     * undetected.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public SnapshotContents readUnhashed() throws BadSnapshot {
-        return new Summarizer(this, database).read();
+    public SnapshotContents readWithoutChecksum() throws InvalidSnapshotException {
+        return new SnapshotSummarizer(this, database).read();
     }
 
     /**
-     * Reads the whole file and summarizes it.
+     * Reads the entire file and returns its summary.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public SnapshotSummary summarize() throws BadSnapshot {
+    public SnapshotSummary summarize() throws InvalidSnapshotException {
         return read().summary();
     }
 
     /**
-     * As {@link #summarize()} without the SHA-256.
+     * Like {@link #summarize()}, but skips the SHA-256.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public SnapshotSummary summarizeUnhashed() throws BadSnapshot {
-        return readUnhashed().summary();
+    public SnapshotSummary summarizeWithoutChecksum() throws InvalidSnapshotException {
+        return readWithoutChecksum().summary();
     }
 
     /**
-     * The HashKV that a member with this store reports for a revision.
+     * Returns the HashKV that a member with this data reports for a revision.
      *
-     * @param revision not below the compacted one, and not above the last one
-     * @throws BadSnapshot when the file has no such revision, or turns out to be damaged
+     * @param revision a revision between the compact revision and the latest revision, inclusive
+     * @throws InvalidSnapshotException if the snapshot does not contain the revision or is corrupt
      */
-    public HashPrediction hashKv(long revision) throws BadSnapshot {
-        var store = StoreView.at(this, revision).restored();
+    public HashPrediction hashKv(long revision) throws InvalidSnapshotException {
+        var store = StoreView.at(this, revision).restoredStore();
         return new HashPrediction(revision, store.compactRevision(), store.unbumpedHash());
     }
 
-    /** The mapped file; offsets count from its start. */
+    /** Returns the memory-mapped file. Offsets are relative to the start of the file. */
     MemorySegment bytes() {
         return database.bytes();
     }
 
-    void checkRevision(long revision, long compacted, long last) throws BadSnapshot {
+    void checkRevision(long revision, long compacted, long last) throws InvalidSnapshotException {
         if (revision < 1 || revision < compacted || revision > Math.max(last, Math.max(compacted, 1))) {
-            throw new BadSnapshot(path(), new BadSnapshot.NoSuchRevision(revision, compacted, last));
+            throw new InvalidSnapshotException(
+                    path(), new InvalidSnapshotException.NoSuchRevision(revision, compacted, last));
         }
     }
 
     /**
-     * The last compaction that was scheduled, because a member finishes it at its start; -1 when there was no compaction.
+     * Returns the revision of the last scheduled compaction, or -1 if there was none. A member completes a scheduled
+     * compaction at startup.
      */
-    long compactRevision() throws BadSnapshot {
+    long compactRevision() throws InvalidSnapshotException {
         long compacted = -1;
-        Cursor cursor = require("meta").cursor();
+        Cursor cursor = requireBucket("meta").cursor();
         while (cursor.next()) {
             String name = MappedBytes.text(cursor.key());
             if (name.equals("scheduledCompactRev") || name.equals("finishedCompactRev")) {
-                compacted = Math.max(compacted, KeyRevision.storedMain(cursor));
+                compacted = Math.max(compacted, KeyRevision.readMainRevision(cursor));
             }
         }
         return compacted;
     }
 
-    Bucket require(String name) throws BadSnapshot {
-        return database.bucket(name).orElseThrow(() -> new BadSnapshot(path(), new BadSnapshot.NotEtcd(name)));
+    Bucket requireBucket(String name) throws InvalidSnapshotException {
+        return database.bucket(name)
+                .orElseThrow(() -> new InvalidSnapshotException(path(), new InvalidSnapshotException.NotEtcd(name)));
     }
 
-    <T> T guarded(BboltFile.Read<T> read) throws BadSnapshot {
-        return database.guarded(read);
+    <T> T runGuarded(BboltFile.ReadOperation<T> read) throws InvalidSnapshotException {
+        return database.readChecked(read);
     }
 
-    /** Unmaps the file; views of its keys can no longer be used. */
+    /** Unmaps the file, which invalidates all views of its keys. */
     @Override
     public void close() {
         database.close();

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The contents of a snapshot.
+ * A summary of a snapshot's contents.
  *
- * @param members of the bucket {@code members}, by ID
- * @param clusterVersion for example {@code 3.5.0}; in files of etcd 3.5 and later, some of 3.4
- * @param storageVersion for example {@code 3.6.0}; in files of etcd 3.6 and later
+ * @param members the entries of the {@code members} bucket, sorted by ID
+ * @param clusterVersion the cluster version, such as {@code 3.5.0}. Present since etcd 3.5, and in some 3.4 snapshots.
+ * @param storageVersion the storage version, such as {@code 3.6.0}. Present since etcd 3.6.
  */
 public record SnapshotSummary(
         Storage storage,
@@ -23,50 +23,50 @@ public record SnapshotSummary(
         Optional<String> clusterVersion,
         Optional<String> storageVersion,
         List<Alarm> alarms,
-        Leftovers leftovers) {
+        ResidualClusterState leftovers) {
     public SnapshotSummary {
         members = List.copyOf(members);
         alarms = List.copyOf(alarms);
     }
 
     /**
-     * The file itself.
+     * The physical properties of a snapshot file.
      *
-     * @param fileSize bytes, trailer included
-     * @param sha256 of the whole file as {@code sha256sum} prints it; empty when it was not computed
-     * @param pageSize bytes
-     * @param transaction ID of bbolt's last transaction
+     * @param fileSize the size in bytes, including the checksum trailer
+     * @param sha256 the SHA-256 of the entire file as {@code sha256sum} prints it, or empty if it was not computed
+     * @param pageSize the page size in bytes
+     * @param transaction the ID of the last bbolt transaction
      */
     public record Storage(long fileSize, Optional<String> sha256, Trailer trailer, int pageSize, long transaction) {}
 
     /**
-     * Revisions of the store.
+     * The revisions recorded in a snapshot.
      *
-     * @param latest main revision of the last entry of the bucket {@code key}; 0 without entries
-     * @param scheduledCompact the last compaction requested
-     * @param finishedCompact the last compaction completed; lower than {@code scheduledCompact} when the snapshot was taken during
-     *     a compaction
-     * @param lastBump revision of the last record of {@code --bump-revision}; present when the cluster was restored with one
+     * @param latest the main revision of the last entry in the {@code key} bucket, or 0 if there are no entries
+     * @param scheduledCompact the revision of the last requested compaction
+     * @param finishedCompact the revision of the last completed compaction, which is lower than the scheduled revision
+     *     if the snapshot was taken during a compaction
+     * @param lastBump the revision of the last {@code --bump-revision} record, if the cluster was restored with a bump
      */
     public record Revisions(
             long latest, OptionalLong scheduledCompact, OptionalLong finishedCompact, OptionalLong lastBump) {}
 
     /**
-     * The last log entry that the member had applied.
+     * The last Raft log entry that the member had applied.
      *
-     * @param consistentIndex its index; 0 when it was never stored
-     * @param term its term; since etcd 3.5
+     * @param consistentIndex the entry's index, or 0 if none was stored
+     * @param term the entry's term, which is stored since etcd 3.5
      */
     public record Progress(long consistentIndex, OptionalLong term) {}
 
     /**
-     * What {@code snapshot status} prints.
+     * The values that {@code snapshot status} prints.
      *
-     * @param hash 0 to 2^32 - 1; printed in hexadecimal
-     * @param totalKey entries in all buckets, which etcd 3.4 and 3.5 print as total keys
-     * @param liveKeys keys that are not deleted, which 3.6 prints instead; the record of a bump is one of them, because etcd
-     *     stores it under the key ""
-     * @param totalSize bytes of the pages in use
+     * @param hash the hash, from 0 to 2^32 - 1, which etcd prints in hexadecimal
+     * @param totalKey the number of entries in all buckets, which etcd 3.4 and 3.5 print as the total keys
+     * @param liveKeys the number of undeleted keys, which etcd 3.6 prints instead. This includes the bump record, which
+     *     etcd stores under the empty key.
+     * @param totalSize the size in bytes of the pages in use
      */
     public record Status(long hash, long totalKey, long liveKeys, long totalSize) {}
 }

@@ -1,10 +1,10 @@
 package dev.runbook.etcd.snapshot;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.bbolt.Cursor;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedBytes;
 import dev.runbook.etcd.store.LiveKeyIndex;
-import dev.runbook.etcd.store.OffHeapNumbers;
+import dev.runbook.etcd.store.OffHeapLongList;
 import dev.runbook.etcd.store.OffHeapSort;
 import dev.runbook.etcd.store.StoredKey;
 import java.lang.foreign.MemorySegment;
@@ -16,53 +16,56 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * The store as clients saw it at one revision: live keys with their values, from one pass over the file. It needs 24 to 48 bytes a
- * key, off the heap. Readable while its {@link SnapshotFile} is open, by several threads.
+ * The live keys and values as clients saw them at one revision, indexed in one pass over the snapshot. The index uses
+ * 24 to 48 bytes of off-heap memory per key. A view is thread-safe and valid while its {@link SnapshotFile} is open.
  */
 public final class StoreView {
     private final SnapshotFile snapshot;
     private final LiveKeyIndex index;
-    private final StorePass pass;
-    private final RestoredStore restored;
+    private final KeyBucketScan scan;
+    private final RestoredStore restoredStore;
     private final long revision;
 
-    private StoreView(SnapshotFile snapshot, LiveKeyIndex index, StorePass pass, long limit) throws BadSnapshot {
+    private StoreView(SnapshotFile snapshot, LiveKeyIndex index, KeyBucketScan scan, long limit)
+            throws InvalidSnapshotException {
         this.snapshot = snapshot;
         this.index = index;
-        this.pass = pass;
-        this.restored = pass.restored();
+        this.scan = scan;
+        this.restoredStore = scan.toRestoredStore();
         if (limit == Long.MAX_VALUE) {
-            this.revision = Math.max(Math.max(pass.last, 1), restored.compactRevision());
+            this.revision = Math.max(Math.max(scan.lastRevision, 1), restoredStore.compactRevision());
         } else {
-            snapshot.checkRevision(limit, restored.compactRevision(), pass.last);
+            snapshot.checkRevision(limit, restoredStore.compactRevision(), scan.lastRevision);
             this.revision = limit;
         }
     }
 
     /**
-     * The store at its last revision.
+     * Returns a view of the store at its latest revision.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public static StoreView latest(SnapshotFile snapshot) throws BadSnapshot {
+    public static StoreView latest(SnapshotFile snapshot) throws InvalidSnapshotException {
         return at(snapshot, Long.MAX_VALUE);
     }
 
     /**
-     * The store at a revision.
+     * Returns a view of the store at the given revision.
      *
-     * @throws BadSnapshot when it was compacted or is above the last one, or the file turns out to be damaged
+     * @throws InvalidSnapshotException if the revision has been compacted or is newer than the latest revision, or if
+     *     the snapshot is corrupt
      */
-    public static StoreView at(SnapshotFile snapshot, long revision) throws BadSnapshot {
-        return snapshot.guarded(() -> read(snapshot, snapshot.require("key").cursor(), revision));
+    public static StoreView at(SnapshotFile snapshot, long revision) throws InvalidSnapshotException {
+        return snapshot.runGuarded(
+                () -> read(snapshot, snapshot.requireBucket("key").cursor(), revision));
     }
 
-    static StoreView read(SnapshotFile snapshot, Cursor keys, long limit) throws BadSnapshot {
+    static StoreView read(SnapshotFile snapshot, Cursor keys, long limit) throws InvalidSnapshotException {
         var index = new LiveKeyIndex(snapshot.bytes());
-        try (var noted = new OffHeapNumbers()) {
-            var pass = new StorePass(snapshot.compactRevision(), index, noted);
-            pass.read(keys, limit);
-            return new StoreView(snapshot, index, pass, limit);
+        try (var entryChecksums = new OffHeapLongList()) {
+            var scan = new KeyBucketScan(snapshot.compactRevision(), index, entryChecksums);
+            scan.read(keys, limit);
+            return new StoreView(snapshot, index, scan, limit);
         }
     }
 
@@ -70,59 +73,62 @@ public final class StoreView {
         return revision;
     }
 
-    /** What a restore of the snapshot gives. */
-    public RestoredStore restored() {
-        return restored;
+    /** Returns the state of the store after a restore of this snapshot. */
+    public RestoredStore restoredStore() {
+        return restoredStore;
     }
 
-    /** What the pass has counted. */
-    StorePass pass() {
-        return pass;
+    /** Returns the statistics collected while scanning the key bucket. */
+    KeyBucketScan scan() {
+        return scan;
     }
 
     /**
-     * Finds a key by its name.
+     * Finds a key by name.
      *
-     * @throws BadSnapshot when the file turns out to be damaged
+     * @throws InvalidSnapshotException if the snapshot is corrupt
      */
-    public Optional<StoredKey> find(byte[] name) throws BadSnapshot {
-        return snapshot.guarded(() -> {
+    public Optional<StoredKey> find(byte[] name) throws InvalidSnapshotException {
+        return snapshot.runGuarded(() -> {
             long slot = index.find(MemorySegment.ofArray(name));
-            return slot < 0 ? Optional.empty() : Optional.of(index.at(slot));
+            return slot < 0 ? Optional.empty() : Optional.of(index.keyAt(slot));
         });
     }
 
-    /** Passes every key to a visitor, in byte order. */
-    public void forEach(KeyVisitor visitor) throws BadSnapshot {
+    /** Visits every key in byte order. */
+    public void forEach(KeyVisitor visitor) throws InvalidSnapshotException {
         forEach(_ -> true, visitor);
     }
 
-    /** Passes the keys that are wanted to a visitor, in byte order. Few of many take far less time than all. */
-    public void forEach(Predicate<StoredKey> wanted, KeyVisitor visitor) throws BadSnapshot {
-        visit(_ -> true, wanted, true, visitor);
+    /** Visits the keys that match a filter, in byte order. A selective filter is much faster than visiting all keys. */
+    public void forEach(Predicate<StoredKey> filter, KeyVisitor visitor) throws InvalidSnapshotException {
+        visit(_ -> true, filter, true, visitor);
     }
 
-    /** Passes the keys whose values API servers have encrypted to a visitor, in byte order. */
-    public void forEachEncrypted(KeyVisitor visitor) throws BadSnapshot {
-        visit(slot -> pass.encrypted.get(index.ordinal(slot)), _ -> true, true, visitor);
+    /** Visits, in byte order, the keys whose values an API server has encrypted. */
+    public void forEachEncrypted(KeyVisitor visitor) throws InvalidSnapshotException {
+        visit(slot -> scan.encrypted.get(index.ordinal(slot)), _ -> true, true, visitor);
     }
 
-    /** Reads the file from its start to its end, because it may not fit into memory; only to sort by names reads it everywhere. */
-    private void visit(LongPredicate slots, Predicate<StoredKey> wanted, boolean sorted, KeyVisitor visitor)
-            throws BadSnapshot {
-        snapshot.<Boolean>guarded(() -> {
-            try (var all = new OffHeapNumbers();
-                    var chosen = new OffHeapNumbers()) {
+    /**
+     * Visits keys by reading the file sequentially, because the file may not fit in memory. Only sorting by name
+     * requires random access.
+     */
+    private void visit(LongPredicate slots, Predicate<StoredKey> filter, boolean sorted, KeyVisitor visitor)
+            throws InvalidSnapshotException {
+        snapshot.<Boolean>runGuarded(() -> {
+            try (var all = new OffHeapLongList();
+                    var chosen = new OffHeapLongList()) {
                 index.forEach(slot -> {
                     if (slots.test(slot)) {
-                        all.add(index.element(slot));
+                        all.add(index.elementOffset(slot));
                     }
                 });
                 new OffHeapSort(all, Long::compare).sort();
                 for (int position = 0; position < all.size(); position++) {
-                    var key = index.atElement(all.get(position));
-                    // The record of a bump has the empty name, which no client can use.
-                    if (key.name().byteSize() == 0 || !wanted.test(key)) {
+                    var key = index.keyAtElement(all.get(position));
+                    // Skip the bump record. It has an empty key, which no client can use.
+                    if (key.name().byteSize() == 0 || !filter.test(key)) {
                         continue;
                     }
                     if (sorted) {
@@ -134,68 +140,68 @@ public final class StoreView {
                 new OffHeapSort(
                                 chosen,
                                 (left, right) -> MappedBytes.compare(
-                                        index.atElement(left).name(),
-                                        index.atElement(right).name()))
+                                        index.keyAtElement(left).name(),
+                                        index.keyAtElement(right).name()))
                         .sort();
                 for (int position = 0; position < chosen.size(); position++) {
-                    visitor.visit(index.atElement(chosen.get(position)));
+                    visitor.visit(index.keyAtElement(chosen.get(position)));
                 }
             }
             return true;
         });
     }
 
-    /** Passes every revision of every key that the file has to a visitor, deletions included, in the order of the file. */
-    public void forEachRevision(KeyVisitor visitor) throws BadSnapshot {
-        snapshot.<Boolean>guarded(() -> {
-            var cursor = snapshot.require("key").cursor();
-            while (cursor.step()) {
-                visitor.visit(StoredKey.read(cursor.value(), cursor::damaged));
+    /** Visits every stored revision of every key, including deletions, in file order. */
+    public void forEachRevision(KeyVisitor visitor) throws InvalidSnapshotException {
+        snapshot.<Boolean>runGuarded(() -> {
+            var cursor = snapshot.requireBucket("key").cursor();
+            while (cursor.advance()) {
+                visitor.visit(StoredKey.read(cursor.value(), cursor::corruptionError));
             }
             return true;
         });
     }
 
-    /** Visits keys one by one. */
+    /** A callback that receives keys one at a time. */
     @FunctionalInterface
     public interface KeyVisitor {
-        void visit(StoredKey key) throws BadSnapshot;
+        void visit(StoredKey key) throws InvalidSnapshotException;
     }
 
-    /** The keys that were created last, in no order. Some may have changed since, or be gone. */
-    public List<StoredKey> createdLast() throws BadSnapshot {
-        return snapshot.guarded(() -> Arrays.stream(pass.created)
+    /** Returns the most recently created keys, in no particular order. Some may have been modified or deleted since. */
+    public List<StoredKey> recentlyCreatedKeys() throws InvalidSnapshotException {
+        return snapshot.runGuarded(() -> Arrays.stream(scan.recentCreations)
                 .filter(element -> element > 0)
-                .mapToObj(index::atElement)
+                .mapToObj(index::keyAtElement)
                 .toList());
     }
 
-    /** Notes which keys were found, to tell the others. For one thread. */
-    public final class Matches {
+    /** Tracks which keys have been looked up, so that the remaining keys can be listed. Not thread-safe. */
+    public final class MatchTracker {
         private final BitSet found = new BitSet();
 
-        /** As {@link StoreView#find}. */
-        public Optional<StoredKey> find(byte[] name) throws BadSnapshot {
-            return snapshot.guarded(() -> {
+        /** Finds a key like {@link StoreView#find} and marks the key as matched. */
+        public Optional<StoredKey> find(byte[] name) throws InvalidSnapshotException {
+            return snapshot.runGuarded(() -> {
                 long slot = index.find(MemorySegment.ofArray(name));
                 if (slot < 0) {
                     return Optional.empty();
                 }
                 found.set(index.ordinal(slot));
-                return Optional.of(index.at(slot));
+                return Optional.of(index.keyAt(slot));
             });
         }
 
-        /** Passes the keys that were not found to a visitor, in byte order. */
-        public void forEachOther(KeyVisitor visitor) throws BadSnapshot {
+        /** Visits the unmatched keys in byte order. */
+        public void forEachUnmatched(KeyVisitor visitor) throws InvalidSnapshotException {
             visit(slot -> !found.get(index.ordinal(slot)), _ -> true, true, visitor);
         }
 
         /**
-         * The same in the order of the file. To sort millions of names takes minutes, and reads the file everywhere at once, which is worse
-         * where it does not fit into memory.
+         * Visits the unmatched keys in file order. This avoids sorting, which takes minutes for millions of keys and
+         * causes random reads that are especially slow if the file does not fit in memory.
          */
-        public void forEachOtherAsStored(KeyVisitor visitor) throws BadSnapshot {
+        public void forEachUnmatchedInFileOrder(KeyVisitor visitor) throws InvalidSnapshotException {
             visit(slot -> !found.get(index.ordinal(slot)), _ -> true, false, visitor);
         }
     }

@@ -1,9 +1,9 @@
 /**
- * A snapshot file as its readers use it: its summary, its keys and values at a revision, and the HashKV that a store
- * restored from it will report. No etcd is needed for it.
+ * Reads snapshot files without running etcd. Provides a snapshot's summary, its keys and values at any revision, and
+ * the HashKV that a restored store will report.
  *
- * <p>May touch {@code dev.runbook.etcd.store}, {@code bbolt} and {@code identity}, the JDK and Jackson (members are JSON
- * inside the file).
+ * <p>May depend on {@code dev.runbook.etcd.store}, {@code bbolt}, {@code identity}, the JDK and Jackson (snapshots
+ * store members as JSON).
  */
 @NullMarked
 package dev.runbook.etcd.snapshot;

@@ -4,32 +4,35 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.zip.CRC32C;
 
-/** CRC-32 with Castagnoli's polynomial, which etcd uses for HashKV and for {@code snapshot status}. */
+/** CRC-32 with the Castagnoli polynomial, which etcd uses for HashKV and {@code snapshot status}. */
 public final class Crc32c {
     private static final int REVERSED_POLYNOMIAL = 0x82F63B78;
     private static final int ONE = 0x80000000;
     private static final long CHUNK = 1 << 16;
 
-    /** x to the power of 8 times 2 to the power of the index. */
+    /** A lookup table in which entry i is the polynomial x^(8 * 2^i). */
     private static final int[] SHIFTS = new int[Long.SIZE];
 
     static {
         SHIFTS[0] = ONE >>> Byte.SIZE;
         for (int bit = 1; bit < SHIFTS.length; bit++) {
-            SHIFTS[bit] = product(SHIFTS[bit - 1], SHIFTS[bit - 1]);
+            SHIFTS[bit] = multiply(SHIFTS[bit - 1], SHIFTS[bit - 1]);
         }
     }
 
     private final CRC32C crc = new CRC32C();
 
-    /** The checksum of these bytes, 0 to 2^32 - 1. */
+    /** Returns the checksum of the given bytes, from 0 to 2^32 - 1. */
     public static long of(MemorySegment bytes) {
         var crc = new Crc32c();
         crc.update(bytes);
         return crc.value();
     }
 
-    /** Copies what it reads: a file that shrinks meanwhile is an error for Java, but the end of the process within a checksum. */
+    /**
+     * Adds bytes to the checksum. The bytes are copied first, because a mapped file that shrinks causes a catchable
+     * error during a copy but crashes the JVM inside the checksum routine.
+     */
     public void update(MemorySegment bytes) {
         byte[] copy = new byte[(int) Math.min(CHUNK, bytes.byteSize())];
         for (long offset = 0; offset < bytes.byteSize(); offset += CHUNK) {
@@ -39,13 +42,16 @@ public final class Crc32c {
         }
     }
 
-    /** 0 to 2^32 - 1. */
+    /** Returns the current checksum, from 0 to 2^32 - 1. */
     public long value() {
         return crc.getValue();
     }
 
-    /** The checksum of the bytes behind {@code value} followed by a few more, which the JDK's class cannot continue. */
-    public static long continued(long value, byte[] bytes) {
+    /**
+     * Extends the checksum {@code value} with a few more bytes. The JDK's implementation cannot resume from a given
+     * checksum.
+     */
+    public static long extend(long value, byte[] bytes) {
         int state = ~(int) value;
         for (byte next : bytes) {
             state ^= Byte.toUnsignedInt(next);
@@ -57,25 +63,27 @@ public final class Crc32c {
     }
 
     /**
-     * The checksum of two byte sequences, one after the other, from the checksum of each: both are polynomials over GF(2), and
-     * the first is multiplied by x to the power of the number of bits that follow it.
+     * Computes the checksum of two concatenated byte sequences from their individual checksums. The checksums are
+     * polynomials over GF(2), and the first is multiplied by x^n, where n is the number of bits in the second sequence.
      *
-     * @param bytes length of the second sequence
+     * @param bytes the length of the second sequence
      */
-    public static long concatenated(long first, long second, long bytes) {
+    public static long combine(long first, long second, long bytes) {
         int shifted = (int) first;
         for (long left = bytes; left != 0; left &= left - 1) {
-            shifted = product(shifted, SHIFTS[Long.numberOfTrailingZeros(left)]);
+            shifted = multiply(shifted, SHIFTS[Long.numberOfTrailingZeros(left)]);
         }
         return Integer.toUnsignedLong(shifted) ^ second;
     }
 
-    /** Product of two polynomials, modulo Castagnoli's; the highest bit is the coefficient of 1. */
-    private static int product(int left, int right) {
+    /**
+     * Multiplies two polynomials modulo the Castagnoli polynomial. The most significant bit holds the constant term.
+     */
+    private static int multiply(int left, int right) {
         int product = 0;
         int shifted = right;
         for (int bit = 0; bit < Integer.SIZE; bit++) {
-            // Without branches: which bits are set cannot be predicted.
+            // This loop avoids branches, because the CPU cannot predict which bits are set.
             product ^= shifted & (left << bit >> (Integer.SIZE - 1));
             shifted = (shifted >>> 1) ^ (REVERSED_POLYNOMIAL & -(shifted & 1));
         }

@@ -6,18 +6,19 @@ import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 
 /**
- * A key of the bucket {@code key}, the revision of one change of the store (etcd: server/storage/mvcc/revision.go).
+ * The revision of a single change, which etcd uses as the key in the {@code key} bucket (etcd:
+ * server/storage/mvcc/revision.go).
  *
- * @param main the store's revision
- * @param sub position within the transaction of that revision
+ * @param main the store revision
+ * @param sub the position of the change within that revision's transaction
  * @param tombstone whether the change deletes its key
  */
 public record KeyRevision(long main, long sub, boolean tombstone) implements Comparable<KeyRevision> {
     static final String NOT_A_REVISION = "a key of the bucket 'key' is not a revision";
     static final int LENGTH = 17;
-    static final int TOMBSTONE = LENGTH + 1;
-    /** Where the second number starts. */
-    static final int SUB = 9;
+    static final int TOMBSTONE_LENGTH = LENGTH + 1;
+    /** The offset of the sub-revision within an encoded revision. */
+    static final int SUB_OFFSET = 9;
 
     public KeyRevision {
         if (main < 0 || sub < 0) {
@@ -25,37 +26,43 @@ public record KeyRevision(long main, long sub, boolean tombstone) implements Com
         }
     }
 
-    public static KeyRevision at(Cursor cursor) {
+    public static KeyRevision readAt(Cursor cursor) {
         MemorySegment key = cursor.key();
         if (!isRevision(key)) {
-            throw cursor.damaged(NOT_A_REVISION);
+            throw cursor.corruptionError(NOT_A_REVISION);
         }
         return of(key);
     }
 
-    /** Whether a key is formatted as a revision. */
+    /** Returns whether a bucket key is a well-formed revision. */
     static boolean isRevision(MemorySegment key) {
         long length = key.byteSize();
-        return (length == LENGTH || (length == TOMBSTONE && MappedBytes.at(key, LENGTH) == 't'))
-                && MappedBytes.at(key, 8) == '_'
-                && MappedBytes.big64(key, 0) >= 0
-                && MappedBytes.big64(key, SUB) >= 0;
+        return (length == LENGTH || (length == TOMBSTONE_LENGTH && MappedBytes.byteAt(key, LENGTH) == 't'))
+                && MappedBytes.byteAt(key, 8) == '_'
+                && MappedBytes.bigEndian64(key, 0) >= 0
+                && MappedBytes.bigEndian64(key, SUB_OFFSET) >= 0;
     }
 
     static KeyRevision of(MemorySegment key) {
-        return new KeyRevision(MappedBytes.big64(key, 0), MappedBytes.big64(key, SUB), key.byteSize() == TOMBSTONE);
+        return new KeyRevision(
+                MappedBytes.bigEndian64(key, 0),
+                MappedBytes.bigEndian64(key, SUB_OFFSET),
+                key.byteSize() == TOMBSTONE_LENGTH);
     }
 
-    /** The main revision in a value of the bucket {@code meta}, formatted as a key of the bucket {@code key}. */
-    public static long storedMain(Cursor cursor) {
+    /**
+     * Reads the main revision from a value in the {@code meta} bucket, which has the same format as a key in the
+     * {@code key} bucket.
+     */
+    public static long readMainRevision(Cursor cursor) {
         MemorySegment value = cursor.value();
-        if (value.byteSize() < Long.BYTES || MappedBytes.big64(value, 0) < 0) {
-            throw cursor.damaged("a value of the bucket 'meta' is not a revision");
+        if (value.byteSize() < Long.BYTES || MappedBytes.bigEndian64(value, 0) < 0) {
+            throw cursor.corruptionError("a value of the bucket 'meta' is not a revision");
         }
-        return MappedBytes.big64(value, 0);
+        return MappedBytes.bigEndian64(value, 0);
     }
 
-    /** In the order of their bytes. */
+    /** Compares revisions in the order of their encoded bytes. */
     @Override
     public int compareTo(KeyRevision other) {
         int order = Long.compare(main, other.main);
@@ -65,8 +72,8 @@ public record KeyRevision(long main, long sub, boolean tombstone) implements Com
         return order == 0 ? Boolean.compare(tombstone, other.tombstone) : order;
     }
 
-    /** The key under which etcd stores it. */
-    public byte[] bytes() {
+    /** Encodes this revision as the bucket key that etcd stores. */
+    public byte[] toBytes() {
         ByteBuffer bytes = ByteBuffer.allocate(tombstone ? LENGTH + 1 : LENGTH);
         bytes.putLong(main).put((byte) '_').putLong(sub);
         return tombstone ? bytes.put((byte) 't').array() : bytes.array();

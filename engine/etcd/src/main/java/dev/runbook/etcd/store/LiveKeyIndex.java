@@ -10,25 +10,29 @@ import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 
 /**
- * The newest entry of each live key, built while the bucket {@code key} is walked. It is off the heap, 16 bytes a slot, so
- * millions of keys take no heap. One thread builds it; several may read it then.
+ * A hash index of the newest entry of each live key, built during a scan of the {@code key} bucket. The index is stored
+ * off-heap at 16 bytes per slot, so millions of keys use no heap. A single thread builds the index, after which
+ * multiple threads may read it.
  */
 public final class LiveKeyIndex {
-    private static final int FIRST_SLOTS = 1 << 7;
-    private static final int SLOT = 16;
+    private static final int INITIAL_SLOTS = 1 << 7;
+    private static final int SLOT_SIZE = 16;
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
-    /** Where the entry's element is in the file: 0 is a free slot, and a negative number a deleted key. */
+    /**
+     * The slot field that holds the file offset of the entry's element. Zero marks a free slot, and a negative value
+     * marks a deleted key.
+     */
     private static final int ELEMENT = 0;
 
     private static final int ORDINAL = 8;
     private static final int HASH = 12;
 
     private final MemorySegment file;
-    /** Random, so that no client can choose keys that all hash to one slot. */
+    /** A random hash seed, so that clients cannot craft keys that all collide. */
     private final long seed = new SplittableRandom().nextLong();
 
-    /** Released with this object, because to close what several threads may read takes long. */
-    private MemorySegment slots = Arena.ofAuto().allocate((long) FIRST_SLOTS * SLOT, Long.BYTES);
+    /** The hash table, which the garbage collector frees because closing a shared arena is slow. */
+    private MemorySegment slots = Arena.ofAuto().allocate((long) INITIAL_SLOTS * SLOT_SIZE, Long.BYTES);
 
     private long used;
     private long live;
@@ -38,10 +42,10 @@ public final class LiveKeyIndex {
     }
 
     /**
-     * Adds the entry at the position of a cursor; entries must be added in their order.
+     * Adds the entry at the cursor. Entries must be added in revision order.
      *
-     * @param ordinal number of entries before it
-     * @param name of its key; empty for the record that a bump leaves
+     * @param ordinal the number of preceding entries
+     * @param name the entry's key, which is empty for a bump record
      */
     public void put(Cursor cursor, int ordinal, boolean tombstone, MemorySegment name) {
         int hash = hash(name);
@@ -54,88 +58,88 @@ public final class LiveKeyIndex {
             used++;
         }
         live += (tombstone ? 0 : 1) - (before > 0 ? 1 : 0);
-        slots.set(ValueLayout.JAVA_LONG, slot + ELEMENT, tombstone ? -cursor.element() : cursor.element());
+        slots.set(ValueLayout.JAVA_LONG, slot + ELEMENT, tombstone ? -cursor.elementOffset() : cursor.elementOffset());
         slots.set(ValueLayout.JAVA_INT, slot + ORDINAL, ordinal);
         slots.set(ValueLayout.JAVA_INT, slot + HASH, hash);
-        if (used * 3 > slots.byteSize() / SLOT * 2) {
+        if (used * 3 > slots.byteSize() / SLOT_SIZE * 2) {
             grow();
         }
     }
 
-    /** Number of keys that are not deleted, a bump's record among them. */
+    /** Returns the number of live keys, including any bump record. */
     public long size() {
         return live;
     }
 
-    /** Slot of a live key by its name; negative where there is none. */
+    /** Returns the slot of a live key, or a negative value if the key is not found. */
     public long find(MemorySegment name) {
         long slot = find(name, hash(name));
         return slots.get(ValueLayout.JAVA_LONG, slot + ELEMENT) > 0 ? slot : -1;
     }
 
-    /** The slots of all live keys, in no order. */
+    /** Visits the slots of all live keys, in no particular order. */
     public void forEach(LongConsumer consumer) {
-        for (long slot = 0; slot < slots.byteSize(); slot += SLOT) {
+        for (long slot = 0; slot < slots.byteSize(); slot += SLOT_SIZE) {
             if (slots.get(ValueLayout.JAVA_LONG, slot + ELEMENT) > 0) {
                 consumer.accept(slot);
             }
         }
     }
 
-    /** Number of entries before that of a slot. */
+    /** Returns the ordinal of a slot's entry, which is the number of entries that precede it. */
     public int ordinal(long slot) {
         return slots.get(ValueLayout.JAVA_INT, slot + ORDINAL);
     }
 
-    /** Where the file has the element of a slot's key. */
-    public long element(long slot) {
+    /** Returns the file offset of the bbolt element for a slot. */
+    public long elementOffset(long slot) {
         return Math.abs(slots.get(ValueLayout.JAVA_LONG, slot + ELEMENT));
     }
 
-    /** The ordinals of all live keys. */
+    /** Returns the ordinals of all live keys. */
     public BitSet ordinals() {
         var ordinals = new BitSet();
         forEach(slot -> ordinals.set(ordinal(slot)));
         return ordinals;
     }
 
-    /** The key of a slot with its value. */
-    public StoredKey at(long slot) {
-        return atElement(element(slot));
+    /** Returns the key and value for a slot. */
+    public StoredKey keyAt(long slot) {
+        return keyAtElement(elementOffset(slot));
     }
 
-    /** The key with its value of an element of a leaf page, which a cursor has passed. */
-    public StoredKey atElement(long element) {
-        return StoredKey.at(file, element);
+    /** Returns the key and value of a leaf page element that a cursor has already visited. */
+    public StoredKey keyAtElement(long element) {
+        return StoredKey.fromElement(file, element);
     }
 
-    /** The slot of a key, or the free slot for it. */
+    /** Returns the slot that holds a key, or the free slot where the key would be inserted. */
     private long find(MemorySegment name, int hash) {
-        long mask = slots.byteSize() / SLOT - 1;
+        long mask = slots.byteSize() / SLOT_SIZE - 1;
         for (long number = hash & mask; ; number = (number + 1) & mask) {
-            long slot = number * SLOT;
+            long slot = number * SLOT_SIZE;
             if (slots.get(ValueLayout.JAVA_LONG, slot + ELEMENT) == 0
                     || (slots.get(ValueLayout.JAVA_INT, slot + HASH) == hash
-                            && at(slot).name().mismatch(name) < 0)) {
+                            && keyAt(slot).name().mismatch(name) < 0)) {
                 return slot;
             }
         }
     }
 
     private void grow() {
-        // Deleted keys are dropped, so the table may keep its size.
-        long size = live * 3 > slots.byteSize() / SLOT ? slots.byteSize() * 2 : slots.byteSize();
+        // Rehashing drops deleted keys, so the table may not need to grow.
+        long size = live * 3 > slots.byteSize() / SLOT_SIZE ? slots.byteSize() * 2 : slots.byteSize();
         MemorySegment old = slots;
         slots = Arena.ofAuto().allocate(size, Long.BYTES);
         used = live;
-        long mask = size / SLOT - 1;
-        for (long slot = 0; slot < old.byteSize(); slot += SLOT) {
+        long mask = size / SLOT_SIZE - 1;
+        for (long slot = 0; slot < old.byteSize(); slot += SLOT_SIZE) {
             if (old.get(ValueLayout.JAVA_LONG, slot + ELEMENT) > 0) {
                 long number = old.get(ValueLayout.JAVA_INT, slot + HASH) & mask;
-                while (slots.get(ValueLayout.JAVA_LONG, number * SLOT + ELEMENT) != 0) {
+                while (slots.get(ValueLayout.JAVA_LONG, number * SLOT_SIZE + ELEMENT) != 0) {
                     number = (number + 1) & mask;
                 }
-                MemorySegment.copy(old, slot, slots, number * SLOT, SLOT);
+                MemorySegment.copy(old, slot, slots, number * SLOT_SIZE, SLOT_SIZE);
             }
         }
     }
@@ -144,10 +148,10 @@ public final class LiveKeyIndex {
         long hash = seed;
         long offset = 0;
         for (; offset + Long.BYTES <= name.byteSize(); offset += Long.BYTES) {
-            hash = mix(hash ^ MappedBytes.little64(name, offset));
+            hash = mix(hash ^ MappedBytes.littleEndian64(name, offset));
         }
         for (; offset < name.byteSize(); offset++) {
-            hash = (hash ^ MappedBytes.at(name, offset)) * MULTIPLIER;
+            hash = (hash ^ MappedBytes.byteAt(name, offset)) * MULTIPLIER;
         }
         return (int) (mix(hash) >>> 7);
     }

@@ -1,34 +1,37 @@
 package dev.runbook.etcd.store;
 
-/** Sorts numbers in off-heap memory with a given order: a heapsort, in place, O(n log n) at worst. */
+/**
+ * Sorts an off-heap list of longs in place with a custom comparator. Uses heapsort, which is O(n log n) in the worst
+ * case.
+ */
 public final class OffHeapSort {
-    private final OffHeapNumbers numbers;
-    private final Order order;
+    private final OffHeapLongList numbers;
+    private final LongComparator order;
 
-    /** Less than 0 when the left number comes first. */
+    /** Compares two longs and returns a negative value if the left value sorts first. */
     @FunctionalInterface
-    public interface Order {
+    public interface LongComparator {
         int compare(long left, long right);
     }
 
-    public OffHeapSort(OffHeapNumbers numbers, Order order) {
+    public OffHeapSort(OffHeapLongList numbers, LongComparator order) {
         this.numbers = numbers;
         this.order = order;
     }
 
     public void sort() {
         for (int root = numbers.size() / 2 - 1; root >= 0; root--) {
-            sink(root, numbers.size());
+            siftDown(root, numbers.size());
         }
         for (int end = numbers.size() - 1; end > 0; end--) {
             long largest = numbers.get(0);
             numbers.set(0, numbers.get(end));
             numbers.set(end, largest);
-            sink(0, end);
+            siftDown(0, end);
         }
     }
 
-    private void sink(int start, int end) {
+    private void siftDown(int start, int end) {
         long moved = numbers.get(start);
         int hole = start;
         for (int child = 2 * hole + 1; child < end; child = 2 * hole + 1) {

@@ -2,40 +2,40 @@ package dev.runbook.etcd.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.runbook.etcd.bbolt.DamagedPage;
+import dev.runbook.etcd.bbolt.CorruptPageException;
 import dev.runbook.etcd.bbolt.MappedBytes;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Function;
 
 /**
- * A key of the store with its value (etcd: api/mvccpb/kv.proto).
+ * A key-value pair in the etcd store (etcd: api/mvccpb/kv.proto).
  *
- * @param name a view into the file, valid while it is open
- * @param createRevision revision of the put that created the key
- * @param modRevision revision of its last put
- * @param version number of puts since it was created
- * @param lease 0 for none
- * @param value a view into the file, valid while it is open
+ * @param name the key, as a view that is valid while the file is open
+ * @param createRevision the revision of the put that created the key
+ * @param modRevision the revision of the last put
+ * @param version the number of puts since the key was created
+ * @param lease the lease ID, or 0 if the key has no lease
+ * @param value the value, as a view that is valid while the file is open
  */
 public record StoredKey(
         MemorySegment name, long createRevision, long modRevision, long version, long lease, MemorySegment value) {
 
-    /** The one of an element of a leaf page, which was checked before. */
-    static StoredKey at(MemorySegment file, long element) {
+    /** Reads the key-value pair of a leaf page element that has already been validated. */
+    static StoredKey fromElement(MemorySegment file, long element) {
         long value = element + MappedBytes.unsigned32(file, element + 4) + MappedBytes.unsigned32(file, element + 8);
         return read(
                 file.asSlice(value, MappedBytes.unsigned32(file, element + 12)),
-                what -> new DamagedPage(0, element, what));
+                reason -> new CorruptPageException(0, element, reason));
     }
 
-    public static StoredKey read(MemorySegment message, Function<String, DamagedPage> damaged) {
+    public static StoredKey read(MemorySegment message, Function<String, CorruptPageException> errorFactory) {
         MemorySegment name = MemorySegment.NULL;
         MemorySegment value = MemorySegment.NULL;
         long created = 0;
         long modified = 0;
         long version = 0;
         long lease = 0;
-        ProtobufFields fields = new ProtobufFields(message, damaged);
+        ProtobufFieldReader fields = new ProtobufFieldReader(message, errorFactory);
         while (fields.next()) {
             switch (fields.field()) {
                 case 1 -> name = fields.bytes();
@@ -50,7 +50,7 @@ public record StoredKey(
         return new StoredKey(name, created, modified, version, lease, value);
     }
 
-    /** The name as text; bytes that are not UTF-8 are replaced. */
+    /** Returns the key as a string, replacing any bytes that are not valid UTF-8. */
     public String nameText() {
         return new String(nameBytes(), UTF_8);
     }
@@ -63,7 +63,7 @@ public record StoredKey(
         return MappedBytes.copy(value);
     }
 
-    /** Bytes of name and value. */
+    /** Returns the combined size of the key and value in bytes. */
     public long size() {
         return name.byteSize() + value.byteSize();
     }

@@ -1,30 +1,33 @@
 package dev.runbook.etcd.store;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
-import dev.runbook.etcd.bbolt.StreamedLastKey;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.bbolt.LastKeyScanner;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Finds the last revision of a snapshot while it passes by, so that a backup needs no copy of it on this machine. */
+/**
+ * Finds the latest revision of a snapshot while the snapshot is being streamed, so that a backup needs no copy on the
+ * controller.
+ */
 public final class StreamedRevision {
-    private final StreamedLastKey keys = new StreamedLastKey(
+    private final LastKeyScanner keys = new LastKeyScanner(
             "key",
-            KeyRevision.TOMBSTONE,
+            KeyRevision.TOMBSTONE_LENGTH,
             key -> KeyRevision.isRevision(key) ? KeyRevision.of(key).main() : -1);
 
-    /** Takes the next bytes, from the buffer's position to its limit; neither changes. */
+    /** Consumes the bytes between the buffer's position and limit, without changing either. */
     public void accept(ByteBuffer bytes) {
         keys.accept(MemorySegment.ofBuffer(bytes));
     }
 
     /**
-     * The main revision of the last write; 0 for an empty store.
+     * Returns the main revision of the last write, or 0 if the store is empty.
      *
-     * @param name of the snapshot, for messages
-     * @throws BadSnapshot when what passed by is no snapshot of etcd
+     * @param name the snapshot's name, for error messages
+     * @throws InvalidSnapshotException if the streamed data is not an etcd snapshot
      */
-    public long last(Path name) throws BadSnapshot {
+    public long latestRevision(Path name) throws InvalidSnapshotException {
         return keys.lastKey(name).orElse(0);
     }
 }

@@ -1,8 +1,8 @@
 /**
- * etcd's key-value store inside the bucket {@code key}: revisions, the messages behind them, which keys are live, and the
- * CRC-32C of entries.
+ * Reads etcd's key-value store from the {@code key} bucket. Covers revisions, their protobuf values, the index of live
+ * keys, and CRC-32C checksums.
  *
- * <p>May touch {@code dev.runbook.etcd.bbolt} and the JDK.
+ * <p>May depend on {@code dev.runbook.etcd.bbolt} and the JDK.
  */
 @NullMarked
 package dev.runbook.etcd.store;

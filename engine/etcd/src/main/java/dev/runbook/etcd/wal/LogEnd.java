@@ -1,18 +1,18 @@
 package dev.runbook.etcd.wal;
 
 /**
- * Where a log ends, and what was known there.
+ * The position and Raft state at the end of a write-ahead log.
  *
- * @param memberId of the member that wrote it
- * @param clusterId of its cluster
- * @param term of the last entry
- * @param index of the last entry; 0 when the segments that were read have none
- * @param votedTerm the highest term that the member knew
- * @param votedFor whom it voted for in that term; 0 for no member
- * @param commit index up to which the member knew its entries to be committed
- * @param offset end of the last whole record in its segment
- * @param crc checksum that the next record continues
- * @param damaged whether other bytes than zeros follow
+ * @param memberId the ID of the member that wrote the log
+ * @param clusterId the ID of the member's cluster
+ * @param term the term of the last entry
+ * @param index the index of the last entry, or 0 if the segments that were read contain no entries
+ * @param votedTerm the highest term known to the member
+ * @param votedFor the member that received the vote in that term, or 0 for none
+ * @param commit the highest index that the member knew to be committed
+ * @param offset the end of the last complete record in its segment
+ * @param crc the running checksum for the next record
+ * @param damaged whether non-zero bytes follow the last complete record
  */
 public record LogEnd(
         long memberId,
@@ -27,10 +27,12 @@ public record LogEnd(
         boolean damaged) {
 
     /**
-     * The record that makes a member apply its whole log: at {@link #offset}, it says that every entry is committed. Without it
-     * {@code --force-new-cluster} drops acknowledged writes, because a member writes the commit index later than it answers.
+     * Returns a record that marks every entry as committed when written at {@link #offset}, so that the member applies
+     * its entire log. Without this record, {@code --force-new-cluster} drops acknowledged writes, because a member
+     * persists the commit index only after responding to the client.
      */
-    public byte[] commitAll() {
-        return Frame.of(Frame.STATE, Frame.numbers(votedTerm, votedFor, Math.max(commit, index)), crc);
+    public byte[] buildCommitAllRecord() {
+        return WalFrame.of(
+                WalFrame.STATE, WalFrame.encodeVarintFields(votedTerm, votedFor, Math.max(commit, index)), crc);
     }
 }

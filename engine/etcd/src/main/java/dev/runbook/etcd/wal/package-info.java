@@ -1,7 +1,7 @@
 /**
- * A member's write-ahead log: which entries it ends with, and what a member must be told to apply them all.
+ * Reads the end of a member's write-ahead log, and builds the record that makes the member apply all of its entries.
  *
- * <p>May touch {@code dev.runbook.etcd.store}, {@code dev.runbook.etcd.bbolt} and the JDK.
+ * <p>May depend on {@code dev.runbook.etcd.store}, {@code dev.runbook.etcd.bbolt} and the JDK.
  */
 @NullMarked
 package dev.runbook.etcd.wal;

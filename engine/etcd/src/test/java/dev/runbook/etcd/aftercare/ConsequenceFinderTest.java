@@ -2,9 +2,9 @@ package dev.runbook.etcd.aftercare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.client.LocalBinaries;
 import dev.runbook.etcd.client.LocalEtcd;
-import dev.runbook.etcd.client.LocalPrograms;
 import dev.runbook.etcd.objects.MirrorPods;
 import dev.runbook.etcd.objects.StoreDiff;
 import dev.runbook.etcd.snapshot.SnapshotFile;
@@ -16,9 +16,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster's objects then and now, in a real etcd, and what a restore of then leaves to do. */
+/**
+ * Compares an older and a newer snapshot of a real etcd, and checks the side effects reported for restoring the older
+ * one.
+ */
 class ConsequenceFinderTest {
-    private static final String THEN = """
+    private static final String INITIAL_OBJECTS = """
         minions/gone {}
         minions/stays {}
         configmaps/kube-system/kubeadm-config {"data":{}}
@@ -60,7 +63,7 @@ class ConsequenceFinderTest {
         """;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static void put(LocalEtcd etcd, String objects) throws Exception {
         for (var line : objects.lines().toList()) {
@@ -71,20 +74,20 @@ class ConsequenceFinderTest {
 
     private static boolean isMirror(StoreView store, String key) {
         try {
-            return MirrorPods.isOne(store.find(key.getBytes(StandardCharsets.UTF_8))
+            return MirrorPods.isMirrorPod(store.find(key.getBytes(StandardCharsets.UTF_8))
                     .orElseThrow()
                     .valueBytes());
-        } catch (BadSnapshot damaged) {
+        } catch (InvalidSnapshotException damaged) {
             throw new AssertionError(damaged);
         }
     }
 
     @Test
-    void everyConsequenceIsFound() throws Exception {
-        LocalPrograms.require("etcd", "etcdctl");
-        try (var etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "aftercare")
-                .ready()) {
-            put(etcd, THEN);
+    void findsEveryConsequence() throws Exception {
+        LocalBinaries.require("etcd", "etcdctl");
+        try (var etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "aftercare")
+                .awaitReady()) {
+            put(etcd, INITIAL_OBJECTS);
             etcd.etcdctl("snapshot", "save", "then.db");
             for (var key : REMOVED_SINCE.lines().toList()) {
                 etcd.etcdctl("del", "/registry/" + key);
@@ -92,13 +95,13 @@ class ConsequenceFinderTest {
             put(etcd, PUT_SINCE);
             etcd.etcdctl("snapshot", "save", "now.db");
         }
-        try (var then = SnapshotFile.open(folder.resolve("then.db"));
-                var now = SnapshotFile.open(folder.resolve("now.db"))) {
+        try (var then = SnapshotFile.open(directory.resolve("then.db"));
+                var now = SnapshotFile.open(directory.resolve("now.db"))) {
             var before = StoreView.latest(then);
             var current = StoreView.latest(now);
-            var aftercare = new ConsequenceFinder(before);
-            StoreDiff.between(before, current, aftercare);
-            assertThat(aftercare.consequences(key -> isMirror(current, key)))
+            var finder = new ConsequenceFinder(before);
+            StoreDiff.compareStores(before, current, finder);
+            assertThat(finder.consequences(key -> isMirror(current, key)))
                     .containsExactlyInAnyOrderEntriesOf(Map.of(
                             Consequence.NODES_TO_REGISTER, List.of("new"),
                             Consequence.NODES_THAT_RETURN, List.of("gone"),

@@ -16,7 +16,7 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Values that were encrypted by Go's libraries, as Kubernetes' API server does it. */
+/** Tests decryption of values that Go's libraries encrypted in the same way as the Kubernetes API server. */
 class EncryptionConfigurationTest {
     private static final byte[] PATH = "/registry/secrets/shop/payment".getBytes(UTF_8);
     private static final String SECRET = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
@@ -34,7 +34,7 @@ class EncryptionConfigurationTest {
                 + "nRSzeE1ybiUw3bPCajScIn/snFMrd2MNAKTHaheL806w6mS7U7fA9IouHr6g3BSu8OT9LZM4ztiOoNqZ4BfGYSRkgkjrspw73rrq"
                 + "bnzN2SBD+nAq+ShfkH01nMCt26wcndmNr7tNVTWVhBQ=");
 
-    private static EncryptionConfiguration with(String provider, String name, String secret) {
+    private static EncryptionConfiguration configurationWithKey(String provider, String name, String secret) {
         return EncryptionConfiguration.parse("""
             apiVersion: apiserver.config.k8s.io/v1
             kind: EncryptionConfiguration
@@ -48,14 +48,14 @@ class EncryptionConfigurationTest {
             """.formatted(provider, name, secret));
     }
 
-    private static byte[] stored(String provider) {
+    private static byte[] storedValue(String provider) {
         return Base64.getDecoder().decode(VALUES.getOrDefault(provider, ""));
     }
 
     @Test
-    void eachProviderIsDecrypted() throws CannotDecrypt {
+    void decryptsValuesOfEveryProvider() throws DecryptionException {
         for (var provider : VALUES.keySet()) {
-            assertThat(with(provider, "key1", SECRET).open(PATH, stored(provider)))
+            assertThat(configurationWithKey(provider, "key1", SECRET).decrypt(PATH, storedValue(provider)))
                     .as(provider)
                     .asString(UTF_8)
                     .contains("\"name\":\"payment\"", "aHVudGVyMg==");
@@ -63,62 +63,68 @@ class EncryptionConfigurationTest {
     }
 
     @Test
-    void whatCannotBeDecryptedIsSaidWithoutAnySecret() {
+    void reportsDecryptionFailuresWithoutRevealingSecrets() {
         var other = Base64.getEncoder().encodeToString(new byte[32]);
         for (var provider : VALUES.keySet()) {
-            assertThatThrownBy(() -> with(provider, "key2", SECRET).open(PATH, stored(provider)))
+            assertThatThrownBy(
+                            () -> configurationWithKey(provider, "key2", SECRET).decrypt(PATH, storedValue(provider)))
                     .hasMessage("is encrypted by provider " + provider
                             + " with key key1, which the configuration does not have");
-            assertThatThrownBy(() -> with(provider, "key1", other).open(PATH, stored(provider)))
+            assertThatThrownBy(
+                            () -> configurationWithKey(provider, "key1", other).decrypt(PATH, storedValue(provider)))
                     .hasMessageContaining("another key of the same name");
-            var damaged = stored(provider);
+            var damaged = storedValue(provider);
             damaged[damaged.length - 20] ^= 1;
             if (!provider.equals("aescbc")) {
-                assertThatThrownBy(() -> with(provider, "key1", SECRET).open(PATH, damaged))
+                assertThatThrownBy(() ->
+                                configurationWithKey(provider, "key1", SECRET).decrypt(PATH, damaged))
                         .hasMessageContaining("the value is damaged");
             }
         }
-        assertThatThrownBy(() -> with("aesgcm", "key1", SECRET).open("/another/key".getBytes(UTF_8), stored("aesgcm")))
-                .isInstanceOf(CannotDecrypt.class);
-        assertThatThrownBy(() -> with("aescbc", "key1", SECRET).open(PATH, "k8s:enc:kms:v2:vault:x".getBytes(UTF_8)))
+        assertThatThrownBy(() -> configurationWithKey("aesgcm", "key1", SECRET)
+                        .decrypt("/another/key".getBytes(UTF_8), storedValue("aesgcm")))
+                .isInstanceOf(DecryptionException.class);
+        assertThatThrownBy(() -> configurationWithKey("aescbc", "key1", SECRET)
+                        .decrypt(PATH, "k8s:enc:kms:v2:vault:x".getBytes(UTF_8)))
                 .hasMessageContaining("only its KMS plugin");
     }
 
     @Test
-    void aSnapshotTellsWhichKeysAreMissing(@TempDir Path folder) throws Exception {
-        var file = folder.resolve("encrypted.db");
-        try (var packed = Objects.requireNonNull(getClass().getResourceAsStream("/etcd/atrest/encrypted.db.gz"));
-                var unpacked = new GZIPInputStream(packed)) {
-            Files.copy(unpacked, file);
+    void findsKeysThatSnapshotNeedsAndConfigurationLacks(@TempDir Path directory) throws Exception {
+        var file = directory.resolve("encrypted.db");
+        try (var compressed = Objects.requireNonNull(getClass().getResourceAsStream("/etcd/atrest/encrypted.db.gz"));
+                var decompressed = new GZIPInputStream(compressed)) {
+            Files.copy(decompressed, file);
         }
         try (var opened = SnapshotFile.open(file)) {
             var view = StoreView.latest(opened);
-            var objects = EncryptedObjects.in(view);
+            var objects = EncryptedObjects.collectFrom(view);
             var other = Base64.getEncoder().encodeToString(new byte[32]);
-            assertThat(objects.keysMissing(Optional.empty()))
+            assertThat(objects.findMissingKeys(Optional.empty()))
                     .containsExactlyInAnyOrder(
                             "key1 (aescbc, 1 object)", "key1 (aesgcm, 1 object)", "key1 (secretbox, 1 object)");
-            assertThat(objects.keysMissing(Optional.of(with("aesgcm", "key1", SECRET))))
+            assertThat(objects.findMissingKeys(Optional.of(configurationWithKey("aesgcm", "key1", SECRET))))
                     .containsExactlyInAnyOrder("key1 (aescbc, 1 object)", "key1 (secretbox, 1 object)");
-            assertThat(objects.keysMissing(Optional.of(with("aesgcm", "key1", other))))
+            assertThat(objects.findMissingKeys(Optional.of(configurationWithKey("aesgcm", "key1", other))))
                     .contains("key1 (aesgcm, 1 object; the configuration has another key of that name)");
         }
     }
 
     @Test
-    void plainValuesStayAsTheyAre() throws CannotDecrypt {
+    void returnsUnencryptedValuesUnchanged() throws DecryptionException {
         var plain = "{}".getBytes(UTF_8);
-        assertThat(with("aescbc", "key1", SECRET).open(PATH, plain)).isSameAs(plain);
+        assertThat(configurationWithKey("aescbc", "key1", SECRET).decrypt(PATH, plain))
+                .isSameAs(plain);
     }
 
     @Test
-    void aConfigurationThatIsNoneIsRefusedWithoutItsText() {
+    void rejectsInvalidConfigurationWithoutQuotingIt() {
         for (var text : new String[] {"hunter2", "resources: [hunter2", "kind: Pod\nmetadata: {name: hunter2}"}) {
             assertThatThrownBy(() -> EncryptionConfiguration.parse(text))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageNotContaining("hunter2");
         }
-        assertThatThrownBy(() -> with("aescbc", "key1", "'*hunter2*'"))
+        assertThatThrownBy(() -> configurationWithKey("aescbc", "key1", "'*hunter2*'"))
                 .hasMessage("has a key key1 whose secret is not base64");
     }
 }

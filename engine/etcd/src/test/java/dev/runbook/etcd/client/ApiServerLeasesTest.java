@@ -14,26 +14,29 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** An etcd that several clusters share has API servers below several prefixes: a restore concerns them all. */
+/**
+ * An etcd that is shared by several Kubernetes clusters has API server leases under several prefixes, and a restore
+ * affects all of them.
+ */
 class ApiServerLeasesTest {
-    private static List<String> found(Stream<String> keys) throws EtcdFailure {
+    private static List<String> findApiServers(Stream<String> keys) throws EtcdClientException {
         var store = new TreeSet<ByteString>(
                 Comparator.comparing(key -> key, ByteString.unsignedLexicographicalComparator()));
         keys.map(ByteString::copyFromUtf8).forEach(store::add);
-        return new ApiServerLeases(request -> read(store, request)).addresses();
+        return new ApiServerLeases(request -> read(store, request)).findAddresses();
     }
 
     private static RangeResponse read(NavigableSet<ByteString> store, RangeRequest request) {
-        var answer = RangeResponse.newBuilder();
+        var response = RangeResponse.newBuilder();
         store.subSet(request.getKey(), request.getRangeEnd()).stream()
                 .limit(request.getLimit())
-                .forEach(key -> answer.addKvs(KeyValue.newBuilder().setKey(key)));
-        return answer.build();
+                .forEach(key -> response.addKvs(KeyValue.newBuilder().setKey(key)));
+        return response.build();
     }
 
     @Test
-    void leasesAreFoundBelowEachPrefix() throws EtcdFailure {
-        assertThat(found(Stream.of(
+    void findsLeasesUnderEveryPrefix() throws EtcdClientException {
+        assertThat(findApiServers(Stream.of(
                         "/cluster1/configmaps/default/a",
                         "/cluster1/masterleases/192.0.2.11",
                         "/other",
@@ -45,9 +48,9 @@ class ApiServerLeasesTest {
     }
 
     @Test
-    void manyKeysOfOtherProgramsAreNotReadThrough() throws EtcdFailure {
+    void doesNotScanAllKeysOfOtherApplications() throws EtcdClientException {
         var others = IntStream.range(0, 100_000).mapToObj(number -> "/zz" + number);
-        assertThat(found(Stream.concat(Stream.of("/registry/masterleases/192.0.2.12"), others)))
+        assertThat(findApiServers(Stream.concat(Stream.of("/registry/masterleases/192.0.2.12"), others)))
                 .containsExactly("192.0.2.12");
     }
 }

@@ -27,21 +27,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the real etcd on the PATH; Debian 12 has 3.4.23. */
+/** Tests the client against the real etcd on the PATH, which is 3.4.23 on Debian 12. */
 @Tag("slow")
 class EtcdReaderTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
-    void etcd() {
-        LocalPrograms.require("etcd", "etcdctl");
+    void requireEtcdBinaries() {
+        LocalBinaries.require("etcd", "etcdctl");
     }
 
     @Test
-    void readsAMember() throws Exception {
+    void readsStatusKeysAndHashesOfMember() throws Exception {
         String peerUrl = LocalEtcd.newPeerUrl();
-        try (LocalEtcd etcd = LocalEtcd.start(folder, "data", peerUrl, "one").ready();
+        try (LocalEtcd etcd = LocalEtcd.start(directory, "data", peerUrl, "one").awaitReady();
                 EtcdReader reader = etcd.reader()) {
             etcd.etcdctl("put", "/a/1", "x");
             etcd.etcdctl("put", "/a/2", "y");
@@ -71,11 +71,12 @@ class EtcdReaderTest {
                     .containsExactly(bytes("/a/1"), bytes("/a/2"));
             assertThat(reader.listKeys(ByteString.EMPTY, EtcdReader.Consistency.LOCAL))
                     .hasSize(3);
-            assertThat(failure(() -> reader.hashKv(99))).isEqualTo(new EtcdFailure.FutureRevision(99));
+            assertThat(captureFailureReason(() -> reader.hashKv(99)))
+                    .isEqualTo(new EtcdClientException.FutureRevision(99));
             etcd.etcdctl("compact", "4");
-            assertThat(failure(() -> reader.hashKv(3))).isEqualTo(new EtcdFailure.Compacted(3));
-            // etcd 3.5.16 answers with what it noted during that compaction, and so with the compact revision from
-            // before it.
+            assertThat(captureFailureReason(() -> reader.hashKv(3))).isEqualTo(new EtcdClientException.Compacted(3));
+            // etcd 3.5.16 returns the hash that it cached during the compaction, which carries the previous compact
+            // revision.
             assertThat(reader.hashKv(4))
                     .usingRecursiveComparison()
                     .ignoringFields("compactRevision")
@@ -84,14 +85,14 @@ class EtcdReaderTest {
             etcd.etcdctl("put", "/b", "z");
             etcd.etcdctl("compact", "6");
             etcd.etcdctl("put", "/b", "zzz");
-            assertThat(failure(() -> reader.hashKv(5))).isEqualTo(new EtcdFailure.Compacted(5));
+            assertThat(captureFailureReason(() -> reader.hashKv(5))).isEqualTo(new EtcdClientException.Compacted(5));
         }
     }
 
     @Test
     void countsTheObjectsOfEachResource() throws Exception {
-        try (LocalEtcd etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "one")
-                        .ready();
+        try (LocalEtcd etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "one")
+                        .awaitReady();
                 EtcdReader reader = etcd.reader()) {
             for (String key : List.of(
                     "/other",
@@ -107,7 +108,8 @@ class EtcdReaderTest {
                     "/registryx")) {
                 etcd.etcdctl("put", key, "x");
             }
-            assertThat(reader.countFamilies(0, bytes("/registry/"), key -> bytes(ObjectKey.family(key.toStringUtf8()))))
+            assertThat(reader.countKeysByGroup(
+                            0, bytes("/registry/"), key -> bytes(ObjectKey.resourcePrefix(key.toStringUtf8()))))
                     .containsExactly(
                             Map.entry(bytes("/registry/apps.example.org/widgets/"), 1L),
                             Map.entry(bytes("/registry/health"), 1L),
@@ -118,13 +120,17 @@ class EtcdReaderTest {
         }
     }
 
-    /** From end to end: save, check, predict, restore, start, compare. */
+    /**
+     * An end-to-end test that saves and verifies a snapshot, predicts the result, restores it, starts the member and
+     * compares.
+     */
     @Test
-    void aRestoredMemberReportsWhatItsSnapshotPredicted() throws Exception {
+    void restoredMemberMatchesPrediction() throws Exception {
         String peerUrl = LocalEtcd.newPeerUrl();
-        Path file = folder.resolve("saved.db");
+        Path file = directory.resolve("saved.db");
         List<Long> progress = new ArrayList<>();
-        try (LocalEtcd etcd = LocalEtcd.start(folder, "data", peerUrl, "before").ready();
+        try (LocalEtcd etcd =
+                        LocalEtcd.start(directory, "data", peerUrl, "before").awaitReady();
                 EtcdReader reader = etcd.reader()) {
             for (int key = 0; key < 40; key++) {
                 etcd.etcdctl("put", "/k/" + key % 25, "v" + key);
@@ -147,8 +153,8 @@ class EtcdReaderTest {
             assertThat(snapshot.summarize().storage().trailer()).isInstanceOf(Trailer.TrailerVerified.class);
             expected = ExpectedRestore.of(RestoredStore.read(snapshot), cluster, "after", OptionalLong.empty());
         }
-        LocalPrograms.run(
-                folder,
+        LocalBinaries.run(
+                directory,
                 "etcdctl",
                 "snapshot",
                 "restore",
@@ -159,7 +165,7 @@ class EtcdReaderTest {
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster-token=after");
         try (LocalEtcd etcd =
-                        LocalEtcd.start(folder, "restored", peerUrl, "after").ready();
+                        LocalEtcd.start(directory, "restored", peerUrl, "after").awaitReady();
                 EtcdReader reader = etcd.reader()) {
             assertThat(reader.status().member()).isEqualTo(expected.membership().member("m1"));
             assertThat(reader.status().cluster())
@@ -172,51 +178,51 @@ class EtcdReaderTest {
     }
 
     @Test
-    void aMissingMemberAndALostQuorumAreReportedByTheDeadline() throws Exception {
+    void reportsUnreachableMemberAndLostQuorumWithinDeadline() throws Exception {
         InetSocketAddress unused = new InetSocketAddress(InetAddress.getLoopbackAddress(), LocalEtcd.freePort());
         try (EtcdReader reader = EtcdReader.open(unused, Optional.empty(), "cp1:2379", Duration.ofSeconds(3))) {
-            assertThat(failure(reader::status).text())
+            assertThat(captureFailureReason(reader::status).text())
                     .startsWith("etcd at cp1:2379 cannot be reached: ")
                     .contains("Connection refused")
                     .doesNotContain("\n");
         }
         Map<String, String> peers =
                 Map.of("a", LocalEtcd.newPeerUrl(), "b", LocalEtcd.newPeerUrl(), "c", LocalEtcd.newPeerUrl());
-        try (LocalEtcd a = LocalEtcd.start(folder, "a", "a", peers, "three");
-                LocalEtcd b = LocalEtcd.start(folder, "b", "b", peers, "three");
-                LocalEtcd c = LocalEtcd.start(folder, "c", "c", peers, "three");
-                EtcdReader reader = a.ready().reader()) {
+        try (LocalEtcd a = LocalEtcd.start(directory, "a", "a", peers, "three");
+                LocalEtcd b = LocalEtcd.start(directory, "b", "b", peers, "three");
+                LocalEtcd c = LocalEtcd.start(directory, "c", "c", peers, "three");
+                EtcdReader reader = a.awaitReady().reader()) {
             assertThat(reader.memberList()).hasSize(3);
-            b.ready();
+            b.awaitReady();
             b.kill();
             c.kill();
-            assertThat(failure(() -> reader.get(bytes("/x"), EtcdReader.Consistency.LINEARIZABLE)))
-                    .isInstanceOfAny(EtcdFailure.NoQuorum.class, EtcdFailure.TimedOut.class);
+            assertThat(captureFailureReason(() -> reader.get(bytes("/x"), EtcdReader.Consistency.LINEARIZABLE)))
+                    .isInstanceOfAny(EtcdClientException.NoQuorum.class, EtcdClientException.TimedOut.class);
             assertThat(reader.get(bytes("/x"), EtcdReader.Consistency.LOCAL)).isEmpty();
         }
     }
 
     @Test
-    void aCallWithoutAUserIsDenied() throws Exception {
-        try (LocalEtcd etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "auth")
-                        .ready();
+    void rejectsCallWithoutUserWhenAuthIsEnabled() throws Exception {
+        try (LocalEtcd etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "auth")
+                        .awaitReady();
                 EtcdReader reader = etcd.reader()) {
             etcd.etcdctl("user", "add", "root:pw");
             etcd.etcdctl("user", "grant-role", "root", "root");
             etcd.etcdctl("auth", "enable");
-            assertThat(failure(() -> reader.get(bytes("/x"), EtcdReader.Consistency.LINEARIZABLE)))
-                    .isInstanceOf(EtcdFailure.Unauthenticated.class);
+            assertThat(captureFailureReason(() -> reader.get(bytes("/x"), EtcdReader.Consistency.LINEARIZABLE)))
+                    .isInstanceOf(EtcdClientException.Unauthenticated.class);
         }
     }
 
     @Test
-    void bothSidesCheckTls() throws Exception {
-        LocalPrograms.require("openssl");
-        TestPki pki = TestPki.create(folder);
+    void verifiesCertificatesOnBothSides() throws Exception {
+        LocalBinaries.require("openssl");
+        TestPki pki = TestPki.create(directory);
         pki.openssl("rsa -in client.key -traditional -out client1.key");
         TlsMaterial good = TlsMaterial.mutual(pki.pem("ca.crt"), pki.pem("client.crt"), pki.pem("client1.key"));
         try (LocalEtcd etcd = LocalEtcd.start(
-                folder,
+                directory,
                 "data",
                 LocalEtcd.newPeerUrl(),
                 "tls",
@@ -226,16 +232,17 @@ class EtcdReaderTest {
                 "--client-cert-auth")) {
             awaitStatus(etcd, good);
             assertThat(statusFailure(etcd, Optional.of(good), "elsewhere.test"))
-                    .isInstanceOf(EtcdFailure.TlsRefused.class);
+                    .isInstanceOf(EtcdClientException.TlsRefused.class);
             assertThat(statusFailure(
                             etcd,
                             Optional.of(TlsMaterial.mutual(
                                     pki.pem("other-ca.crt"), pki.pem("client.crt"), pki.pem("client.key"))),
                             "etcd.test"))
-                    .isInstanceOf(EtcdFailure.TlsRefused.class);
+                    .isInstanceOf(EtcdClientException.TlsRefused.class);
             assertThat(statusFailure(etcd, Optional.of(TlsMaterial.serverOnly(pki.pem("ca.crt"))), "etcd.test"))
-                    .isInstanceOf(EtcdFailure.TlsRefused.class);
-            assertThat(statusFailure(etcd, Optional.empty(), "etcd.test")).isInstanceOf(EtcdFailure.Unreachable.class);
+                    .isInstanceOf(EtcdClientException.TlsRefused.class);
+            assertThat(statusFailure(etcd, Optional.empty(), "etcd.test"))
+                    .isInstanceOf(EtcdClientException.Unreachable.class);
             assertThat(good).hasToString("TLS as CN=client");
         }
     }
@@ -246,7 +253,7 @@ class EtcdReaderTest {
                     EtcdReader.open(etcd.address(), Optional.of(tls), "etcd.test:2379", Duration.ofSeconds(3))) {
                 assertThat(reader.status().version()).startsWith("3.");
                 return;
-            } catch (EtcdFailure notYet) {
+            } catch (EtcdClientException notYet) {
                 if (attempt > 100) {
                     throw notYet;
                 }
@@ -255,16 +262,16 @@ class EtcdReaderTest {
         }
     }
 
-    private static EtcdFailure.Reason statusFailure(LocalEtcd etcd, Optional<TlsMaterial> tls, String authority)
+    private static EtcdClientException.Reason statusFailure(LocalEtcd etcd, Optional<TlsMaterial> tls, String authority)
             throws Exception {
         try (EtcdReader reader = EtcdReader.open(etcd.address(), tls, authority, Duration.ofSeconds(3))) {
-            return failure(reader::status);
+            return captureFailureReason(reader::status);
         }
     }
 
-    private static EtcdFailure.Reason failure(ThrowingCallable question) {
-        EtcdFailure[] thrown = new EtcdFailure[1];
-        assertThatExceptionOfType(EtcdFailure.class).isThrownBy(question).satisfies(failure -> thrown[0] = failure);
+    private static EtcdClientException.Reason captureFailureReason(ThrowingCallable call) {
+        EtcdClientException[] thrown = new EtcdClientException[1];
+        assertThatExceptionOfType(EtcdClientException.class).isThrownBy(call).satisfies(failure -> thrown[0] = failure);
         return thrown[0].reason();
     }
 

@@ -15,59 +15,62 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A real etcd on the loopback interface, with its data in a folder of the test; close stops it. */
+/** A real etcd process on the loopback interface, with its data in a test directory. Closing it stops the process. */
 public final class LocalEtcd implements AutoCloseable {
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+    private static final Set<Integer> ALLOCATED_PORTS = ConcurrentHashMap.newKeySet();
 
-    public final Path folder;
+    public final Path directory;
     public final int clientPort;
     final String peerUrl;
     private final Process process;
 
-    private LocalEtcd(Path folder, int clientPort, String peerUrl, Process process) {
-        this.folder = folder;
+    private LocalEtcd(Path directory, int clientPort, String peerUrl, Process process) {
+        this.directory = directory;
         this.clientPort = clientPort;
         this.peerUrl = peerUrl;
         this.process = process;
     }
 
-    /** Sends its process a signal, such as STOP. */
+    /** Sends a signal, such as STOP, to the etcd process. */
     public void signal(String name) throws IOException, InterruptedException {
-        LocalPrograms.run(folder, "kill", "-" + name, Long.toString(process.pid()));
+        LocalBinaries.run(directory, "kill", "-" + name, Long.toString(process.pid()));
     }
 
-    /** Each one once: the kernel offers a port again until its server has started. */
+    /**
+     * Returns a free port that has not been returned before. The kernel may offer a port again until a server binds to
+     * it.
+     */
     public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return GIVEN.add(socket.getLocalPort()) ? socket.getLocalPort() : freePort();
+            return ALLOCATED_PORTS.add(socket.getLocalPort()) ? socket.getLocalPort() : freePort();
         }
     }
 
-    /** Starts a cluster of one member. */
-    public static LocalEtcd start(Path folder, String dataDir, String peerUrl, String token, String... more)
+    /** Starts a single-member cluster. */
+    public static LocalEtcd start(Path directory, String dataDir, String peerUrl, String token, String... extraFlags)
             throws IOException {
-        return start(folder, "m1", dataDir, Map.of("m1", peerUrl), token, more);
+        return start(directory, "m1", dataDir, Map.of("m1", peerUrl), token, extraFlags);
     }
 
     /** Starts one member of a cluster. */
     public static LocalEtcd start(
-            Path folder, String name, String dataDir, Map<String, String> peers, String token, String... more)
+            Path directory, String name, String dataDir, Map<String, String> peers, String token, String... extraFlags)
             throws IOException {
-        return start(Path.of("etcd"), folder, name, dataDir, peers, token, more);
+        return start(Path.of("etcd"), directory, name, dataDir, peers, token, extraFlags);
     }
 
     /** Starts one member of a cluster with the given etcd binary. */
     static LocalEtcd start(
             Path binary,
-            Path folder,
+            Path directory,
             String name,
             String dataDir,
             Map<String, String> peers,
             String token,
-            String... more)
+            String... extraFlags)
             throws IOException {
         int port = freePort();
-        String scheme = more.length > 0 && more[0].startsWith("--cert-file") ? "https" : "http";
+        String scheme = extraFlags.length > 0 && extraFlags[0].startsWith("--cert-file") ? "https" : "http";
         String client = scheme + "://127.0.0.1:" + port;
         String peerUrl = peers.getOrDefault(name, "");
         List<String> command = new ArrayList<>(List.of(binary.toString(), "--name=" + name, "--data-dir=" + dataDir));
@@ -77,13 +80,13 @@ public final class LocalEtcd implements AutoCloseable {
         command.add("--initial-advertise-peer-urls=" + peerUrl);
         command.add("--initial-cluster=" + InitialCluster.of(peers));
         command.add("--initial-cluster-token=" + token);
-        command.addAll(List.of(more));
+        command.addAll(List.of(extraFlags));
         Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(name + ".log").toFile())
+                .redirectOutput(directory.resolve(name + ".log").toFile())
                 .start();
-        return new LocalEtcd(folder, port, peerUrl, process);
+        return new LocalEtcd(directory, port, peerUrl, process);
     }
 
     public static String newPeerUrl() throws IOException {
@@ -94,18 +97,18 @@ public final class LocalEtcd implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort);
     }
 
-    EtcdReader reader() throws EtcdFailure {
+    EtcdReader reader() throws EtcdClientException {
         return EtcdReader.open(address(), Optional.empty(), "127.0.0.1", Duration.ofSeconds(3));
     }
 
-    public LocalEtcd ready() throws EtcdFailure, InterruptedException {
+    public LocalEtcd awaitReady() throws EtcdClientException, InterruptedException {
         Instant end = Instant.now().plusSeconds(15);
         while (true) {
             try (EtcdReader reader = reader()) {
                 if (reader.status().leader().isPresent()) {
                     return this;
                 }
-            } catch (EtcdFailure notYet) {
+            } catch (EtcdClientException notYet) {
                 if (Instant.now().isAfter(end)) {
                     throw notYet;
                 }
@@ -114,12 +117,12 @@ public final class LocalEtcd implements AutoCloseable {
         }
     }
 
-    /** Runs etcdctl against it. */
+    /** Runs etcdctl against this member and returns the output. */
     public String etcdctl(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(
                 List.of("etcdctl", "--command-timeout=60s", "--endpoints=http://127.0.0.1:" + clientPort));
         command.addAll(List.of(arguments));
-        return LocalPrograms.run(folder, command);
+        return LocalBinaries.run(directory, command);
     }
 
     public void kill() {

@@ -13,16 +13,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PemKeyTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeEach
-    void openssl() {
-        LocalPrograms.require("openssl");
+    void requireOpenssl() {
+        LocalBinaries.require("openssl");
     }
 
     @Test
-    void everyEncodingOfAKeyGivesTheSameKey() throws Exception {
-        TestPki pki = new TestPki(folder);
+    void readsSameKeyFromEveryEncoding() throws Exception {
+        TestPki pki = new TestPki(directory);
         pki.openssl("genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out rsa8.pem");
         pki.openssl("rsa -in rsa8.pem -traditional -out rsa1.pem");
         pki.openssl("ecparam -name prime256v1 -genkey -out ec1.pem");
@@ -33,25 +33,25 @@ class PemKeyTest {
         assertThat(text(pki, "rsa1.pem")).contains("BEGIN RSA PRIVATE KEY");
         assertThat(text(pki, "ec1.pem")).contains("BEGIN EC PARAMETERS").contains("BEGIN EC PRIVATE KEY");
         assertThat(PemKey.read(pki.pem("rsa1.pem"))).isEqualTo(PemKey.read(pki.pem("rsa8.pem")));
-        assertThat(secret(pki, "ec1.pem")).isEqualTo(secret(pki, "ec8.pem"));
+        assertThat(privateScalar(pki, "ec1.pem")).isEqualTo(privateScalar(pki, "ec8.pem"));
         assertThat(PemKey.read(pki.pem("ec384.pem")).getAlgorithm()).isEqualTo("EC");
         assertThat(PemKey.read(pki.pem("ed.pem")).getAlgorithm()).isEqualTo("EdDSA");
     }
 
     @Test
-    void anUnusableKeyIsRejectedWithAReason() throws Exception {
-        TestPki pki = new TestPki(folder);
+    void rejectsUnusableKeyWithReason() throws Exception {
+        TestPki pki = new TestPki(directory);
         pki.openssl("genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out rsa8.pem");
         pki.openssl("rsa -in rsa8.pem -traditional -aes128 -passout pass:secret -out old.pem");
         pki.openssl("pkcs8 -topk8 -in rsa8.pem -passout pass:secret -out new.pem");
 
-        refuses(pki.pem("old.pem"), "has a password");
-        refuses(pki.pem("new.pem"), "has a password");
-        refuses("nothing".getBytes(StandardCharsets.US_ASCII), "no PEM block");
-        refuses(block("EC PRIVATE KEY", "MAA="), "cannot be read");
-        refuses(block("EC PRIVATE KEY", "MIL/"), "cannot be read");
-        refuses(block("PRIVATE KEY", "MAA="), "neither RSA, EC nor Ed25519");
-        refuses(block("PRIVATE KEY", "=!"), "cannot be read");
+        assertRejected(pki.pem("old.pem"), "has a password");
+        assertRejected(pki.pem("new.pem"), "has a password");
+        assertRejected("nothing".getBytes(StandardCharsets.US_ASCII), "no PEM block");
+        assertRejected(block("EC PRIVATE KEY", "MAA="), "cannot be read");
+        assertRejected(block("EC PRIVATE KEY", "MIL/"), "cannot be read");
+        assertRejected(block("PRIVATE KEY", "MAA="), "neither RSA, EC nor Ed25519");
+        assertRejected(block("PRIVATE KEY", "=!"), "cannot be read");
     }
 
     private static byte[] block(String label, String content) {
@@ -59,8 +59,11 @@ class PemKeyTest {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Keys of one value differ when only one includes its public key. */
-    private static BigInteger secret(TestPki pki, String file) throws Exception {
+    /**
+     * Returns the private scalar of an EC key. Keys with the same scalar are not equal if only one of them includes its
+     * public key.
+     */
+    private static BigInteger privateScalar(TestPki pki, String file) throws Exception {
         return ((ECPrivateKey) PemKey.read(pki.pem(file))).getS();
     }
 
@@ -68,9 +71,9 @@ class PemKeyTest {
         return new String(pki.pem(file), StandardCharsets.US_ASCII);
     }
 
-    private static void refuses(byte[] pem, String why) {
-        assertThatExceptionOfType(EtcdFailure.class)
+    private static void assertRejected(byte[] pem, String expectedMessage) {
+        assertThatExceptionOfType(EtcdClientException.class)
                 .isThrownBy(() -> PemKey.read(pem))
-                .withMessageContaining(why);
+                .withMessageContaining(expectedMessage);
     }
 }

@@ -22,28 +22,28 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uses etcd from Debian 13, because a revision bump needs etcdutl 3.5.10 or later. */
+/** Tests restore predictions against etcd from Debian 13, because a revision bump needs etcdutl 3.5.10 or later. */
 @Tag("slow")
 class RestoreTest {
     private static final int KEYS = 12;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private static Path binary(String name) throws IOException {
-        return LocalPrograms.fromDebian("etcd", "trixie").resolve(name);
+        return LocalBinaries.fromDebian("etcd", "trixie").resolve(name);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void threeMembersReportWhatWasPredicted(long seed) throws Exception {
-        LocalPrograms.require("etcdctl");
-        Path file = folder.resolve("saved.db");
+    void threeRestoredMembersMatchPrediction(long seed) throws Exception {
+        LocalBinaries.require("etcdctl");
+        Path file = directory.resolve("saved.db");
         try (LocalEtcd etcd = LocalEtcd.start(
-                                binary("etcd"), folder, "m1", "data", Map.of("m1", LocalEtcd.newPeerUrl()), "before")
-                        .ready();
+                                binary("etcd"), directory, "m1", "data", Map.of("m1", LocalEtcd.newPeerUrl()), "before")
+                        .awaitReady();
                 EtcdReader reader = etcd.reader()) {
-            change(etcd, reader, new Random(seed));
+            applyRandomChanges(etcd, reader, new Random(seed));
             try (var target = Files.newOutputStream(file)) {
                 reader.streamSnapshot(DatabaseFile.UNREACHABLE, Duration.ofSeconds(20), target, (_, _) -> {});
             }
@@ -60,16 +60,16 @@ class RestoreTest {
             for (Map.Entry<String, String> peer : peers.entrySet()) {
                 restore(cluster, peer, bump.getAsLong());
             }
-            assertAllAsPredicted(peers, expected);
+            assertMembersMatchPrediction(peers, expected);
         }
     }
 
-    private static void change(LocalEtcd etcd, EtcdReader reader, Random random) throws Exception {
+    private static void applyRandomChanges(LocalEtcd etcd, EtcdReader reader, Random random) throws Exception {
         for (int change = 0; change < 90; change++) {
             String key = "/k/" + random.nextInt(KEYS);
             switch (random.nextInt(10)) {
                 case 0 -> {
-                    // A revision can be compacted only once.
+                    // Write first, because a revision can be compacted only once.
                     etcd.etcdctl("put", key, "v" + change);
                     etcd.etcdctl("compact", Long.toString(reader.status().revision()));
                 }
@@ -80,8 +80,8 @@ class RestoreTest {
     }
 
     private void restore(InitialCluster cluster, Map.Entry<String, String> peer, long bump) throws Exception {
-        LocalPrograms.run(
-                folder,
+        LocalBinaries.run(
+                directory,
                 binary("etcdutl").toString(),
                 "snapshot",
                 "restore",
@@ -95,14 +95,15 @@ class RestoreTest {
                 "--mark-compacted");
     }
 
-    private void assertAllAsPredicted(SortedMap<String, String> peers, ExpectedRestore expected) throws Exception {
+    private void assertMembersMatchPrediction(SortedMap<String, String> peers, ExpectedRestore expected)
+            throws Exception {
         List<LocalEtcd> members = new ArrayList<>();
         try {
             for (String name : peers.keySet()) {
-                members.add(LocalEtcd.start(binary("etcd"), folder, name, name, peers, "after"));
+                members.add(LocalEtcd.start(binary("etcd"), directory, name, name, peers, "after"));
             }
             for (LocalEtcd member : members) {
-                try (EtcdReader reader = member.ready().reader()) {
+                try (EtcdReader reader = member.awaitReady().reader()) {
                     MemberStatus status = reader.status();
                     assertThat(expected.membership().members()).containsValue(status.member());
                     assertThat(status.cluster()).isEqualTo(expected.membership().clusterId());

@@ -34,56 +34,64 @@ class SnapshotTransferTest {
     private static final int VALUE = 1 << 20;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Property(tries = 60)
-    void messagesOfAnySizeArePassedOn(@ForAll @IntRange(min = 1, max = 30_000) int piece) throws Exception {
+    void forwardsMessagesOfAnySize(@ForAll @IntRange(min = 1, max = 30_000) int piece) throws Exception {
         byte[] bytes = SampleSnapshots.bytes("etcd-3.5.16-fresh");
         var passed = new ByteArrayOutputStream();
-        var snapshot = new SnapshotTransfer(pieces(bytes, piece), passed, (_, _) -> {}).from(DatabaseFile.UNREACHABLE);
+        var snapshot = new SnapshotTransfer(splitIntoMessages(bytes, piece), passed, (_, _) -> {})
+                .transfer(DatabaseFile.UNREACHABLE);
         assertThat(passed.toByteArray()).isEqualTo(bytes);
         assertThat(snapshot.size()).isEqualTo(bytes.length);
     }
 
     @Test
-    void anIncompleteOrDamagedSnapshotIsRefused() throws Exception {
+    void rejectsTruncatedOrCorruptSnapshot() throws Exception {
         byte[] bytes = SampleSnapshots.bytes("etcd-3.5.16-fresh");
-        refuses(pieces(Arrays.copyOf(bytes, bytes.length - 1), 999), DatabaseFile.UNREACHABLE, "cut short");
-        refuses(pieces(Arrays.copyOf(bytes, 512 + 32), 999), DatabaseFile.UNREACHABLE, "SHA-256 does not match");
-        refuses(pieces(new byte[0], 999), DatabaseFile.UNREACHABLE, "0 bytes arrived");
+        assertRejected(
+                splitIntoMessages(Arrays.copyOf(bytes, bytes.length - 1), 999), DatabaseFile.UNREACHABLE, "cut short");
+        assertRejected(
+                splitIntoMessages(Arrays.copyOf(bytes, 512 + 32), 999),
+                DatabaseFile.UNREACHABLE,
+                "SHA-256 does not match");
+        assertRejected(splitIntoMessages(new byte[0], 999), DatabaseFile.UNREACHABLE, "0 bytes arrived");
         bytes[7000] ^= 1;
-        refuses(pieces(bytes, 999), DatabaseFile.UNREACHABLE, "SHA-256 does not match");
+        assertRejected(splitIntoMessages(bytes, 999), DatabaseFile.UNREACHABLE, "SHA-256 does not match");
     }
 
     @Test
-    void aCopyIsRefusedWhoseMemberMayHaveWrittenToIt() throws Exception {
+    void rejectsFileCopyIfTransactionEndedEarly() throws Exception {
         byte[] start = Arrays.copyOf(SampleSnapshots.bytes("etcd-3.5.16-fresh"), 16_384);
         var messages = new SnapshotMessages();
         messages.onNext(message(start, 32 << 20));
         messages.onCompleted();
-        refuses(
+        assertRejected(
                 messages,
                 () -> Optional.of(new SequenceInputStream(
                         new ByteArrayInputStream(start), new ByteArrayInputStream(new byte[32 << 20]))),
                 "ended its transaction");
     }
 
-    /** All values are replaced, and their pages used again, while the file is copied: without the transaction the copy is torn. */
+    /**
+     * All values are replaced and their pages reused during the copy, so the copy would be inconsistent without the
+     * open transaction.
+     */
     @Test
-    void aLargeDatabaseIsCopiedFromItsFileWhileItIsWrittenTo() throws Exception {
-        LocalPrograms.require("etcd");
-        try (var etcd = LocalEtcd.start(folder, "data", LocalEtcd.newPeerUrl(), "before")
-                        .ready();
+    void copiesLargeDatabaseFileDuringConcurrentWrites() throws Exception {
+        LocalBinaries.require("etcd");
+        try (var etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "before")
+                        .awaitReady();
                 var reader = etcd.reader();
                 var connection = MemberChannels.open(etcd.address(), Optional.empty(), "127.0.0.1")) {
             var store = KVGrpc.newBlockingStub(connection.channel());
             replaceAll(store);
-            var database = folder.resolve("data/member/snap/db");
-            var earlier = Files.copy(database, folder.resolve("earlier.db"));
+            var database = directory.resolve("data/member/snap/db");
+            var earlier = Files.copy(database, directory.resolve("earlier.db"));
             long revision = replaceAll(store);
             long hash = reader.hashKv(revision).hash();
 
-            var busy = new WrittenMeanwhile(Files.newInputStream(database), store);
+            var busy = new ConcurrentlyModifiedStream(Files.newInputStream(database), store);
             assertThat(hashOfSnapshot(reader, () -> Optional.of(busy), revision))
                     .isEqualTo(hash);
             assertThat(busy.written).isTrue();
@@ -96,7 +104,7 @@ class SnapshotTransferTest {
     }
 
     private long hashOfSnapshot(EtcdReader reader, DatabaseFile file, long revision) throws Exception {
-        var saved = folder.resolve("saved.db");
+        var saved = directory.resolve("saved.db");
         try (var target = Files.newOutputStream(saved)) {
             reader.streamSnapshot(file, Duration.ofSeconds(60), target, (_, _) -> {});
         }
@@ -121,12 +129,12 @@ class SnapshotTransferTest {
         return revision;
     }
 
-    private static final class WrittenMeanwhile extends FilterInputStream {
+    private static final class ConcurrentlyModifiedStream extends FilterInputStream {
         private final KVBlockingStub store;
         private long read;
         private boolean written;
 
-        WrittenMeanwhile(InputStream file, KVBlockingStub store) {
+        ConcurrentlyModifiedStream(InputStream file, KVBlockingStub store) {
             super(file);
             this.store = store;
         }
@@ -148,7 +156,7 @@ class SnapshotTransferTest {
         }
     }
 
-    private static SnapshotMessages pieces(byte[] bytes, int size) {
+    private static SnapshotMessages splitIntoMessages(byte[] bytes, int size) {
         var messages = new SnapshotMessages();
         for (int start = 0; start < bytes.length; start += size) {
             int end = Math.min(start + size, bytes.length);
@@ -165,10 +173,10 @@ class SnapshotTransferTest {
                 .build();
     }
 
-    private static void refuses(SnapshotMessages messages, DatabaseFile file, String why) {
-        var nowhere = new ByteArrayOutputStream();
-        assertThatExceptionOfType(EtcdFailure.class)
-                .isThrownBy(() -> new SnapshotTransfer(messages, nowhere, (_, _) -> {}).from(file))
-                .withMessageContaining(why);
+    private static void assertRejected(SnapshotMessages messages, DatabaseFile file, String expectedMessage) {
+        var discarded = new ByteArrayOutputStream();
+        assertThatExceptionOfType(EtcdClientException.class)
+                .isThrownBy(() -> new SnapshotTransfer(messages, discarded, (_, _) -> {}).transfer(file))
+                .withMessageContaining(expectedMessage);
     }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EnvironmentFileTest {
-    /** A part of Debian's /etc/default/etcd, and other syntax that systemd accepts. */
+    /** An excerpt from Debian's /etc/default/etcd, extended with other syntax that systemd accepts. */
     private static final String TEXT = """
         ## etcd(1) daemon options
         # ETCD_NAME="commented"
@@ -23,7 +23,7 @@ class EnvironmentFileTest {
         """;
 
     @Test
-    void readsAsSystemdDoes() throws Exception {
+    void parsesFileLikeSystemd() throws Exception {
         assertThat(EnvironmentFile.parse(TEXT).values())
                 .containsExactly(
                         entry("ETCD_NAME", "n2"),
@@ -34,21 +34,22 @@ class EnvironmentFileTest {
     }
 
     @Test
-    void aReplacedValueKeepsItsQuotes() throws Exception {
+    void preservesQuotesWhenReplacingValue() throws Exception {
         EnvironmentFile file = EnvironmentFile.parse(TEXT);
 
-        assertThat(file.with("ETCD_NAME", "n3").text()).isEqualTo(TEXT.replace("=n2", "=n3"));
-        assertThat(file.with("ETCD_NAME", "n 3").text()).isEqualTo(TEXT.replace("=n2", "=\"n 3\""));
-        assertThat(file.with("ETCD_QUOTED", "x").text()).isEqualTo(TEXT.replace("\"a \\\"b\\\" \\n $c\"", "\"x\""));
-        assertThat(file.with("ETCD_NEW", "$x").text()).isEqualTo(TEXT + "ETCD_NEW=\"\\$x\"\n");
-        assertThat(EnvironmentFile.parse("A=1").with("B", "").text()).isEqualTo("A=1\nB=\n");
+        assertThat(file.withVariable("ETCD_NAME", "n3").text()).isEqualTo(TEXT.replace("=n2", "=n3"));
+        assertThat(file.withVariable("ETCD_NAME", "n 3").text()).isEqualTo(TEXT.replace("=n2", "=\"n 3\""));
+        assertThat(file.withVariable("ETCD_QUOTED", "x").text())
+                .isEqualTo(TEXT.replace("\"a \\\"b\\\" \\n $c\"", "\"x\""));
+        assertThat(file.withVariable("ETCD_NEW", "$x").text()).isEqualTo(TEXT + "ETCD_NEW=\"\\$x\"\n");
+        assertThat(EnvironmentFile.parse("A=1").withVariable("B", "").text()).isEqualTo("A=1\nB=\n");
     }
 
     @Test
-    void textThatSystemdVersionsReadDifferentlyIsRejected() throws Exception {
+    void rejectsTextThatSystemdVersionsParseDifferently() throws Exception {
         assertThat(EnvironmentFile.parse("# a \\\n# b\nA=1\n# c \\\n\nB=2\n").values())
                 .containsExactly(entry("A", "1"), entry("B", "2"));
-        assertThatExceptionOfType(ConfigProblem.class)
+        assertThatExceptionOfType(MemberConfigException.class)
                 .isThrownBy(() -> EnvironmentFile.parse("X=1\n# a \\\nA=1\n"))
                 .withMessageContaining("line 3")
                 .withMessageContaining("before 254");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberConfigTest {
     @Test
-    void kubeadmsMemberHasThePathsOfItsHost() throws Exception {
+    void resolvesHostPathsOfKubeadmMember() throws Exception {
         MemberConfig member = MemberConfig.fromManifest(
                 "/etc/kubernetes/manifests/etcd.yaml", StaticPodManifest.parse(SampleManifests.KUBEADM));
 
@@ -29,8 +29,8 @@ class MemberConfigTest {
     }
 
     @Test
-    void aPodHasFlagsAndVariables() throws Exception {
-        MemberConfig member = MemberConfig.fromManifest("/m", StaticPodManifest.parse(SampleManifests.BY_HAND));
+    void readsPodFlagsAndEnvironmentVariables() throws Exception {
+        MemberConfig member = MemberConfig.fromManifest("/m", StaticPodManifest.parse(SampleManifests.HANDWRITTEN));
 
         assertThat(member.dataDir()).isEqualTo("/data/etcd/etcd");
         assertThat(member.initialClusterState()).contains("existing");
@@ -39,7 +39,7 @@ class MemberConfigTest {
     }
 
     @Test
-    void aUnitIncludesItsEnvironmentFiles() throws Exception {
+    void readsEnvironmentFilesOfUnit() throws Exception {
         SystemdUnit unit = SystemdUnit.parseUnit("""
             [Service]
             Environment=ETCD_INITIAL_CLUSTER_STATE=new ETCD_DATA_DIR=/var/lib/etcd/default
@@ -73,7 +73,7 @@ class MemberConfigTest {
     }
 
     @Test
-    void aConfigFileReplacesFlagsAndVariables() throws Exception {
+    void prefersConfigFileOverFlagsAndVariables() throws Exception {
         SystemdUnit unit = SystemdUnit.parseUnit(
                 "[Service]\nEnvironment=ETCD_CONFIG_FILE=/etc/etcd/etcd.yml\nExecStart=/usr/bin/etcd --name=flag\n");
         ConfigFile file = ConfigFile.parse("""
@@ -91,19 +91,19 @@ class MemberConfigTest {
         assertThat(member.dataDir()).isEqualTo("/data");
         assertThat(member.clientTls()).contains(new ClientTls(Optional.empty(), Optional.empty()));
         assertThat(member.flags()).containsEntry("peer-cert-file", "/pki/peer.crt");
-        assertThatExceptionOfType(ConfigProblem.class)
+        assertThatExceptionOfType(MemberConfigException.class)
                 .isThrownBy(() -> MemberConfig.fromSystemd("etcd.service", unit, Map.of(), Optional.empty()))
                 .withMessageContaining("/etc/etcd/etcd.yml");
-        assertThat(file.with("peer-cert-file", "/new")
-                        .with("data-dir", "/d2")
-                        .with("cert-file", "/c")
+        assertThat(file.withFlag("peer-cert-file", "/new")
+                        .withFlag("data-dir", "/d2")
+                        .withFlag("cert-file", "/c")
                         .text())
                 .isEqualTo(file.text()
                         .replace("/pki/peer.crt", "/new")
                         .replace("/data ", "/d2 ")
                         .replace("/pki/server.crt", "/c"));
-        assertThat(file.with("client-cert-auth", "true")
-                        .with("quota-backend-bytes", "5")
+        assertThat(file.withFlag("client-cert-auth", "true")
+                        .withFlag("quota-backend-bytes", "5")
                         .text())
                 .isEqualTo(file.text().replace("/pki/server.crt\n", "/pki/server.crt\n  client-cert-auth: true\n")
                         + "quota-backend-bytes: 5\n");

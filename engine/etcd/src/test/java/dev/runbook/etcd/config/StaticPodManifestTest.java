@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import org.junit.jupiter.api.Test;
 
 class StaticPodManifestTest {
-    /** Without its own value, the flag would take the first word of args for one. */
+    /** A flag whose value is removed during the edit would consume the first entry of {@code args} as its value. */
     @Test
-    void aValueThatLooksLikeAFlagTakesNoOtherFlagAway() throws ConfigProblem {
+    void keepsOtherFlagsWhenValueLooksLikeFlag() throws MemberConfigException {
         var manifest = StaticPodManifest.parse("""
             kind: Pod
             spec:
@@ -26,7 +26,7 @@ class StaticPodManifestTest {
     }
 
     @Test
-    void aCharacterOfTwoHalvesMayBeAnywhere() throws ConfigProblem {
+    void parsesSurrogatePairAtAnyOffset() throws MemberConfigException {
         for (int before = 1000; before < 1100; before++) {
             var comment = "#" + "-".repeat(before) + "\uD83D\uDE00\n";
             assertThat(StaticPodManifest.parse(comment + SampleManifests.KUBEADM)
@@ -37,7 +37,7 @@ class StaticPodManifestTest {
     }
 
     @Test
-    void readsKubeadmsManifest() throws Exception {
+    void readsKubeadmManifest() throws Exception {
         StaticPodManifest manifest = StaticPodManifest.parse(SampleManifests.KUBEADM);
 
         assertThat(manifest.image()).isEqualTo("registry.k8s.io/etcd:3.5.15-0");
@@ -52,8 +52,8 @@ class StaticPodManifestTest {
     }
 
     @Test
-    void readsFlagsInEverySpelling() throws Exception {
-        StaticPodManifest manifest = StaticPodManifest.parse(SampleManifests.BY_HAND);
+    void readsEveryFlagSyntax() throws Exception {
+        StaticPodManifest manifest = StaticPodManifest.parse(SampleManifests.HANDWRITTEN);
 
         assertThat(manifest.flags())
                 .containsEntry("name", "node-1")
@@ -64,7 +64,7 @@ class StaticPodManifestTest {
     }
 
     @Test
-    void aFlagIsReplacedInPlace() throws Exception {
+    void replacesFlagInPlace() throws Exception {
         String all = "cp1=https://10.0.0.1:2380,cp2=https://10.0.0.2:2380";
 
         assertThat(StaticPodManifest.parse(SampleManifests.KUBEADM)
@@ -75,7 +75,7 @@ class StaticPodManifestTest {
     }
 
     @Test
-    void aNewFlagFollowsTheLastOne() throws Exception {
+    void appendsNewFlagAfterLastFlag() throws Exception {
         assertThat(StaticPodManifest.parse(SampleManifests.KUBEADM)
                         .withFlag("initial-cluster-state", "existing")
                         .text())
@@ -84,7 +84,7 @@ class StaticPodManifestTest {
     }
 
     @Test
-    void aFlagIsRemovedWithItsLine() throws Exception {
+    void removesEntireLineOfFlag() throws Exception {
         assertThat(StaticPodManifest.parse(SampleManifests.KUBEADM)
                         .withoutFlag("data-dir")
                         .withoutFlag("nothing")
@@ -93,81 +93,84 @@ class StaticPodManifestTest {
     }
 
     @Test
-    void flowListsAndQuotesStayUnchanged() throws Exception {
-        StaticPodManifest manifest = StaticPodManifest.parse(SampleManifests.BY_HAND);
+    void preservesFlowListsAndQuotes() throws Exception {
+        StaticPodManifest manifest = StaticPodManifest.parse(SampleManifests.HANDWRITTEN);
 
         assertThat(manifest.withFlag("data-dir", "/var/lib/data/it's").text())
-                .isEqualTo(SampleManifests.BY_HAND.replace(
+                .isEqualTo(SampleManifests.HANDWRITTEN.replace(
                         "'-data-dir=/var/lib/data/etcd'", "'-data-dir=/var/lib/data/it''s'"));
         assertThat(manifest.withFlag("client-cert-auth", "false").text())
-                .isEqualTo(SampleManifests.BY_HAND.replace("--client-cert-auth,", "--client-cert-auth=false,"));
+                .isEqualTo(SampleManifests.HANDWRITTEN.replace("--client-cert-auth,", "--client-cert-auth=false,"));
         assertThat(manifest.withFlag("name", "x").text())
-                .isEqualTo(SampleManifests.BY_HAND.replace("\"$(NODE)\"", "\"x\""));
+                .isEqualTo(SampleManifests.HANDWRITTEN.replace("\"$(NODE)\"", "\"x\""));
         assertThat(manifest.withFlag("wal-dir", "/wal").text())
-                .isEqualTo(SampleManifests.BY_HAND.replace(
+                .isEqualTo(SampleManifests.HANDWRITTEN.replace(
                         "'http://0.0.0.0:2379']", "'http://0.0.0.0:2379', '--wal-dir=/wal']"));
         assertThat(manifest.withoutFlag("listen-client-urls").text())
-                .isEqualTo(SampleManifests.BY_HAND.replace(", '--listen-client-urls', 'http://0.0.0.0:2379'", ""));
+                .isEqualTo(SampleManifests.HANDWRITTEN.replace(", '--listen-client-urls', 'http://0.0.0.0:2379'", ""));
         assertThat(manifest.withHostPath("data", "/data/etcd-restored").text())
-                .isEqualTo(SampleManifests.BY_HAND.replace("\"/data/etcd\"", "\"/data/etcd-restored\""));
+                .isEqualTo(SampleManifests.HANDWRITTEN.replace("\"/data/etcd\"", "\"/data/etcd-restored\""));
     }
 
     @Test
-    void theDataFolderMovesWithItsMount() throws Exception {
+    void movesDataDirectoryWithItsMount() throws Exception {
         assertThat(StaticPodManifest.parse(SampleManifests.KUBEADM)
                         .withDataDir("/var/lib/etcd-restored")
                         .text())
                 .isEqualTo(SampleManifests.KUBEADM
                         .replace("--data-dir=/var/lib/etcd ", "--data-dir=/var/lib/etcd-restored ")
                         .replace("mountPath: /var/lib/etcd\n", "mountPath: /var/lib/etcd-restored\n"));
-        StaticPodManifest below = StaticPodManifest.parse(SampleManifests.BY_HAND);
+        StaticPodManifest below = StaticPodManifest.parse(SampleManifests.HANDWRITTEN);
         assertThat(below.withDataDir("/var/lib/data/other").text())
-                .isEqualTo(
-                        SampleManifests.BY_HAND.replace("data-dir=/var/lib/data/etcd", "data-dir=/var/lib/data/other"));
+                .isEqualTo(SampleManifests.HANDWRITTEN.replace(
+                        "data-dir=/var/lib/data/etcd", "data-dir=/var/lib/data/other"));
         assertThat(below.withDataDir("/elsewhere/etcd").text()).contains("mountPath: /elsewhere}");
-        assertThatExceptionOfType(ConfigProblem.class)
+        assertThatExceptionOfType(MemberConfigException.class)
                 .isThrownBy(() -> below.withDataDir("/elsewhere/other"))
                 .withMessageContaining("does not end with that");
-        assertThatExceptionOfType(ConfigProblem.class)
+        assertThatExceptionOfType(MemberConfigException.class)
                 .isThrownBy(() -> below.withFlag("wal-dir", "/var/lib/data/wal").withDataDir("/elsewhere/etcd"))
                 .withMessageContaining("would move");
     }
 
     @Test
-    void lineEndsAndAMissingLastOneStay() throws Exception {
+    void preservesLineEndingsAndMissingFinalNewline() throws Exception {
         String windows = SampleManifests.KUBEADM.replace("\n", "\r\n");
         assertThat(StaticPodManifest.parse(windows).withFlag("a", "b").text())
                 .isEqualTo(windows.replace("    image: reg", "    - --a=b\r\n    image: reg"));
-        String open = "kind: Pod\nspec:\n  containers:\n  - command:\n    - etcd\n    - --name=a";
-        assertThat(StaticPodManifest.parse(open).withFlag("b", "c").text()).isEqualTo(open + "\n    - --b=c");
-        assertThat(StaticPodManifest.parse(open)
+        String withoutFinalNewline = "kind: Pod\nspec:\n  containers:\n  - command:\n    - etcd\n    - --name=a";
+        assertThat(StaticPodManifest.parse(withoutFinalNewline)
+                        .withFlag("b", "c")
+                        .text())
+                .isEqualTo(withoutFinalNewline + "\n    - --b=c");
+        assertThat(StaticPodManifest.parse(withoutFinalNewline)
                         .withFlag("b", "c")
                         .withoutFlag("b")
                         .text())
-                .isEqualTo(open);
+                .isEqualTo(withoutFinalNewline);
     }
 
     @Test
-    void anUnsafeEditIsRejected() {
-        refuses("kind: Pod\n---\nkind: Pod\n", "2 YAML documents");
-        refuses("kind: ConfigMap\n", "it is not a Pod");
-        refuses("kind: Pod\nspec: {containers: [{command: [sh, -c, etcd --name=a]}]}\n", "shell script");
-        refuses("kind: Pod\nspec: {containers: [{command: [etcd, &n --name=a]}]}\n", "anchor");
-        refuses("x: &n --name=a\nkind: Pod\nspec: {containers: [{command: [etcd, *n]}]}\n", "anchor");
-        refuses("kind: Pod\nspec: &s {containers: [{command: [etcd, --name=a]}]}\n", "anchor");
-        refuses("kind: Pod\nspec: {containers: [{command: [etcd, '--name={{ name }}']}]}\n", "template");
-        refuses(
+    void rejectsUnsafeEdits() {
+        assertEditRejected("kind: Pod\n---\nkind: Pod\n", "2 YAML documents");
+        assertEditRejected("kind: ConfigMap\n", "it is not a Pod");
+        assertEditRejected("kind: Pod\nspec: {containers: [{command: [sh, -c, etcd --name=a]}]}\n", "shell script");
+        assertEditRejected("kind: Pod\nspec: {containers: [{command: [etcd, &n --name=a]}]}\n", "anchor");
+        assertEditRejected("x: &n --name=a\nkind: Pod\nspec: {containers: [{command: [etcd, *n]}]}\n", "anchor");
+        assertEditRejected("kind: Pod\nspec: &s {containers: [{command: [etcd, --name=a]}]}\n", "anchor");
+        assertEditRejected("kind: Pod\nspec: {containers: [{command: [etcd, '--name={{ name }}']}]}\n", "template");
+        assertEditRejected(
                 "kind: Pod\nspec:\n  containers:\n  - command:\n    - etcd\n    - |-\n      --name=a\n",
                 "block scalar");
-        refuses("kind: Pod\nkind: Pod\n", "twice");
-        refuses("kind: Pod\n<<: {spec: 1}\n", "merged keys");
-        refuses("kind: [Pod\n", "not YAML");
-        refuses("", "0 YAML documents");
+        assertEditRejected("kind: Pod\nkind: Pod\n", "twice");
+        assertEditRejected("kind: Pod\n<<: {spec: 1}\n", "merged keys");
+        assertEditRejected("kind: [Pod\n", "not YAML");
+        assertEditRejected("", "0 YAML documents");
     }
 
-    private static void refuses(String yaml, String why) {
-        assertThatExceptionOfType(ConfigProblem.class)
+    private static void assertEditRejected(String yaml, String expectedMessage) {
+        assertThatExceptionOfType(MemberConfigException.class)
                 .isThrownBy(() -> StaticPodManifest.parse(yaml).withFlag("name", "b"))
-                .withMessageContaining(why);
+                .withMessageContaining(expectedMessage);
     }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SystemdUnitTest {
-    /** Debian's unit, as {@code systemctl cat} prints it, with a drop-in. */
+    /** Debian's etcd unit with a drop-in, as printed by {@code systemctl cat}. */
     private static final String DEBIAN = """
         # /lib/systemd/system/etcd.service
         [Unit]
@@ -28,7 +28,7 @@ class SystemdUnitTest {
         Environment="ETCD_NAME=my node"
         """;
 
-    /** The same from systemctl show of systemd 252. */
+    /** Debian's etcd unit as printed by {@code systemctl show} in systemd 252. */
     private static final String SHOW = """
         ExecStart={ path=/usr/bin/etcd ; argv[]=/usr/bin/etcd $DAEMON_ARGS ; ignore_errors=no ; start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ; status=0/0 }
         Environment=DAEMON_ARGS= "ETCD_NAME=my node" ETCD_DATA_DIR=/var/lib/etcd/default
@@ -36,7 +36,7 @@ class SystemdUnitTest {
         """;
 
     @Test
-    void readsAUnit() throws Exception {
+    void parsesUnitFile() throws Exception {
         SystemdUnit unit = SystemdUnit.parseUnit(DEBIAN);
 
         assertThat(unit.environment())
@@ -49,19 +49,19 @@ class SystemdUnitTest {
     }
 
     @Test
-    void readsTheOutputOfSystemctlShow() throws Exception {
+    void parsesSystemctlShowOutput() throws Exception {
         SystemdUnit unit = SystemdUnit.parseShow(SHOW);
 
         assertThat(unit.environment()).containsEntry("ETCD_NAME", "my node").containsEntry("DAEMON_ARGS", "");
         assertThat(unit.environmentFiles())
                 .containsExactly(new SystemdUnit.EnvironmentFileReference("/etc/default/etcd", true));
-        assertThat(unit.dropIn("data-dir", "/new", unit.environment()))
+        assertThat(unit.renderDropIn("data-dir", "/new", unit.environment()))
                 .isEqualTo("[Service]\nExecStart=\nExecStart=/usr/bin/etcd $DAEMON_ARGS --data-dir=/new\n");
     }
 
-    /** The unit is like that of kubespray. */
+    /** Uses a unit similar to the one that Kubespray installs. */
     @Test
-    void aDropInChangesOnlyOneWord() throws Exception {
+    void changesOnlyOneArgumentInDropIn() throws Exception {
         SystemdUnit unit = SystemdUnit.parseUnit("""
             [Service]
             EnvironmentFile=/etc/etcd.env
@@ -75,19 +75,19 @@ class SystemdUnitTest {
         assertThat(unit.flags(Map.of("URLS", "https://a:2379")))
                 .containsEntry("data-dir", "/var/lib/etcd")
                 .containsEntry("listen-client-urls", "https://a:2379");
-        assertThat(unit.dropIn("data-dir", "/with blank%", Map.of()))
+        assertThat(unit.renderDropIn("data-dir", "/with blank%", Map.of()))
                 .isEqualTo("[Service]\nExecStart=\nExecStart=-/usr/local/bin/etcd --name \"%H\" "
                         + "\"--data-dir=/with blank%%\" --listen-client-urls=${URLS}\n");
     }
 
     @Test
-    void aFlagFromAVariableIsRejected() throws Exception {
+    void rejectsEditOfFlagSetByVariable() throws Exception {
         SystemdUnit unit = SystemdUnit.parseUnit(DEBIAN);
 
-        assertThatExceptionOfType(ConfigProblem.class)
-                .isThrownBy(() -> unit.dropIn("name", "b", Map.of("DAEMON_ARGS", "--name=a")))
+        assertThatExceptionOfType(MemberConfigException.class)
+                .isThrownBy(() -> unit.renderDropIn("name", "b", Map.of("DAEMON_ARGS", "--name=a")))
                 .withMessageContaining("comes from a variable");
-        assertThatExceptionOfType(ConfigProblem.class).isThrownBy(() -> SystemdUnit.parseUnit("[Service]\n"));
-        assertThatExceptionOfType(ConfigProblem.class).isThrownBy(() -> SystemdUnit.parseShow("ExecStart=\n"));
+        assertThatExceptionOfType(MemberConfigException.class).isThrownBy(() -> SystemdUnit.parseUnit("[Service]\n"));
+        assertThatExceptionOfType(MemberConfigException.class).isThrownBy(() -> SystemdUnit.parseShow("ExecStart=\n"));
     }
 }

@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class IdentityTest {
     @Test
-    void memberIdFollowsFromPeerUrlAndToken() {
+    void derivesMemberIdFromPeerUrlAndToken() {
         assertThat(MemberId.of(List.of(new PeerUrl("http://127.0.0.1:12380")), "etcd-cluster-1"))
                 .hasToString("8211f1d0f64f3269");
     }
 
-    /** Printed by {@code etcdctl snapshot restore} 3.4.23. */
+    /** The expected IDs were printed by {@code etcdctl snapshot restore} 3.4.23. */
     @Test
-    void restoredMembershipIsWhatEtcdPrints() {
+    void computesSameIdsAsEtcdRestore() {
         Membership membership = InitialCluster.parse("n1=https://10.0.0.1:2380,n2=https://10.0.0.2:2380,"
                         + "n2=https://10.0.1.2:2380,n3=https://10.0.0.3:2380")
                 .membership("restore-7");
@@ -29,9 +29,9 @@ class IdentityTest {
         assertThat(membership.clusterId()).hasToString("60c2180634d8cbc1");
     }
 
-    /** Reported by a running etcd 3.4.23. */
+    /** The expected IDs were reported by a running etcd 3.4.23. */
     @Test
-    void singleMemberIsWhatEtcdReports() {
+    void computesSameIdsAsSingleMemberCluster() {
         Membership membership = InitialCluster.parse("a=http://127.0.0.1:32380").membership("tok");
 
         assertThat(Long.toUnsignedString(membership.member("a").value())).isEqualTo("14590032085621120027");
@@ -39,7 +39,7 @@ class IdentityTest {
     }
 
     @Test
-    void idsOrderAsUnsignedNumbersAndPrintWithoutPadding() {
+    void comparesIdsAsUnsignedAndPrintsWithoutPadding() {
         assertThat(new MemberId(-1)).isGreaterThan(new MemberId(1)).hasToString("ffffffffffffffff");
         assertThat(new MemberId(0xabc)).hasToString("abc").isEqualTo(MemberId.parse("ABC"));
         assertThatIllegalArgumentException().isThrownBy(() -> MemberId.parse("-1"));
@@ -47,7 +47,7 @@ class IdentityTest {
     }
 
     @Test
-    void initialClusterPrintsInAStableOrder() {
+    void printsInitialClusterInStableOrder() {
         assertThat(InitialCluster.parse("b=https://b:2380,a=https://z:2380,,a=https://c:2380"))
                 .hasToString("a=https://c:2380,a=https://z:2380,b=https://b:2380")
                 .isEqualTo(InitialCluster.parse("a=https://c:2380,b=https://b:2380,a=https://z:2380"));
@@ -56,21 +56,21 @@ class IdentityTest {
     }
 
     @Test
-    void wrongInitialClustersAreRejectedWithAReason() {
-        refuses("", "at least one member");
-        refuses("https://a:2380", "not name=URL");
-        refuses("=https://a:2380", "member name ''");
-        refuses("a b=https://a:2380", "white space");
-        refuses("a=https://a", "does not have the form");
-        refuses("a=https://a:2380/", "without a path");
-        refuses("a=ftp://a:2380", "must be http or https");
-        refuses("a=https://a:70000", "outside 1 to 65535");
-        refuses("a=https://a:1,b=https://a:1", "occurs twice: at a and b");
+    void rejectsInvalidInitialClusterWithReason() {
+        assertRejected("", "at least one member");
+        assertRejected("https://a:2380", "not name=URL");
+        assertRejected("=https://a:2380", "member name ''");
+        assertRejected("a b=https://a:2380", "white space");
+        assertRejected("a=https://a", "does not have the form");
+        assertRejected("a=https://a:2380/", "without a path");
+        assertRejected("a=ftp://a:2380", "must be http or https");
+        assertRejected("a=https://a:70000", "outside 1 to 65535");
+        assertRejected("a=https://a:1,b=https://a:1", "occurs twice: at a and b");
     }
 
-    private static void refuses(String text, String why) {
+    private static void assertRejected(String text, String expectedMessage) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> InitialCluster.parse(text))
-                .withMessageContaining(why);
+                .withMessageContaining(expectedMessage);
     }
 }

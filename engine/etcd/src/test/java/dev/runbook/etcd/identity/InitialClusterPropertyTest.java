@@ -15,12 +15,12 @@ import net.jqwik.api.Provide;
 
 class InitialClusterPropertyTest {
     @Property(tries = 200)
-    void printedClustersAreParsedBack(@ForAll("clusters") InitialCluster cluster) {
+    void roundTripsThroughStringForm(@ForAll("clusters") InitialCluster cluster) {
         assertThat(InitialCluster.parse(cluster.toString())).isEqualTo(cluster);
     }
 
     @Property(tries = 50)
-    void anotherTokenGivesOtherIds(@ForAll("clusters") InitialCluster cluster) {
+    void derivesDifferentIdsFromDifferentTokens(@ForAll("clusters") InitialCluster cluster) {
         Membership one = cluster.membership("one");
 
         assertThat(cluster.membership("one")).isEqualTo(one);
@@ -35,10 +35,10 @@ class InitialClusterPropertyTest {
                 .withChars("-_.0é")
                 .ofMinLength(1)
                 .ofMaxLength(12);
-        return names.set().ofMinSize(1).ofMaxSize(5).map(InitialClusterPropertyTest::numbered);
+        return names.set().ofMinSize(1).ofMaxSize(5).map(InitialClusterPropertyTest::clusterWithSequentialAddresses);
     }
 
-    private static InitialCluster numbered(Iterable<String> names) {
+    private static InitialCluster clusterWithSequentialAddresses(Iterable<String> names) {
         SortedMap<String, List<PeerUrl>> members = new TreeMap<>(Map.of());
         for (String name : names) {
             int first = members.size() * 2;

@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class GoDurationTest {
-    /** The examples of Go's own test of time.Duration.String. */
+    /** The examples come from Go's test of time.Duration.String. */
     @ParameterizedTest
     @CsvSource({
         "0, 0s",

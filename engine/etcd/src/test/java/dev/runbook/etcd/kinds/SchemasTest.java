@@ -6,7 +6,7 @@ import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,30 +23,30 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The descriptors in the engine equal those of {@code client-java-proto}, a dependency of this test only. {@code
- * -Dgolden.update=true} copies them again after its version changed.
+ * Checks that the bundled descriptors match those of {@code client-java-proto}, which only this test depends on. After
+ * upgrading that library, run with {@code -Dgolden.update=true} to copy the descriptors again.
  */
 class SchemasTest {
     private static final Path RESOURCE =
             Path.of("src/main/resources/dev/runbook/etcd/kinds").resolve(Schemas.RESOURCE);
 
     @Test
-    void descriptorsAreThoseOfTheOfficialClient() throws Exception {
-        var client = ofClient();
+    void matchesDescriptorsOfOfficialClient() throws Exception {
+        var client = loadClientDescriptors();
         if (Boolean.getBoolean("golden.update")) {
-            Files.write(RESOURCE, packed(client));
+            Files.write(RESOURCE, compress(client));
         }
-        try (var packed = new GZIPInputStream(Files.newInputStream(RESOURCE))) {
-            assertThat(FileDescriptorSet.parseFrom(packed).equals(client))
+        try (var decompressed = new GZIPInputStream(Files.newInputStream(RESOURCE))) {
+            assertThat(FileDescriptorSet.parseFrom(decompressed).equals(client))
                     .as("regenerate with -Dgolden.update=true")
                     .isTrue();
         }
     }
 
     @Test
-    void kindsAreFoundByTheirApiVersion() throws Exception {
+    void findsKindsByApiVersion() throws Exception {
         var kinds = new StringBuilder();
-        for (FileDescriptor file : Schemas.all()) {
+        for (FileDescriptor file : Schemas.allFileDescriptors()) {
             var names = new TreeSet<String>();
             file.getMessageTypes().forEach(message -> {
                 if (message.findFieldByName("metadata") != null
@@ -61,7 +61,7 @@ class SchemasTest {
                         .append('\n');
             }
         }
-        Golden.assertMatches("etcd/kinds/kinds.txt", kinds.toString());
+        GoldenFiles.assertMatches("etcd/kinds/kinds.txt", kinds.toString());
         for (var known : List.of(
                 "v1 Pod",
                 "apps/v1 Deployment",
@@ -79,46 +79,50 @@ class SchemasTest {
         assertThat(BuiltInKinds.contains("", "")).isFalse();
     }
 
-    /** A name that is in no schema is a typo, or Kubernetes dropped it. */
+    /** A field name that appears in no schema is either a typo or was removed from Kubernetes. */
     @Test
-    void tablesNameExistingFields() {
-        var names = fields().stream().map(FieldNames::qualified).toList();
+    void listsOnlyExistingFieldsInNameTables() {
+        var names = allFields().stream().map(FieldNames::qualifiedName).toList();
         assertThat(names).containsAll(FieldNames.INLINED).containsAll(FieldNames.RENAMED.keySet());
-        assertThat(fields().stream().filter(FieldNames::inlined))
+        assertThat(allFields().stream().filter(FieldNames::isInlined))
                 .allMatch(field -> field.getJavaType() == FieldDescriptor.JavaType.MESSAGE && !field.isRepeated());
     }
 
     /**
-     * In the schema, a struct that Go embeds is a field named like its type. The golden file lists all such fields and how
-     * they are read, so that one in new descriptors shows up.
+     * An embedded Go struct appears in the schema as a field named after its type. The golden file lists all such
+     * fields and how they are decoded, so that new ones are noticed when the descriptors are updated.
      */
     @Test
-    void fieldsNamedAsTheirTypeAreKnown() throws Exception {
+    void classifiesEveryFieldNamedAfterItsType() throws Exception {
         Map<String, String> found = new TreeMap<>();
-        fields().forEach(field -> {
+        allFields().forEach(field -> {
             if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
                     && !field.isRepeated()
                     && field.getMessageType()
                             .getName()
                             .toLowerCase(Locale.ROOT)
                             .equals(field.getName().toLowerCase(Locale.ROOT))) {
-                found.put(FieldNames.qualified(field), FieldNames.inlined(field) ? "inlined" : "nested");
+                found.put(FieldNames.qualifiedName(field), FieldNames.isInlined(field) ? "inlined" : "nested");
             }
         });
         var text = new StringBuilder();
-        found.forEach((name, how) -> text.append(how).append(' ').append(name).append('\n'));
-        Golden.assertMatches("etcd/kinds/named-as-their-type.txt", text.toString());
+        found.forEach((name, encoding) ->
+                text.append(encoding).append(' ').append(name).append('\n'));
+        GoldenFiles.assertMatches("etcd/kinds/named-as-their-type.txt", text.toString());
     }
 
-    private static List<FieldDescriptor> fields() {
-        return StreamSupport.stream(Schemas.all().spliterator(), false)
+    private static List<FieldDescriptor> allFields() {
+        return StreamSupport.stream(Schemas.allFileDescriptors().spliterator(), false)
                 .flatMap(file -> file.getMessageTypes().stream())
                 .flatMap(message -> message.getFields().stream())
                 .toList();
     }
 
-    /** Loads only the outer classes, because protobuf warns of the old generated code of the message classes. */
-    private static FileDescriptorSet ofClient() throws Exception {
+    /**
+     * Loads the descriptors of the official client. Only the outer classes are loaded, because the outdated generated
+     * message classes trigger protobuf warnings.
+     */
+    private static FileDescriptorSet loadClientDescriptors() throws Exception {
         var anchor = Class.forName("io.kubernetes.client.proto.Meta");
         var files = new TreeMap<String, FileDescriptorProto>();
         try (var jar = new JarFile(Path.of(anchor.getProtectionDomain()
@@ -139,10 +143,10 @@ class SchemasTest {
         return FileDescriptorSet.newBuilder().addAllFile(files.values()).build();
     }
 
-    private static byte[] packed(FileDescriptorSet descriptors) throws IOException {
+    private static byte[] compress(FileDescriptorSet descriptors) throws IOException {
         var bytes = new ByteArrayOutputStream();
-        try (var packer = new GZIPOutputStream(bytes)) {
-            descriptors.writeTo(packer);
+        try (var gzip = new GZIPOutputStream(bytes)) {
+            descriptors.writeTo(gzip);
         }
         return bytes.toByteArray();
     }

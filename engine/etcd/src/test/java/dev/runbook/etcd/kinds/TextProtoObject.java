@@ -7,25 +7,26 @@ import com.google.protobuf.TextFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 
-/** An object in protobuf's text format, whose first line is {@code # APIVERSION KIND}. */
+/** Encodes a test object that is written in protobuf text format. The first line must be {@code # APIVERSION KIND}. */
 public final class TextProtoObject {
     private TextProtoObject() {}
 
-    /** The bytes that an API server stores. */
-    public static byte[] stored(String text) throws IOException {
+    /** Returns the bytes that an API server would store for the object. */
+    public static byte[] toStoredBytes(String text) throws IOException {
         String[] type = text.substring(2, text.indexOf('\n')).split(" ", 2);
         var message = DynamicMessage.newBuilder(Schemas.find(type[0], type[1]).orElseThrow());
         TextFormat.merge(text, message);
-        ByteString meta = field(1, ByteString.copyFromUtf8(type[0])).concat(field(2, ByteString.copyFromUtf8(type[1])));
+        ByteString meta = encodeField(1, ByteString.copyFromUtf8(type[0]))
+                .concat(encodeField(2, ByteString.copyFromUtf8(type[1])));
         return ByteString.copyFromUtf8("k8s\0")
-                .concat(field(1, meta))
-                .concat(field(2, message.build().toByteString()))
-                .concat(field(3, ByteString.EMPTY))
-                .concat(field(4, ByteString.EMPTY))
+                .concat(encodeField(1, meta))
+                .concat(encodeField(2, message.build().toByteString()))
+                .concat(encodeField(3, ByteString.EMPTY))
+                .concat(encodeField(4, ByteString.EMPTY))
                 .toByteArray();
     }
 
-    private static ByteString field(int number, ByteString content) throws IOException {
+    private static ByteString encodeField(int number, ByteString content) throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = CodedOutputStream.newInstance(bytes);
         out.writeBytes(number, content);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class MetricsPageTest {
-    /** Counts as etcd 3.4.23 gave them, and a peer that is slower than another. */
+    /** Sample metrics with counts reported by etcd 3.4.23, plus two peers with different latencies. */
     private static final MetricsPage PAGE = MetricsPage.parse("""
         # TYPE fsync histogram
         fsync_bucket{le="0.001"} 3
@@ -41,21 +41,21 @@ class MetricsPageTest {
 
     @ParameterizedTest
     @CsvSource({
-        // 7.92 of 8: 1.92 of the 2 between 8 and 16 ms.
+        // Observation 7.92 of 8 is 1.92 of the 2 observations between 8 and 16 ms.
         "fsync, 0.99, 0.01568",
-        // 4 of 8: 1 of the 2 between 1 and 2 ms.
+        // Observation 4 of 8 is the first of the 2 observations between 1 and 2 ms.
         "fsync, 0.5, 0.0015",
-        // The slower peer: 99 of the 100 between 100 and 200 ms.
+        // The slower peer determines the result: observation 99 of the 100 between 100 and 200 ms.
         "rtt, 0.99, 0.199",
-        // Above the last bound: that bound.
+        // A quantile above the last finite bound is reported as that bound.
         "slowest, 0.99, 8.192"
     })
-    void quantilesAreThoseOfPrometheus(String histogram, double rank, double expected) {
+    void estimatesQuantilesLikePrometheus(String histogram, double rank, double expected) {
         assertThat(PAGE.quantile(histogram, rank).orElseThrow()).isCloseTo(expected, within(1e-9));
     }
 
     @Test
-    void whatIsMissingHasNoValue() {
+    void returnsEmptyForMissingOrMalformedMetrics() {
         assertThat(PAGE.quantile("none", 0.99)).isEmpty();
         assertThat(PAGE.quantile("other", 0.99)).isEmpty();
         assertThat(PAGE.value("unknown")).isEmpty();
@@ -65,7 +65,7 @@ class MetricsPageTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyMetricIsExplained(Metric metric) throws IOException {
+    void documentsEveryMetric(Metric metric) throws IOException {
         assertThat(Files.readAllLines(Path.of("../../docs/operations.md")))
                 .filteredOn(line -> line.startsWith("| `" + metric.label() + "` |"))
                 .hasSize(1);

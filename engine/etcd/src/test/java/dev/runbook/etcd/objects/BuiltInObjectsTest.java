@@ -3,7 +3,7 @@ package dev.runbook.etcd.objects;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import dev.runbook.etcd.kinds.TextProtoObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +15,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Objects of built-in kinds as an API server stores them, with zero values, in protobuf's text format: the output of {@code
- * get} and of {@code extract}.
+ * Checks the output of {@code get} and {@code extract} for built-in kinds. The inputs are in protobuf text format and
+ * include the zero values that an API server stores.
  */
 class BuiltInObjectsTest {
     private static final Path OBJECTS = Path.of("src/test/resources/etcd/kinds/objects");
@@ -33,23 +33,24 @@ class BuiltInObjectsTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void decodeAsInKubernetes(String name) throws Exception {
-        byte[] value = TextProtoObject.stored(Files.readString(OBJECTS.resolve(name + ".txtpb")));
+    void decodesObjectLikeKubernetes(String name) throws Exception {
+        byte[] value = TextProtoObject.toStoredBytes(Files.readString(OBJECTS.resolve(name + ".txtpb")));
         StoredObject object = StoredObject.of(value);
-        var file = ObjectExtraction.extract(object, value);
+        var file = ObjectExtractor.extract(object, value);
 
-        Golden.assertMatches(
+        GoldenFiles.assertMatches(
                 "etcd/kinds/objects/" + name + ".get.yaml",
-                ObjectManifest.yaml(object, value, ObjectManifest.Secrets.HIDDEN));
-        Golden.assertMatches("etcd/kinds/objects/" + name + ".extract.yaml", file.yaml());
+                ObjectYamlRenderer.toYaml(object, value, ObjectYamlRenderer.Secrets.HIDDEN));
+        GoldenFiles.assertMatches("etcd/kinds/objects/" + name + ".extract.yaml", file.yaml());
         assertThat(file.complete()).isTrue();
 
-        // An object is the same in any encoding.
+        // The extracted object must not depend on the storage encoding.
         var tree = ObjectTree.of(object).orElseThrow();
         byte[] json = JsonMapper.shared().writeValueAsBytes(tree.fields());
-        assertThat(ObjectExtraction.extract(StoredObject.of(json), json)).isEqualTo(file);
+        assertThat(ObjectExtractor.extract(StoredObject.of(json), json)).isEqualTo(file);
         assertThat(new YAMLMapper()
-                        .readTree(ObjectManifest.yaml(StoredObject.of(json), json, ObjectManifest.Secrets.SHOWN))
+                        .readTree(ObjectYamlRenderer.toYaml(
+                                StoredObject.of(json), json, ObjectYamlRenderer.Secrets.SHOWN))
                         .path("spec"))
                 .isEqualTo(JsonMapper.shared().readTree(json).path("spec"));
         assertThat(new String(value, UTF_8)).startsWith("k8s\0");

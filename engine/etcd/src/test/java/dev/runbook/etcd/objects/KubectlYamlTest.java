@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads back with YAML 1.1, as kubectl does. */
+/** Parses the generated YAML with a YAML 1.1 parser, as kubectl does. */
 class KubectlYamlTest {
     @Property
-    void stringsStayStrings(@ForAll("texts") String value) {
-        staysAsItIs("k", value);
+    void roundTripsArbitraryStrings(@ForAll("texts") String value) {
+        assertRoundTrip("k", value);
     }
 
     @ParameterizedTest
@@ -97,21 +97,21 @@ class KubectlYamlTest {
                 "--- a",
                 "(hidden)"
             })
-    void reservedWordsStayStrings(String word) {
-        staysAsItIs("k", word);
-        // Kubernetes has no names with a line break, of which YAML 1.1 has five.
+    void roundTripsReservedWordsAsStrings(String word) {
+        assertRoundTrip("k", word);
+        // Kubernetes field names never contain any of the five line break characters of YAML 1.1.
         if (word.codePoints().noneMatch(c -> "\n\r\u0085\u2028\u2029".indexOf(c) >= 0)) {
-            staysAsItIs(word, word);
+            assertRoundTrip(word, word);
         }
     }
 
     @Test
-    void longTextsStayStrings() {
-        staysAsItIs("k", "word ".repeat(50_000));
-        staysAsItIs("k", "a:".repeat(50_000) + "b");
+    void roundTripsLongStrings() {
+        assertRoundTrip("k", "word ".repeat(50_000));
+        assertRoundTrip("k", "a:".repeat(50_000) + "b");
     }
 
-    private static void staysAsItIs(String name, String value) {
+    private static void assertRoundTrip(String name, String value) {
         String yaml = KubectlYaml.of(JsonMapper.shared().valueToTree(Map.of(name, value)));
 
         Object read = new Yaml().load(yaml);

@@ -24,43 +24,47 @@ class ObjectsTest {
         /registry/ranges/serviceips, ranges, '', serviceips, ranges
         compact_rev_key, '', '', compact_rev_key, ''
         """)
-    void keysIdentifyObjects(String key, String resource, String namespace, String name, String kind) {
+    void parsesObjectIdentityFromKey(String key, String resource, String namespace, String name, String kind) {
         assertThat(ObjectKey.of(key)).isEqualTo(new ObjectKey(resource, namespace, name));
         assertThat(ObjectKey.of(key).isKind(kind)).isTrue();
         assertThat(ObjectKey.of(key).isKind("Nothing")).isFalse();
     }
 
     @Test
-    void secretsAreHiddenUnlessRequested() throws Exception {
-        byte[] protobuf = protobuf(
+    void hidesSecretsUnlessRequested() throws Exception {
+        byte[] protobuf = encodeProtobufObject(
                 "Secret",
-                field(
+                encodeField(
                         1,
-                        field(1, "token"),
-                        field(12, field(1, "kubectl.kubernetes.io/last-applied-configuration"), field(2, "{hunter2}"))),
-                field(2, field(1, "password"), field(2, "hunter2")),
-                field(3, "Opaque"));
+                        encodeField(1, "token"),
+                        encodeField(
+                                12,
+                                encodeField(1, "kubectl.kubernetes.io/last-applied-configuration"),
+                                encodeField(2, "{hunter2}"))),
+                encodeField(2, encodeField(1, "password"), encodeField(2, "hunter2")),
+                encodeField(3, "Opaque"));
         byte[] json = """
             {"kind":"Secret","metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"hunter2"}},\
             "data":{"password":"hunter2"},"stringData":{"p":"hunter2"}}\
             """.getBytes(UTF_8);
         for (byte[] value : new byte[][] {protobuf, json}) {
-            assertThat(ObjectManifest.yaml(StoredObject.of(value), value, ObjectManifest.Secrets.HIDDEN))
+            assertThat(ObjectYamlRenderer.toYaml(StoredObject.of(value), value, ObjectYamlRenderer.Secrets.HIDDEN))
                     .contains("password: (hidden)")
                     .doesNotContain("hunter2")
                     .doesNotContain("aHVudGVyMg");
         }
-        assertThat(ObjectManifest.yaml(StoredObject.of(protobuf), protobuf, ObjectManifest.Secrets.SHOWN))
+        assertThat(ObjectYamlRenderer.toYaml(StoredObject.of(protobuf), protobuf, ObjectYamlRenderer.Secrets.SHOWN))
                 .contains("password: \"aHVudGVyMg==\"")
                 .contains("type: Opaque");
     }
 
     @Test
-    void protobufOfUnknownKindsKeepsItsBytes() throws Exception {
-        byte[] value = protobuf("Widget", field(1, field(1, "p"), field(3, "shop")), field(2, "x"));
+    void keepsRawBytesOfUnknownProtobufKind() throws Exception {
+        byte[] value = encodeProtobufObject(
+                "Widget", encodeField(1, encodeField(1, "p"), encodeField(3, "shop")), encodeField(2, "x"));
         StoredObject object = StoredObject.of(value);
 
-        assertThat(ObjectManifest.yaml(object, value, ObjectManifest.Secrets.HIDDEN))
+        assertThat(ObjectYamlRenderer.toYaml(object, value, ObjectYamlRenderer.Secrets.HIDDEN))
                 .isEqualTo("""
                     apiVersion: v1
                     kind: Widget
@@ -69,44 +73,51 @@ class ObjectsTest {
                       namespace: shop
                     raw-protobuf: "CgkKAXAaBHNob3ASAXg="
                     """);
-        assertThat(ObjectExtraction.extract(object, value).complete()).isFalse();
+        assertThat(ObjectExtractor.extract(object, value).complete()).isFalse();
     }
 
     @Test
-    void undecodedFieldsAreListed() throws Exception {
-        byte[] newer = protobuf("ConfigMap", field(1, field(1, "cfg")), field(77, "new"));
-        byte[] damaged = protobuf("ConfigMap", field(1, "x"));
+    void listsUndecodedFields() throws Exception {
+        byte[] newer = encodeProtobufObject("ConfigMap", encodeField(1, encodeField(1, "cfg")), encodeField(77, "new"));
+        byte[] damaged = encodeProtobufObject("ConfigMap", encodeField(1, "x"));
 
-        assertThat(ObjectExtraction.extract(StoredObject.of(newer), newer))
-                .isEqualTo(new ObjectExtraction.ExtractedFile(false, """
+        assertThat(ObjectExtractor.extract(StoredObject.of(newer), newer))
+                .isEqualTo(new ObjectExtractor.ExtractedFile(false, """
                     # stored, but unknown to this version: field number 77
                     apiVersion: v1
                     kind: ConfigMap
                     metadata:
                       name: cfg
                     """));
-        assertThat(ObjectExtraction.extract(StoredObject.of(damaged), damaged).complete())
+        assertThat(ObjectExtractor.extract(StoredObject.of(damaged), damaged).complete())
                 .isFalse();
-        assertThat(ObjectExtraction.extract(StoredObject.of(damaged), damaged).yaml())
+        assertThat(ObjectExtractor.extract(StoredObject.of(damaged), damaged).yaml())
                 .startsWith("# damaged: ")
                 .contains("raw: ");
-        assertThatThrownBy(() -> ObjectManifest.yaml(StoredObject.of(damaged), damaged, ObjectManifest.Secrets.SHOWN))
+        assertThatThrownBy(() ->
+                        ObjectYamlRenderer.toYaml(StoredObject.of(damaged), damaged, ObjectYamlRenderer.Secrets.SHOWN))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void extractedObjectsHaveNoFieldsSetByTheServer() throws Exception {
+    void stripsServerSetFieldsFromExtractedObjects() throws Exception {
         byte[] json = """
             {"apiVersion":"v1","kind":"Secret","metadata":{"name":"s","namespace":"shop","uid":"u","resourceVersion":"7",\
             "generation":1,"creationTimestamp":"2026-01-01T00:00:00Z","managedFields":[{}],"ownerReferences":[{}],\
             "labels":{"uid":"kept"}},"data":{"status":"eA=="},"status":{"uid":"u"}}\
             """.getBytes(UTF_8);
-        byte[] protobuf = protobuf(
+        byte[] protobuf = encodeProtobufObject(
                 "ConfigMap",
-                field(1, field(1, "cfg"), field(3, "shop"), field(5, "u"), field(8), field(13, field(1, "Deployment"))),
-                field(2, field(1, "uid"), field(2, "kept")));
+                encodeField(
+                        1,
+                        encodeField(1, "cfg"),
+                        encodeField(3, "shop"),
+                        encodeField(5, "u"),
+                        encodeField(8),
+                        encodeField(13, encodeField(1, "Deployment"))),
+                encodeField(2, encodeField(1, "uid"), encodeField(2, "kept")));
 
-        assertThat(ObjectExtraction.extract(StoredObject.of(json), json).yaml()).isEqualTo("""
+        assertThat(ObjectExtractor.extract(StoredObject.of(json), json).yaml()).isEqualTo("""
             apiVersion: v1
             kind: Secret
             metadata:
@@ -117,7 +128,7 @@ class ObjectsTest {
             data:
               status: "eA=="
             """);
-        assertThat(ObjectExtraction.extract(StoredObject.of(protobuf), protobuf).yaml())
+        assertThat(ObjectExtractor.extract(StoredObject.of(protobuf), protobuf).yaml())
                 .isEqualTo("""
                     apiVersion: v1
                     kind: ConfigMap
@@ -130,28 +141,32 @@ class ObjectsTest {
     }
 
     @Test
-    void aValueUnderASecretsKeyIsHidden() throws Exception {
+    void hidesAnyValueStoredUnderSecretKey() throws Exception {
         byte[] value = "hunter2".getBytes(UTF_8);
         ObjectKey secret = ObjectKey.of("/registry/secrets/shop/s");
         ObjectKey other = ObjectKey.of("/registry/things/shop/s");
 
-        assertThat(ObjectManifest.yaml(secret, StoredObject.of(value), value, ObjectManifest.Secrets.HIDDEN))
+        assertThat(ObjectYamlRenderer.toYaml(secret, StoredObject.of(value), value, ObjectYamlRenderer.Secrets.HIDDEN))
                 .isEqualTo("# a value of 7 bytes under the key of a Secret, hidden\n");
-        assertThat(ObjectManifest.yaml(secret, StoredObject.of(value), value, ObjectManifest.Secrets.SHOWN))
-                .isEqualTo(ObjectManifest.yaml(other, StoredObject.of(value), value, ObjectManifest.Secrets.HIDDEN))
+        assertThat(ObjectYamlRenderer.toYaml(secret, StoredObject.of(value), value, ObjectYamlRenderer.Secrets.SHOWN))
+                .isEqualTo(ObjectYamlRenderer.toYaml(
+                        other, StoredObject.of(value), value, ObjectYamlRenderer.Secrets.HIDDEN))
                 .contains("aHVudGVyMg");
     }
 
-    /** Clusters that share an etcd have an {@code --etcd-prefix} each; their Secrets were shown. */
+    /**
+     * Clusters that share one etcd each have their own {@code --etcd-prefix}. Their Secrets used to be shown
+     * unredacted.
+     */
     @Test
-    void objectsAreKnownBelowAnotherPrefix() {
+    void recognizesObjectsUnderCustomPrefix() {
         assertThat(ObjectKey.of("/cluster1/secrets/shop/s")).isEqualTo(new ObjectKey("secrets", "shop", "s"));
         assertThat(ObjectKey.of("/tenants/blue/minions/w1")).isEqualTo(new ObjectKey("nodes", "", "w1"));
         assertThat(ObjectKey.of("/calico/ipam/v2/host/w1").toString()).isEqualTo("/calico/ipam/v2/host/w1");
     }
 
     @Test
-    void encryptedAndDamagedValuesAreNamed() {
+    void classifiesEncryptedAndCorruptValues() {
         assertThat(StoredObject.of("k8s:enc:aescbc:v1:key1:\1\2".getBytes(UTF_8)))
                 .isEqualTo(new StoredObject.Encrypted("aescbc", "v1", "key1"));
         assertThat(StoredObject.of("k8s:enc:x".getBytes(UTF_8))).isEqualTo(new StoredObject.Other());
@@ -160,22 +175,22 @@ class ObjectsTest {
         assertThat(StoredObject.of(new byte[0])).isEqualTo(new StoredObject.Other());
     }
 
-    private static byte[] protobuf(String kind, ByteString... fields) throws IOException {
+    private static byte[] encodeProtobufObject(String kind, ByteString... fields) throws IOException {
         return ByteString.copyFromUtf8("k8s\0")
-                .concat(field(1, field(1, "v1"), field(2, kind)))
-                .concat(field(2, fields))
+                .concat(encodeField(1, encodeField(1, "v1"), encodeField(2, kind)))
+                .concat(encodeField(2, fields))
                 .toByteArray();
     }
 
-    private static ByteString field(int number, ByteString... parts) throws IOException {
-        return field(number, ByteString.copyFrom(java.util.List.of(parts)));
+    private static ByteString encodeField(int number, ByteString... parts) throws IOException {
+        return encodeField(number, ByteString.copyFrom(java.util.List.of(parts)));
     }
 
-    private static ByteString field(int number, String text) throws IOException {
-        return field(number, ByteString.copyFromUtf8(text));
+    private static ByteString encodeField(int number, String text) throws IOException {
+        return encodeField(number, ByteString.copyFromUtf8(text));
     }
 
-    private static ByteString field(int number, ByteString content) throws IOException {
+    private static ByteString encodeField(int number, ByteString content) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         out.writeBytes(number, content);

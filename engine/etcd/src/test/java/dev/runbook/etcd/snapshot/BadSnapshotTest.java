@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -22,66 +22,70 @@ class BadSnapshotTest {
     private static final int PAGE = 4096;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aPathThatIsNotAReadableFile() {
-        assertThat(fault(folder)).isEqualTo(new BadSnapshot.NotAFile("directory"));
-        assertThat(fault(folder.resolve("none"))).isEqualTo(new BadSnapshot.Unreadable("no such file"));
-        assertThat(fault(Path.of("/dev/null"))).isInstanceOf(BadSnapshot.NotAFile.class);
+    void rejectsPathThatIsNotReadableFile() {
+        assertThat(openAndGetError(directory)).isEqualTo(new InvalidSnapshotException.NotAFile("directory"));
+        assertThat(openAndGetError(directory.resolve("none")))
+                .isEqualTo(new InvalidSnapshotException.Unreadable("no such file"));
+        assertThat(openAndGetError(Path.of("/dev/null"))).isInstanceOf(InvalidSnapshotException.NotAFile.class);
     }
 
     @Test
-    void aFileThatIsNotASnapshot() throws Exception {
-        assertThat(fault(new byte[0])).isEqualTo(new BadSnapshot.Empty());
-        assertThat(fault("hello".getBytes(StandardCharsets.UTF_8))).isInstanceOf(BadSnapshot.NotBbolt.class);
-        assertThat(fault(new byte[PAGE * 4])).isInstanceOf(BadSnapshot.NotBbolt.class);
-        assertThat(fault("Snapshot saved at /dev/stdout\n".getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(new BadSnapshot.OnlyAnswer());
+    void rejectsFileThatIsNotSnapshot() throws Exception {
+        assertThat(openAndGetError(new byte[0])).isEqualTo(new InvalidSnapshotException.Empty());
+        assertThat(openAndGetError("hello".getBytes(StandardCharsets.UTF_8)))
+                .isInstanceOf(InvalidSnapshotException.NotBbolt.class);
+        assertThat(openAndGetError(new byte[PAGE * 4])).isInstanceOf(InvalidSnapshotException.NotBbolt.class);
+        assertThat(openAndGetError("Snapshot saved at /dev/stdout\n".getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(new InvalidSnapshotException.EtcdctlOutputOnly());
     }
 
     @Test
-    void aCompressedSnapshotNamesItsFormat() throws Exception {
-        ByteArrayOutputStream packed = new ByteArrayOutputStream();
-        try (OutputStream gzip = new GZIPOutputStream(packed)) {
-            gzip.write(good());
+    void reportsFormatOfCompressedSnapshot() throws Exception {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(compressed)) {
+            gzip.write(validSnapshot());
         }
 
-        assertThat(fault(packed.toByteArray())).isEqualTo(new BadSnapshot.Compressed("gzip", "gunzip"));
-        assertThat(fault(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 1, 2, 3})
+        assertThat(openAndGetError(compressed.toByteArray()))
+                .isEqualTo(new InvalidSnapshotException.Compressed("gzip", "gunzip"));
+        assertThat(openAndGetError(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd, 1, 2, 3})
                         .text())
                 .contains("zstd")
                 .contains("unzstd");
-        assertThat(fault("age-encryption.org/v1\n-> X25519".getBytes(StandardCharsets.US_ASCII))
+        assertThat(openAndGetError("age-encryption.org/v1\n-> X25519".getBytes(StandardCharsets.US_ASCII))
                         .text())
                 .contains("encrypted with age", "runbook backups fetch", "age -d -i KEY");
     }
 
     @Test
-    void aFileThatShrinksWhileItIsReadIsNamed() throws Exception {
-        Path path = Files.write(folder.resolve("shrinks.db"), good());
+    void reportsFileTruncatedDuringRead() throws Exception {
+        Path path = Files.write(directory.resolve("shrinks.db"), validSnapshot());
         try (SnapshotFile opened = SnapshotFile.open(path);
                 FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
             file.truncate(4 * PAGE);
 
-            assertThatThrownBy(opened::summarizeUnhashed)
-                    .isInstanceOf(BadSnapshot.class)
+            assertThatThrownBy(opened::summarizeWithoutChecksum)
+                    .isInstanceOf(InvalidSnapshotException.class)
                     .hasMessageContaining("changed, or its disk failed, while it was read");
         }
     }
 
     @Test
-    void aTruncatedSnapshotReportsItsSize() throws Exception {
-        assertThat(fault(Arrays.copyOf(good(), PAGE * 13)).text())
+    void reportsSizeOfTruncatedSnapshot() throws Exception {
+        assertThat(openAndGetError(Arrays.copyOf(validSnapshot(), PAGE * 13)).text())
                 .isEqualTo("is truncated: 53248 of at least 106496 bytes (50%); "
                         + "its meta page counts 26 pages of 4096 bytes");
-        assertThat(fault(Arrays.copyOf(good(), good().length - 1))).isInstanceOf(BadSnapshot.OddSize.class);
+        assertThat(openAndGetError(Arrays.copyOf(validSnapshot(), validSnapshot().length - 1)))
+                .isInstanceOf(InvalidSnapshotException.InvalidSize.class);
     }
 
     @Test
-    void oneDamagedMetaPageIsTolerated() throws Exception {
+    void toleratesOneCorruptMetaPage() throws Exception {
         for (int page = 0; page < 2; page++) {
-            byte[] bytes = good();
+            byte[] bytes = validSnapshot();
             bytes[page * PAGE + 30] ^= 1;
             try (SnapshotFile opened = SnapshotFile.open(write(bytes))) {
                 assertThat(opened.pageSize()).isEqualTo(PAGE);
@@ -90,48 +94,51 @@ class BadSnapshotTest {
     }
 
     @Test
-    void twoDamagedMetaPagesAreReported() throws Exception {
-        byte[] bytes = good();
+    void rejectsTwoCorruptMetaPages() throws Exception {
+        byte[] bytes = validSnapshot();
         bytes[30] ^= 1;
         bytes[PAGE + 30] ^= 1;
 
-        assertThat(fault(bytes).text()).contains("two damaged meta pages").contains("wrong checksum at byte 72");
+        assertThat(openAndGetError(bytes).text())
+                .contains("two damaged meta pages")
+                .contains("wrong checksum at byte 72");
     }
 
     @Test
-    void anotherProgramsDatabaseIsNotASnapshot() throws Exception {
-        byte[] bytes = good();
+    void rejectsDatabaseOfAnotherApplication() throws Exception {
+        byte[] bytes = validSnapshot();
         ByteBuffer file = BboltEdits.of(bytes);
-        file.putShort(Math.toIntExact(BboltEdits.root(file) * PAGE) + 10, (short) 0);
+        file.putShort(Math.toIntExact(BboltEdits.rootPage(file) * PAGE) + 10, (short) 0);
 
-        assertThat(fault(bytes)).isEqualTo(new BadSnapshot.NotEtcd("key"));
+        assertThat(openAndGetError(bytes)).isEqualTo(new InvalidSnapshotException.NotEtcd("key"));
     }
 
     @Test
-    void damageIsReportedWithItsPage() throws Exception {
-        byte[] bytes = good();
+    void reportsPageNumberOfCorruption() throws Exception {
+        byte[] bytes = validSnapshot();
         ByteBuffer file = BboltEdits.of(bytes);
-        long root = BboltEdits.root(file);
+        long root = BboltEdits.rootPage(file);
         file.putLong(Math.toIntExact(root * PAGE), 99);
 
-        assertThat(fault(bytes)).isEqualTo(new BadSnapshot.Damaged(root, root * PAGE, "its header has page number 99"));
+        assertThat(openAndGetError(bytes))
+                .isEqualTo(new InvalidSnapshotException.Damaged(root, root * PAGE, "its header has page number 99"));
     }
 
-    private byte[] good() throws Exception {
+    private byte[] validSnapshot() throws Exception {
         return SampleSnapshots.bytes("etcd-3.4.23-mixed");
     }
 
     private Path write(byte[] bytes) throws Exception {
-        return Files.write(folder.resolve("file"), bytes);
+        return Files.write(directory.resolve("file"), bytes);
     }
 
-    private BadSnapshot.Fault fault(byte[] bytes) throws Exception {
-        return fault(write(bytes));
+    private InvalidSnapshotException.Fault openAndGetError(byte[] bytes) throws Exception {
+        return openAndGetError(write(bytes));
     }
 
-    private static BadSnapshot.Fault fault(Path path) {
-        BadSnapshot[] thrown = new BadSnapshot[1];
-        assertThatExceptionOfType(BadSnapshot.class)
+    private static InvalidSnapshotException.Fault openAndGetError(Path path) {
+        InvalidSnapshotException[] thrown = new InvalidSnapshotException[1];
+        assertThatExceptionOfType(InvalidSnapshotException.class)
                 .isThrownBy(() -> SnapshotFile.open(path).close())
                 .satisfies(bad -> thrown[0] = bad);
         return thrown[0].fault();

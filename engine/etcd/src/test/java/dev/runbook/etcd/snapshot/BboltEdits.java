@@ -3,7 +3,7 @@ package dev.runbook.etcd.snapshot;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Targeted edits of a real snapshot. */
+/** Helpers that modify specific fields of a real snapshot. */
 final class BboltEdits {
     static final int PAGE = 4096;
     private static final int ROOT = 16 + 16;
@@ -16,18 +16,18 @@ final class BboltEdits {
         return ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** The current meta page: 0 or 1. */
-    static int newestMeta(ByteBuffer file) {
+    /** Returns the number of the current meta page, which is 0 or 1. */
+    static int currentMetaPage(ByteBuffer file) {
         return file.getLong(16 + 48) > file.getLong(PAGE + 16 + 48) ? 0 : 1;
     }
 
-    static long root(ByteBuffer file) {
-        return file.getLong(newestMeta(file) * PAGE + ROOT);
+    static long rootPage(ByteBuffer file) {
+        return file.getLong(currentMetaPage(file) * PAGE + ROOT);
     }
 
-    /** Sets root page and number of pages in the current meta page, with a valid checksum. */
+    /** Sets the root page and the page count in the current meta page, and updates its checksum. */
     static void setRoot(ByteBuffer file, long page, long highWater) {
-        int meta = newestMeta(file) * PAGE;
+        int meta = currentMetaPage(file) * PAGE;
         file.putLong(meta + ROOT, page).putLong(meta + HIGH_WATER, highWater);
         long hash = 0xcbf29ce484222325L;
         for (int at = meta + 16; at < meta + CHECKSUM; at++) {

@@ -13,18 +13,18 @@ class LargeSnapshotTest {
     private static final long BEYOND_TWO_GIB = 700_000;
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    /** A sparse file: the root page is behind a hole of 2.8 GB. */
+    /** Uses a sparse file in which the root page follows a 2.8 GB hole. */
     @Test
-    void pagesBeyondTwoGibibytesAreRead() throws Exception {
+    void readsPagesBeyondTwoGibibytes() throws Exception {
         byte[] bytes = SampleSnapshots.bytes("etcd-3.4.23-mixed");
         ByteBuffer small = BboltEdits.of(bytes);
-        int root = Math.toIntExact(BboltEdits.root(small) * BboltEdits.PAGE);
+        int root = Math.toIntExact(BboltEdits.rootPage(small) * BboltEdits.PAGE);
         byte[] moved = Arrays.copyOfRange(bytes, root, root + BboltEdits.PAGE);
         BboltEdits.of(moved).putLong(0, BEYOND_TWO_GIB);
         BboltEdits.setRoot(small, BEYOND_TWO_GIB, BEYOND_TWO_GIB + 1);
-        Path large = folder.resolve("large.db");
+        Path large = directory.resolve("large.db");
         try (RandomAccessFile file = new RandomAccessFile(large.toFile(), "rw")) {
             file.write(bytes, 0, bytes.length - 32);
             file.seek(BEYOND_TWO_GIB * BboltEdits.PAGE);
@@ -33,13 +33,14 @@ class LargeSnapshotTest {
 
         try (SnapshotFile opened = SnapshotFile.open(large)) {
             assertThat(opened.size()).isGreaterThan(Integer.MAX_VALUE);
-            assertThat(opened.summarizeUnhashed().status().totalKey()).isEqualTo(entries("etcd-3.4.23-mixed"));
+            assertThat(opened.summarizeWithoutChecksum().status().totalKey())
+                    .isEqualTo(countEntries("etcd-3.4.23-mixed"));
             assertThat(RestoredStore.read(opened).unbumpedHash()).isEqualTo(3_756_085_080L);
         }
     }
 
-    private long entries(String name) throws Exception {
-        try (SnapshotFile opened = SnapshotFile.open(SampleSnapshots.file(name, folder))) {
+    private long countEntries(String name) throws Exception {
+        try (SnapshotFile opened = SnapshotFile.open(SampleSnapshots.writeTo(name, directory))) {
             return opened.summarize().status().totalKey();
         }
     }

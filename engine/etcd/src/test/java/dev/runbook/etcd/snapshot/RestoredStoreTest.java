@@ -11,10 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Expected values were reported by real members, restored from the same files. */
+/** The expected values were reported by real etcd members restored from the same snapshots. */
 class RestoredStoreTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -39,7 +39,7 @@ class RestoredStoreTest {
         etcd-3.5.16-fresh, , 1, -1, 1084519789
         etcd-3.5.16-fresh, 10, 10, 10, 85793152
         """)
-    void predictsWhatARestoredMemberReported(
+    void predictsHashReportedByRestoredMember(
             String snapshot, @Nullable Long bump, long revision, long compacted, long hash) throws Exception {
         OptionalLong requested = bump == null ? OptionalLong.empty() : OptionalLong.of(bump);
 
@@ -47,14 +47,14 @@ class RestoredStoreTest {
     }
 
     @Test
-    void countsLiveKeysAsEtcd36Does() throws Exception {
-        try (SnapshotFile file = SnapshotFile.open(SampleSnapshots.file("etcd-3.5.16-bumped", folder))) {
+    void countsLiveKeysLikeEtcd36() throws Exception {
+        try (SnapshotFile file = SnapshotFile.open(SampleSnapshots.writeTo("etcd-3.5.16-bumped", directory))) {
             assertThat(RestoredStore.read(file).liveKeys()).isEqualTo(96);
         }
     }
 
     @Test
-    void impossibleBumpsAreRejected() {
+    void rejectsInvalidRevisionBumps() {
         RestoredStore store = new RestoredStore(10, -1, 3, 0, 0);
 
         assertThatIllegalArgumentException().isThrownBy(() -> store.predict(OptionalLong.of(0)));
@@ -67,7 +67,7 @@ class RestoredStoreTest {
     }
 
     private HashPrediction predict(String name, OptionalLong bump) throws Exception {
-        try (SnapshotFile file = SnapshotFile.open(SampleSnapshots.file(name, folder))) {
+        try (SnapshotFile file = SnapshotFile.open(SampleSnapshots.writeTo(name, directory))) {
             return RestoredStore.predict(file, bump);
         }
     }

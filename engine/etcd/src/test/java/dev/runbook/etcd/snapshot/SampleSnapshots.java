@@ -7,22 +7,22 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 
-/** Real snapshots; their README describes how they were made. */
+/** Real etcd snapshots for tests. Their README describes how they were created. */
 public final class SampleSnapshots {
     private SampleSnapshots() {}
 
-    /** The bytes of {@code etcd/<name>.db.gz}. */
+    /** Returns the decompressed contents of {@code etcd/<name>.db.gz}. */
     public static byte[] bytes(String name) throws IOException {
         String resource = "/etcd/" + name + ".db.gz";
-        try (InputStream packed =
+        try (InputStream compressed =
                         Objects.requireNonNull(SampleSnapshots.class.getResourceAsStream(resource), resource);
-                InputStream unpacked = new GZIPInputStream(packed)) {
-            return unpacked.readAllBytes();
+                InputStream decompressed = new GZIPInputStream(compressed)) {
+            return decompressed.readAllBytes();
         }
     }
 
-    /** The snapshot as a file in this folder. */
-    public static Path file(String name, Path folder) throws IOException {
-        return Files.write(folder.resolve(name + ".db"), bytes(name));
+    /** Writes a sample snapshot to the given directory and returns its path. */
+    public static Path writeTo(String name, Path directory) throws IOException {
+        return Files.write(directory.resolve(name + ".db"), bytes(name));
     }
 }

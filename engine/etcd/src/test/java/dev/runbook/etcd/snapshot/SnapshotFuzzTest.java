@@ -2,8 +2,8 @@ package dev.runbook.etcd.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
 import dev.runbook.etcd.bbolt.BboltFile;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.ObjectKey;
 import dev.runbook.etcd.objects.StoredObject;
 import java.io.IOException;
@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Files with random damage in sensitive places. Two thousand of them, or {@code -Dfuzz.inputs}, from {@code -Dfuzz.seed}; a
- * failure names the seed of its input.
+ * Fuzzes the snapshot reader by randomly corrupting structurally important bytes. Runs 2,000 inputs unless
+ * {@code -Dfuzz.inputs} is set, starting from {@code -Dfuzz.seed}. A failure reports the seed of its input.
  */
 class SnapshotFuzzTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final int PAGE = 4096;
-    private static final String[] GOOD = {
+    private static final String[] VALID_SNAPSHOTS = {
         "etcd-3.4.23-alarm",
         "etcd-3.5.16-fresh",
         "etcd-3.5.16-deleted",
@@ -36,8 +36,11 @@ class SnapshotFuzzTest {
         "etcd-3.5.16-mixed",
         "etcd-3.5.16-bumped"
     };
-    /** The first files are small, so that millions of inputs take minutes; only one input in {@link #LARGE_ONE_IN} is large. */
-    private static final int SMALL = 4;
+    /**
+     * The number of small snapshots at the start of the list. Only one input in {@link #LARGE_ONE_IN} is large, so that
+     * millions of inputs take only minutes.
+     */
+    private static final int SMALL_SNAPSHOT_COUNT = 4;
 
     private static final int LARGE_ONE_IN = 16;
     private static final long[] NUMBERS = {
@@ -45,29 +48,31 @@ class SnapshotFuzzTest {
     };
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void everyInputIsReadOrRejectedWithinTheLimit() throws Exception {
+    void readsOrRejectsEveryInputWithinTimeLimit() throws Exception {
         long inputs = Long.getLong("fuzz.inputs", 2000);
         long first = Long.getLong("fuzz.seed", 1);
-        byte[][] good = new byte[GOOD.length][];
-        for (int number = 0; number < GOOD.length; number++) {
-            good[number] = SampleSnapshots.bytes(GOOD[number]);
+        byte[][] validSnapshots = new byte[VALID_SNAPSHOTS.length][];
+        for (int number = 0; number < VALID_SNAPSHOTS.length; number++) {
+            validSnapshots[number] = SampleSnapshots.bytes(VALID_SNAPSHOTS[number]);
         }
         long rejected = 0;
         for (long seed = first; seed < first + inputs; seed++) {
             Random random = new Random(seed);
-            int chosen = seed % LARGE_ONE_IN == 0 ? SMALL + random.nextInt(GOOD.length - SMALL) : random.nextInt(SMALL);
-            byte[] damaged = damage(random, good[chosen].clone());
+            int chosen = seed % LARGE_ONE_IN == 0
+                    ? SMALL_SNAPSHOT_COUNT + random.nextInt(VALID_SNAPSHOTS.length - SMALL_SNAPSHOT_COUNT)
+                    : random.nextInt(SMALL_SNAPSHOT_COUNT);
+            byte[] damaged = corrupt(random, validSnapshots[chosen].clone());
             boolean isRejected = !readWithinLimit(damaged, seed);
             rejected += isRejected ? 1 : 0;
         }
-        // Damage that is never detected would mean that the reader checks nothing.
+        // If corruption were never detected, the reader would not be validating anything.
         assertThat(rejected).isGreaterThan(inputs / 10).isLessThan(inputs);
     }
 
-    /** Two attempts, because a pause of the machine may delay one. */
+    /** Reads an input within the time limit. Allows two attempts, because a system pause may delay the first. */
     private boolean readWithinLimit(byte[] damaged, long seed) throws IOException {
         for (int attempt = 1; attempt <= 2; attempt++) {
             long start = System.nanoTime();
@@ -84,7 +89,7 @@ class SnapshotFuzzTest {
             if (seed % 8 == 0) {
                 opened.summarize();
             } else {
-                opened.summarizeUnhashed();
+                opened.summarizeWithoutChecksum();
             }
             RestoredStore.read(opened).predict(OptionalLong.of(1000));
             StoreView.latest(opened).forEach(key -> {
@@ -92,39 +97,39 @@ class SnapshotFuzzTest {
                 StoredObject.of(key.valueBytes());
             });
             return true;
-        } catch (BadSnapshot rejected) {
+        } catch (InvalidSnapshotException rejected) {
             return false;
         } catch (RuntimeException | Error crash) {
             throw new AssertionError("seed " + seed, crash);
         }
     }
 
-    /** Mostly from memory, because writing a file takes longer than reading it. */
-    private SnapshotFile open(byte[] bytes, long seed) throws IOException, BadSnapshot {
+    /** Opens most inputs from memory, because writing a file takes longer than reading it. */
+    private SnapshotFile open(byte[] bytes, long seed) throws IOException, InvalidSnapshotException {
         if (seed % 256 == 0) {
-            return SnapshotFile.open(Files.write(folder.resolve("damaged.db"), bytes));
+            return SnapshotFile.open(Files.write(directory.resolve("damaged.db"), bytes));
         }
-        // Shared only where several threads read.
+        // Use a shared arena only if several threads will read the file.
         Arena arena = seed % 8 == 0 ? Arena.ofShared() : Arena.ofConfined();
         try {
             MemorySegment file = arena.allocate(Math.max(1, bytes.length), Long.BYTES);
             MemorySegment.copy(bytes, 0, file, ValueLayout.JAVA_BYTE, 0, bytes.length);
-            return SnapshotFile.of(BboltFile.of(folder.resolve("damaged.db"), arena, file));
-        } catch (BadSnapshot | RuntimeException | Error failure) {
+            return SnapshotFile.of(BboltFile.of(directory.resolve("damaged.db"), arena, file));
+        } catch (InvalidSnapshotException | RuntimeException | Error failure) {
             arena.close();
             throw failure;
         }
     }
 
-    private static byte[] damage(Random random, byte[] bytes) {
+    private static byte[] corrupt(Random random, byte[] bytes) {
         byte[] damaged = bytes;
         for (int times = random.nextInt(3) + 1; times > 0; times--) {
-            damaged = once(random, damaged);
+            damaged = corruptOnce(random, damaged);
         }
         return damaged;
     }
 
-    private static byte[] once(Random random, byte[] bytes) {
+    private static byte[] corruptOnce(Random random, byte[] bytes) {
         int pages = bytes.length / PAGE;
         if (pages < 4) {
             return bytes;
@@ -133,9 +138,9 @@ class SnapshotFuzzTest {
         int page = random.nextInt(pages) * PAGE;
         switch (random.nextInt(8)) {
             case 0 -> bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
-            case 1 -> file.putLong(page + random.nextInt(3) * 8, number(random));
-            case 2 -> file.putShort(page + 8 + random.nextInt(2) * 2, (short) number(random));
-            case 3, 4 -> file.putInt(page + 16 + random.nextInt(80) * 4, (int) number(random));
+            case 1 -> file.putLong(page + random.nextInt(3) * 8, randomNumber(random));
+            case 2 -> file.putShort(page + 8 + random.nextInt(2) * 2, (short) randomNumber(random));
+            case 3, 4 -> file.putInt(page + 16 + random.nextInt(80) * 4, (int) randomNumber(random));
             case 5 -> System.arraycopy(bytes, random.nextInt(pages) * PAGE, bytes, page, PAGE);
             case 6 -> BboltEdits.setRoot(file, random.nextInt(pages), pages);
             default -> {
@@ -148,7 +153,7 @@ class SnapshotFuzzTest {
         return bytes;
     }
 
-    private static long number(Random random) {
+    private static long randomNumber(Random random) {
         return random.nextBoolean() ? NUMBERS[random.nextInt(NUMBERS.length)] : random.nextInt(5000);
     }
 }

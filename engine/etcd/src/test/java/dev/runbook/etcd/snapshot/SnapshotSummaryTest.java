@@ -3,7 +3,7 @@ package dev.runbook.etcd.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.Trailer;
 import dev.runbook.etcd.identity.Alarm;
 import dev.runbook.etcd.identity.Member;
@@ -19,14 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Expected values were printed by etcdctl and etcdutl of the same version for the same files. */
+/** The expected values were printed for the same snapshots by etcdctl and etcdutl of the matching etcd version. */
 class SnapshotSummaryTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
-    void aSnapshotWithDeletesLeasesAndACompaction() throws Exception {
-        SnapshotSummary summary = summary("etcd-3.4.23-mixed");
+    void summarizesSnapshotWithDeletesLeasesAndCompaction() throws Exception {
+        SnapshotSummary summary = summarize("etcd-3.4.23-mixed");
 
         assertThat(summary.status()).isEqualTo(new SnapshotSummary.Status(1_154_993_430L, 128, 98, 106_496));
         assertThat(summary.revisions())
@@ -48,8 +48,8 @@ class SnapshotSummaryTest {
     }
 
     @Test
-    void aSnapshotUnderAnAlarm() throws Exception {
-        SnapshotSummary summary = summary("etcd-3.4.23-alarm");
+    void reportsActiveAlarm() throws Exception {
+        SnapshotSummary summary = summarize("etcd-3.4.23-alarm");
 
         assertThat(summary.status()).isEqualTo(new SnapshotSummary.Status(1_232_369_120L, 12, 5, 143_360));
         assertThat(summary.alarms())
@@ -60,8 +60,8 @@ class SnapshotSummaryTest {
     }
 
     @Test
-    void aSnapshotOfEtcd35HasTermClusterVersionAndLearner() throws Exception {
-        SnapshotSummary summary = summary("etcd-3.5.16-mixed");
+    void readsTermClusterVersionAndLearnerFromEtcd35() throws Exception {
+        SnapshotSummary summary = summarize("etcd-3.5.16-mixed");
 
         assertThat(summary.status()).isEqualTo(new SnapshotSummary.Status(2_260_861_951L, 129, 97, 135_168));
         assertThat(summary.clusterVersion()).contains("3.5.0");
@@ -76,34 +76,34 @@ class SnapshotSummaryTest {
     }
 
     @Test
-    void aSnapshotOfARestoredClusterShowsTheBump() throws Exception {
-        SnapshotSummary summary = summary("etcd-3.5.16-bumped");
+    void reportsRevisionBumpOfRestoredCluster() throws Exception {
+        SnapshotSummary summary = summarize("etcd-3.5.16-bumped");
 
         assertThat(summary.status()).isEqualTo(new SnapshotSummary.Status(2_123_455_534L, 112, 97, 135_168));
         assertThat(summary.revisions())
                 .isEqualTo(new SnapshotSummary.Revisions(
                         1277, OptionalLong.of(1272), OptionalLong.of(1272), OptionalLong.of(1272)));
-        assertThat(summary("etcd-3.5.16-unfinished").revisions())
+        assertThat(summarize("etcd-3.5.16-unfinished").revisions())
                 .isEqualTo(new SnapshotSummary.Revisions(
                         1272, OptionalLong.of(1272), OptionalLong.of(269), OptionalLong.of(1272)));
     }
 
     @Test
-    void aCopiedDatabaseHasNoTrailer() throws Exception {
+    void reportsNoTrailerForCopiedDatabase() throws Exception {
         byte[] bytes = SampleSnapshots.bytes("etcd-3.4.23-mixed");
-        Path copy = Files.write(folder.resolve("db"), Arrays.copyOf(bytes, bytes.length - 32));
+        Path copy = Files.write(directory.resolve("db"), Arrays.copyOf(bytes, bytes.length - 32));
 
-        assertThat(summary(copy).storage().trailer()).isEqualTo(new Trailer.NoTrailer());
+        assertThat(summarize(copy).storage().trailer()).isEqualTo(new Trailer.NoTrailer());
     }
 
     @Test
-    void aChangedByteBreaksTheTrailer() throws Exception {
+    void detectsChecksumMismatchAfterByteChange() throws Exception {
         byte[] bytes = SampleSnapshots.bytes("etcd-3.4.23-mixed");
-        // The last byte of the last page is in no element.
+        // The last byte of the last page does not belong to any element.
         bytes[bytes.length - 33] ^= 1;
-        Path changed = Files.write(folder.resolve("db"), bytes);
+        Path changed = Files.write(directory.resolve("db"), bytes);
 
-        assertThat(summary(changed).storage().trailer()).isInstanceOf(Trailer.Mismatch.class);
+        assertThat(summarize(changed).storage().trailer()).isInstanceOf(Trailer.Mismatch.class);
     }
 
     @ParameterizedTest
@@ -118,23 +118,23 @@ class SnapshotSummaryTest {
                 "etcd-3.5.16-fresh",
                 "etcd-3.5.16-unfinished"
             })
-    void theHashAloneIsLeftOut(String name) throws Exception {
-        try (SnapshotFile file = SnapshotFile.open(SampleSnapshots.file(name, folder))) {
-            assertThat(file.summarizeUnhashed().storage().trailer()).isEqualTo(new Trailer.NotChecked());
-            assertThat(file.summarizeUnhashed().status())
+    void reportsSameStatusWhenChecksumIsSkipped(String name) throws Exception {
+        try (SnapshotFile file = SnapshotFile.open(SampleSnapshots.writeTo(name, directory))) {
+            assertThat(file.summarizeWithoutChecksum().storage().trailer()).isEqualTo(new Trailer.NotChecked());
+            assertThat(file.summarizeWithoutChecksum().status())
                     .isEqualTo(file.summarize().status());
-            // etcdutl 3.6 counts the record of a bump, which no client can see.
+            // etcdutl 3.6 counts the bump record, which is invisible to clients.
             long bump = file.summarize().revisions().lastBump().isPresent() ? 1 : 0;
             assertThat(file.summarize().status().liveKeys())
                     .isEqualTo(RestoredStore.read(file).liveKeys() + bump);
         }
     }
 
-    private SnapshotSummary summary(String name) throws IOException, BadSnapshot {
-        return summary(SampleSnapshots.file(name, folder));
+    private SnapshotSummary summarize(String name) throws IOException, InvalidSnapshotException {
+        return summarize(SampleSnapshots.writeTo(name, directory));
     }
 
-    private static SnapshotSummary summary(Path path) throws BadSnapshot {
+    private static SnapshotSummary summarize(Path path) throws InvalidSnapshotException {
         try (SnapshotFile file = SnapshotFile.open(path)) {
             return file.summarize();
         }

@@ -3,7 +3,7 @@ package dev.runbook.etcd.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.store.StreamedRevision;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -13,12 +13,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A snapshot that passes by in pieces of any size has the last revision that its file has. */
+/** Checks that a snapshot streamed in chunks of any size yields the same latest revision as the file. */
 class StreamedRevisionTest {
     private static final Path NAME = Path.of("stream");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @ValueSource(
@@ -32,24 +32,24 @@ class StreamedRevisionTest {
                 "etcd-3.5.16-mixed",
                 "etcd-3.5.16-unfinished"
             })
-    void isThatOfTheFile(String name) throws Exception {
+    void matchesLatestRevisionOfFile(String name) throws Exception {
         long expected;
-        try (var file = SnapshotFile.open(SampleSnapshots.file(name, folder))) {
+        try (var file = SnapshotFile.open(SampleSnapshots.writeTo(name, directory))) {
             expected = file.summarize().revisions().latest();
         }
         var bytes = SampleSnapshots.bytes(name);
-        for (int longest : new int[] {1, 31, 4096, 100_000, bytes.length}) {
-            assertThat(streamed(bytes, longest).last(NAME))
-                    .as("pieces of %d", longest)
+        for (int maxChunkSize : new int[] {1, 31, 4096, 100_000, bytes.length}) {
+            assertThat(streamInChunks(bytes, maxChunkSize).latestRevision(NAME))
+                    .as("pieces of %d", maxChunkSize)
                     .isEqualTo(expected);
         }
     }
 
-    private static StreamedRevision streamed(byte[] bytes, int longest) {
-        var random = new Random(longest);
+    private static StreamedRevision streamInChunks(byte[] bytes, int maxChunkSize) {
+        var random = new Random(maxChunkSize);
         var revision = new StreamedRevision();
         for (int at = 0; at < bytes.length; ) {
-            int length = Math.min(1 + random.nextInt(longest), bytes.length - at);
+            int length = Math.min(1 + random.nextInt(maxChunkSize), bytes.length - at);
             revision.accept(ByteBuffer.wrap(bytes, at, length));
             at += length;
         }
@@ -57,9 +57,9 @@ class StreamedRevisionTest {
     }
 
     @Test
-    void otherBytesAreNoSnapshot() {
-        assertThatThrownBy(() -> streamed(new byte[10_000], 500).last(NAME))
-                .isInstanceOf(BadSnapshot.class)
+    void rejectsStreamThatIsNotSnapshot() {
+        assertThatThrownBy(() -> streamInChunks(new byte[10_000], 500).latestRevision(NAME))
+                .isInstanceOf(InvalidSnapshotException.class)
                 .hasMessageContaining("not a bbolt database");
     }
 }

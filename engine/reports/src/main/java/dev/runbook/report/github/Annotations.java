@@ -9,62 +9,66 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Problems as workflow commands (GitHub: docs.github.com, "Workflow commands for GitHub Actions"; escapes as in its runner,
- * src/Runner.Worker, ActionCommand). GitHub shows ten errors and ten warnings of a step.
+ * Formats problems as GitHub Actions workflow commands (docs.github.com, "Workflow commands for GitHub Actions").
+ * Escaping follows the runner (src/Runner.Worker, ActionCommand). GitHub shows at most ten errors and ten warnings per
+ * step.
  *
- * @param workspace the repository's folder, absolute; paths are relative to it
- * @param current the folder that paths of problems are relative to, absolute
+ * @param workspace the absolute path of the repository root, to which reported paths are relative
+ * @param workingDirectory the absolute path of the directory against which the paths in problems are resolved
  */
-public record Annotations(Path workspace, Path current) {
-    /** One command, without a line break. */
-    public String of(Problem problem) {
+public record Annotations(Path workspace, Path workingDirectory) {
+    /** Formats a problem as one workflow command, without a line break. */
+    public String format(Problem problem) {
         var properties = new ArrayList<String>();
-        if (problem.where() instanceof Problem.Where.InText(var position)) {
-            properties.addAll(place(position));
+        if (problem.where() instanceof Problem.Location.InText(var position)) {
+            properties.addAll(locationProperties(position));
         }
-        properties.add("title=" + property(problem.code()));
+        properties.add("title=" + escapeProperty(problem.code()));
         var where = switch (problem.where()) {
-            case Problem.Where.OnHost(var host, var step) ->
+            case Problem.Location.OnHost(var host, var step) ->
                 host + step.map(name -> ", step \"" + name + "\"").orElse("") + ": ";
-            case Problem.Where.InText _, Problem.Where.InCall _ -> "";
+            case Problem.Location.InText _, Problem.Location.InCall _ -> "";
         };
-        var next = problem.next().isEmpty() ? "" : "\n" + problem.next();
-        return command(problem.severity(), properties, where + problem.summary() + next);
+        var hint = problem.next().isEmpty() ? "" : "\n" + problem.next();
+        return formatCommand(problem.severity(), properties, where + problem.summary() + hint);
     }
 
-    /** An error without a place, such as the outcome of a run. */
-    public static String error(String title, String text) {
-        return command(Severity.ERROR, List.of("title=" + property(title)), text);
+    /** Formats an error that has no source location, such as the outcome of a run. */
+    public static String formatError(String title, String text) {
+        return formatCommand(Severity.ERROR, List.of("title=" + escapeProperty(title)), text);
     }
 
-    private List<String> place(Position position) {
-        var place = new ArrayList<String>();
-        file(position.file()).ifPresent(file -> place.add("file=" + property(file)));
-        place.add("line=" + position.line());
-        place.add("col=" + position.column());
-        place.add("endColumn=" + (position.column() + position.length()));
-        return place;
+    private List<String> locationProperties(Position position) {
+        var location = new ArrayList<String>();
+        relativePath(position.file()).ifPresent(file -> location.add("file=" + escapeProperty(file)));
+        location.add("line=" + position.line());
+        location.add("col=" + position.column());
+        location.add("endColumn=" + (position.column() + position.length()));
+        return location;
     }
 
-    /** Relative to the repository's folder; a text that is no file has no name that GitHub could link. */
-    private Optional<String> file(String name) {
+    /**
+     * Returns the file's path relative to the repository root. Returns empty for command-line input, which GitHub
+     * cannot link to.
+     */
+    private Optional<String> relativePath(String name) {
         if (name.startsWith("-")) {
             return Optional.empty();
         }
-        var file = current.resolve(name).normalize();
+        var file = workingDirectory.resolve(name).normalize();
         return Optional.of(
                 file.startsWith(workspace) ? workspace.relativize(file).toString() : name);
     }
 
-    private static String command(Severity severity, List<String> properties, String message) {
-        return "::" + severity.word() + " " + String.join(",", properties) + "::" + data(message);
+    private static String formatCommand(Severity severity, List<String> properties, String message) {
+        return "::" + severity.label() + " " + String.join(",", properties) + "::" + escapeData(message);
     }
 
-    private static String data(String text) {
+    private static String escapeData(String text) {
         return text.replace("%", "%25").replace("\r", "%0D").replace("\n", "%0A");
     }
 
-    private static String property(String text) {
-        return data(text).replace(":", "%3A").replace(",", "%2C");
+    private static String escapeProperty(String text) {
+        return escapeData(text).replace(":", "%3A").replace(",", "%2C");
     }
 }

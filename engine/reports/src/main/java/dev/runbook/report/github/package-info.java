@@ -1,4 +1,4 @@
-/** Problems as GitHub's workflow commands, which it shows beside the lines of the problems. */
+/** Formats problems as GitHub workflow commands, which GitHub displays next to the affected lines. */
 @NullMarked
 package dev.runbook.report.github;
 

@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * A named group of test cases.
  *
- * @param output text shown with the cases; may be empty
+ * @param output the text shown with the test cases, which may be empty
  */
-public record JunitSuite(String name, Instant began, List<Case> cases, String output) {
+public record JunitSuite(String name, Instant startTime, List<Case> cases, String output) {
     public JunitSuite {
         cases = List.copyOf(cases);
     }
@@ -17,40 +17,40 @@ public record JunitSuite(String name, Instant began, List<Case> cases, String ou
     /**
      * One test case.
      *
-     * @param group the class in JUnit's terms; CI servers group by it
+     * @param group the JUnit class name, by which CI servers group test cases
      */
-    public record Case(String group, String name, Duration took, Result result) {}
+    public record Case(String group, String name, Duration duration, Result result) {}
 
-    /** Result of a case. */
+    /** The result of a test case. */
     public sealed interface Result {
         record Passed() implements Result {}
 
         /**
-         * The case failed.
+         * The test case failed.
          *
-         * @param message in one line
-         * @param type a stable word, such as a problem's code
-         * @param text all details
+         * @param message a one-line message
+         * @param type a stable identifier, such as a problem code
+         * @param text the full details
          */
         record Failed(String message, String type, String text) implements Result {}
 
-        /** The case was not run. */
-        record Skipped(String why) implements Result {}
+        /** The test case was not run. */
+        record Skipped(String reason) implements Result {}
     }
 
-    long failures() {
+    long countFailures() {
         return cases.stream()
-                .filter(each -> each.result() instanceof Result.Failed)
+                .filter(testCase -> testCase.result() instanceof Result.Failed)
                 .count();
     }
 
-    long skipped() {
+    long countSkipped() {
         return cases.stream()
-                .filter(each -> each.result() instanceof Result.Skipped)
+                .filter(testCase -> testCase.result() instanceof Result.Skipped)
                 .count();
     }
 
-    Duration took() {
-        return cases.stream().map(Case::took).reduce(Duration.ZERO, Duration::plus);
+    Duration totalDuration() {
+        return cases.stream().map(Case::duration).reduce(Duration.ZERO, Duration::plus);
     }
 }

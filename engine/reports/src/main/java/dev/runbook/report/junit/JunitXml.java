@@ -12,11 +12,11 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /**
- * Writes suites in the XML format of Ant's JUnit task (windyroad's JUnit.xsd, the strictest description of it): Jenkins,
- * GitLab and GitHub's viewers read what is valid there.
+ * Writes test suites in the XML format of Ant's JUnit task, following windyroad's JUnit.xsd, which is the strictest
+ * schema for that format. Jenkins, GitLab and GitHub's viewers accept any document that is valid against this schema.
  */
 public final class JunitXml {
-    private static final DateTimeFormatter WITHOUT_ZONE =
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss").withZone(ZoneOffset.UTC);
 
     private final XMLStreamWriter xml;
@@ -26,15 +26,15 @@ public final class JunitXml {
     }
 
     /**
-     * The document, in UTF-8.
+     * Returns the XML document, which declares UTF-8 encoding.
      *
-     * @param hostname of the machine that ran the command
+     * @param hostname the name of the machine that ran the command
      */
     public static String write(List<JunitSuite> suites, String hostname) {
         var text = new StringWriter();
         try {
             var xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
-            new JunitXml(xml).document(suites, hostname);
+            new JunitXml(xml).writeDocument(suites, hostname);
             xml.close();
         } catch (XMLStreamException e) {
             throw new IllegalStateException("XML cannot be written into memory", e);
@@ -42,92 +42,92 @@ public final class JunitXml {
         return text.toString();
     }
 
-    private void document(List<JunitSuite> suites, String hostname) throws XMLStreamException {
+    private void writeDocument(List<JunitSuite> suites, String hostname) throws XMLStreamException {
         xml.writeStartDocument("UTF-8", "1.0");
-        line();
+        writeNewline();
         xml.writeStartElement("testsuites");
         int id = 0;
         for (var suite : suites) {
-            line();
-            suite(suite, hostname, id++);
+            writeNewline();
+            writeSuite(suite, hostname, id++);
         }
-        line();
+        writeNewline();
         xml.writeEndElement();
-        line();
+        writeNewline();
         xml.writeEndDocument();
     }
 
-    private void suite(JunitSuite suite, String hostname, int id) throws XMLStreamException {
+    private void writeSuite(JunitSuite suite, String hostname, int id) throws XMLStreamException {
         xml.writeStartElement("testsuite");
-        attribute("id", Integer.toString(id));
-        attribute("package", "runbook");
-        attribute("name", suite.name());
-        attribute("timestamp", WITHOUT_ZONE.format(suite.began()));
-        attribute("hostname", hostname);
-        attribute("tests", Integer.toString(suite.cases().size()));
-        attribute("failures", Long.toString(suite.failures()));
-        attribute("errors", "0");
-        attribute("skipped", Long.toString(suite.skipped()));
-        attribute("time", seconds(suite.took()));
-        line();
+        writeAttribute("id", Integer.toString(id));
+        writeAttribute("package", "runbook");
+        writeAttribute("name", suite.name());
+        writeAttribute("timestamp", TIMESTAMP_FORMAT.format(suite.startTime()));
+        writeAttribute("hostname", hostname);
+        writeAttribute("tests", Integer.toString(suite.cases().size()));
+        writeAttribute("failures", Long.toString(suite.countFailures()));
+        writeAttribute("errors", "0");
+        writeAttribute("skipped", Long.toString(suite.countSkipped()));
+        writeAttribute("time", formatSeconds(suite.totalDuration()));
+        writeNewline();
         xml.writeEmptyElement("properties");
         for (var each : suite.cases()) {
-            line();
-            one(each);
+            writeNewline();
+            writeTestCase(each);
         }
-        line();
-        element("system-out", suite.output());
-        line();
+        writeNewline();
+        writeElement("system-out", suite.output());
+        writeNewline();
         xml.writeEmptyElement("system-err");
-        line();
+        writeNewline();
         xml.writeEndElement();
     }
 
-    private void one(JunitSuite.Case each) throws XMLStreamException {
+    private void writeTestCase(JunitSuite.Case each) throws XMLStreamException {
         xml.writeStartElement("testcase");
-        attribute("classname", each.group());
-        attribute("name", each.name());
-        attribute("time", seconds(each.took()));
+        writeAttribute("classname", each.group());
+        writeAttribute("name", each.name());
+        writeAttribute("time", formatSeconds(each.duration()));
         switch (each.result()) {
             case JunitSuite.Result.Passed() -> {}
             case JunitSuite.Result.Failed(var message, var type, var text) -> {
                 xml.writeStartElement("failure");
-                attribute("message", message);
-                attribute("type", type);
-                xml.writeCharacters(legal(text));
+                writeAttribute("message", message);
+                writeAttribute("type", type);
+                xml.writeCharacters(sanitize(text));
                 xml.writeEndElement();
             }
-            case JunitSuite.Result.Skipped(var why) -> {
+            case JunitSuite.Result.Skipped(var reason) -> {
                 xml.writeStartElement("skipped");
-                attribute("message", why);
+                writeAttribute("message", reason);
                 xml.writeEndElement();
             }
         }
         xml.writeEndElement();
     }
 
-    private void element(String name, String text) throws XMLStreamException {
+    private void writeElement(String name, String text) throws XMLStreamException {
         xml.writeStartElement(name);
-        xml.writeCharacters(legal(text));
+        xml.writeCharacters(sanitize(text));
         xml.writeEndElement();
     }
 
-    /** Names and messages are one line and never empty. */
-    private void attribute(String name, String value) throws XMLStreamException {
-        var line = legal(value).replaceAll("\\s+", " ").strip();
+    /** Writes an attribute. The value is collapsed to one line, and an empty value is replaced with a dash. */
+    private void writeAttribute(String name, String value) throws XMLStreamException {
+        var line = sanitize(value).replaceAll("\\s+", " ").strip();
         xml.writeAttribute(name, line.isEmpty() ? "-" : line);
     }
 
-    private void line() throws XMLStreamException {
+    private void writeNewline() throws XMLStreamException {
         xml.writeCharacters("\n");
     }
 
-    private static String seconds(Duration took) {
-        return String.format(Locale.ROOT, "%.3f", took.toNanos() / 1e9);
+    private static String formatSeconds(Duration duration) {
+        return String.format(Locale.ROOT, "%.3f", duration.toNanos() / 1e9);
     }
 
-    /** Replaces what XML 1.0 cannot write: other control characters, and unpaired surrogates. */
-    private static String legal(String text) {
+    /** Replaces characters that XML 1.0 does not allow, namely most control characters and unpaired surrogates. */
+    private static String sanitize(String text) {
         return text.codePoints()
                 .map(each -> each == '\t'
                                 || each == '\n'

@@ -1,4 +1,4 @@
-/** Results as JUnit's XML, which CI servers show. */
+/** Writes results as JUnit XML for display by CI servers. */
 @NullMarked
 package dev.runbook.report.junit;
 

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Lines about backups in a store. */
+/** JSON output lines about the backups in a store. */
 public sealed interface BackupLine extends Line {
     @Doc("One backup in a store.")
     record Backup(

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Lines about the state of a control plane that runs. */
+/** JSON output lines about the health of a running control plane. */
 public sealed interface CareLine extends Line {
     @Doc("A certificate that a control plane uses.")
     record Certificate(String host, String path, String subject, String issuer, Instant expires, boolean authority)

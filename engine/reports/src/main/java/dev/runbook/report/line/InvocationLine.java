@@ -3,7 +3,7 @@ package dev.runbook.report.line;
 import dev.runbook.step.Doc;
 import java.util.List;
 
-/** Lines about an invocation as a whole: what it validated, wrote or refused. */
+/** JSON output lines about a CLI invocation as a whole, such as what the CLI validated, wrote or rejected. */
 public sealed interface InvocationLine extends Line {
     @Doc("Result of validate.")
     record Validated(

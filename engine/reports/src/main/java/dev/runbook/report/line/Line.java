@@ -1,8 +1,8 @@
 package dev.runbook.report.line;
 
 /**
- * One line of JSON. Its type is the record's name in kebab case. A component may be added; a component that is removed or
- * changes its meaning needs a new {@link LineWriter#VERSION}.
+ * One line of JSON output. The line's type is the record name in kebab case. Components may be added freely, but
+ * removing a component or changing its meaning requires a new {@link LineWriter#VERSION}.
  */
 public sealed interface Line
         permits BackupLine,

@@ -1,17 +1,17 @@
 package dev.runbook.report.line;
 
-/** Enumerated values of components; JSON has them in kebab case. */
+/** The enums used in JSON output lines. Their constants are written in kebab case. */
 public final class LineVocabulary {
     private LineVocabulary() {}
 
-    /** Location of a problem. */
+    /** The kind of location at which a problem was found. */
     public enum PlaceKind {
         TEXT,
         HOST,
         COMMAND_LINE
     }
 
-    /** Result of an action. */
+    /** The result of an action. */
     public enum Result {
         DONE,
         ALREADY_DONE,
@@ -22,14 +22,14 @@ public final class LineVocabulary {
         NOT_BEGUN
     }
 
-    /** Why a run is rolled back or stopped. */
+    /** The reason why a run is rolled back or stopped. */
     public enum CauseKind {
         ACTION_FAILED,
         HOST_LOST,
         REQUESTED
     }
 
-    /** How a run ended, or that it has not ended. */
+    /** The exit state of a run, or an indication that the run has not ended. */
     public enum RunStatus {
         SUCCEEDED,
         ROLLED_BACK,
@@ -39,13 +39,13 @@ public final class LineVocabulary {
         UNDECIDED,
         NOT_BEGUN,
         UNFINISHED,
-        /** Read from one host, which has the commit record but does not know how the run ended. */
+        /** The status was read from one host, which has the commit record but does not know how the run ended. */
         COMMITTED,
-        /** Read from one host, which is not locked but does not know how the run ended. */
+        /** The status was read from one host, which is not locked but does not know how the run ended. */
         ENDED
     }
 
-    /** Whether the trailing hash of a snapshot file matches. */
+    /** The result of checking the trailing hash of a snapshot file. */
     public enum Trailer {
         VERIFIED,
         NONE,
@@ -54,14 +54,14 @@ public final class LineVocabulary {
         NOT_CHECKED
     }
 
-    /** Effect of a restore on an object. */
+    /** The effect of a restore on a Kubernetes object. */
     public enum Effect {
         DELETED,
         RESTORED,
         REVERTED
     }
 
-    /** Content of a file that was written. */
+    /** The kind of content in a file that was written. */
     public enum Content {
         FACTS,
         PLAN,
@@ -73,30 +73,30 @@ public final class LineVocabulary {
         INVENTORY
     }
 
-    /** What is known of a backup's contents. */
+    /** The verification state of a backup. */
     public enum BackupState {
-        /** An upload that is under way or was interrupted, or a damaged manifest. */
+        /** The upload is in progress or was interrupted, or the manifest is damaged. */
         INCOMPLETE,
         CHECK_FAILED,
-        /** Never checked. */
+        /** The backup is complete but has never been checked. */
         COMPLETE,
         VERIFIED
     }
 
-    /** How thorough a check of a backup was. */
+    /** The thoroughness of a backup check. */
     public enum CheckKind {
         /** Every byte was read and compared. */
         VERIFIED,
-        /** It was restored and started. */
+        /** The backup was restored and etcd was started on the restored data. */
         DRILLED
     }
 
-    /** How a new machine would fare with the files of a backup. */
+    /** Whether a new host could start from the files in a backup. */
     public enum Readiness {
         OK,
-        /** It starts, but not for long, or not alone. */
+        /** The host would start, but would fail soon or could not run on its own. */
         WARNING,
-        /** It does not start. */
+        /** The host would not start. */
         MISSING
     }
 }

@@ -4,7 +4,7 @@ import dev.runbook.step.Doc;
 import java.util.List;
 import java.util.Optional;
 
-/** Lines about the time without an API. */
+/** JSON output lines about API downtime. */
 public sealed interface OutageLine extends Line {
     @Doc("How long a plan's run will be without an API.")
     record ExpectedOutage(

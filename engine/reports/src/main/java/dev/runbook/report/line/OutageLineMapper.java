@@ -7,27 +7,27 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Maps an outage to its lines. */
+/** Converts estimated and measured API downtime to JSON output lines. */
 public final class OutageLineMapper {
     private OutageLineMapper() {}
 
     public static OutageLine of(OutageForecast forecast) {
         return new OutageLine.ExpectedOutage(
-                seconds(forecast.length()), phases(forecast.phases()), forecast.earlierRun());
+                toSeconds(forecast.length()), toPhaseLines(forecast.phases()), forecast.earlierRun());
     }
 
     public static OutageLine of(String run, Duration length, Map<OutagePhase, Duration> phases) {
-        return new OutageLine.MeasuredOutage(run, seconds(length), phases(phases));
+        return new OutageLine.MeasuredOutage(run, toSeconds(length), toPhaseLines(phases));
     }
 
-    private static List<OutageLine.OutagePhase> phases(Map<OutagePhase, Duration> phases) {
+    private static List<OutageLine.OutagePhase> toPhaseLines(Map<OutagePhase, Duration> phases) {
         return phases.entrySet().stream()
                 .map(phase -> new OutageLine.OutagePhase(
-                        phase.getKey().name().toLowerCase(Locale.ROOT).replace('_', '-'), seconds(phase.getValue())))
+                        phase.getKey().name().toLowerCase(Locale.ROOT).replace('_', '-'), toSeconds(phase.getValue())))
                 .toList();
     }
 
-    private static double seconds(Duration time) {
+    private static double toSeconds(Duration time) {
         return time.toMillis() / 1000.0;
     }
 }

@@ -4,7 +4,7 @@ import dev.runbook.model.action.Direction;
 import dev.runbook.step.Doc;
 import java.util.List;
 
-/** The line that shows a plan, and the actions that lines of a run share with it. */
+/** The JSON output line for a plan. The action records are also used in the output lines of a run. */
 public sealed interface PlanLine extends Line {
     @Doc("Everything that a run would do.")
     record Plan(

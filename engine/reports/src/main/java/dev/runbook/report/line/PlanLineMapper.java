@@ -8,7 +8,7 @@ import dev.runbook.plan.UnifiedDiff;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Maps a plan to its line. Contents of files stay out: a diff shows what changes in them. */
+/** Converts a plan to its JSON output line. File contents are omitted, and only their diffs are included. */
 public final class PlanLineMapper {
     private PlanLineMapper() {}
 
@@ -17,23 +17,23 @@ public final class PlanLineMapper {
                 plan.run().id(),
                 plan.runbook(),
                 List.copyOf(plan.hosts()),
-                plan.changes(),
-                plan.steps().stream().map(PlanLineMapper::step).toList());
+                plan.hasChanges(),
+                plan.steps().stream().map(PlanLineMapper::toStepLine).toList());
     }
 
-    private static PlanLine.PlannedStep step(PlannedStep step) {
+    private static PlanLine.PlannedStep toStepLine(PlannedStep step) {
         var hosts = new ArrayList<PlanLine.HostPlan>();
-        step.hosts().forEach((host, planned) -> hosts.add(host(host, planned)));
+        step.hosts().forEach((host, planned) -> hosts.add(toHostLine(host, planned)));
         return new PlanLine.PlannedStep(step.index() + 1, step.name(), step.type(), step.commits(), hosts);
     }
 
-    private static PlanLine.HostPlan host(String host, HostPlan planned) {
+    private static PlanLine.HostPlan toHostLine(String host, HostPlan planned) {
         return new PlanLine.HostPlan(
                 host,
                 planned.actions().stream().map(PlanLineMapper::of).toList(),
                 planned.notes(),
                 planned.diffs().stream()
-                        .map(diff -> new PlanLine.Diff(diff.path(), UnifiedDiff.of(diff)))
+                        .map(diff -> new PlanLine.Diff(diff.path(), UnifiedDiff.render(diff)))
                         .toList());
     }
 

@@ -5,7 +5,7 @@ import dev.runbook.step.Doc;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Lines about errors and warnings. */
+/** JSON output lines about errors and warnings. */
 public sealed interface ProblemLine extends Line {
     @Doc("An error or a warning.")
     record Problem(

@@ -9,18 +9,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Maps problems, step types and lint rules to their lines. */
+/** Converts problems, step types and lint rules to JSON output lines. */
 public final class ProblemLineMapper {
     private ProblemLineMapper() {}
 
     public static ProblemLine.Problem of(Problem problem) {
         return new ProblemLine.Problem(
-                problem.severity(), problem.code(), place(problem.where()), problem.summary(), problem.next());
+                problem.severity(), problem.code(), toLocation(problem.where()), problem.summary(), problem.next());
     }
 
-    private static ProblemLine.Place place(Problem.Where where) {
+    private static ProblemLine.Place toLocation(Problem.Location where) {
         return switch (where) {
-            case Problem.Where.InText(var position) ->
+            case Problem.Location.InText(var position) ->
                 new ProblemLine.Place(
                         LineVocabulary.PlaceKind.TEXT,
                         Optional.of(position.file()),
@@ -29,14 +29,14 @@ public final class ProblemLineMapper {
                         OptionalInt.of(position.length()),
                         Optional.empty(),
                         Optional.empty());
-            case Problem.Where.OnHost(var host, var step) ->
-                place(LineVocabulary.PlaceKind.HOST, Optional.of(host), step);
-            case Problem.Where.InCall() ->
-                place(LineVocabulary.PlaceKind.COMMAND_LINE, Optional.empty(), Optional.empty());
+            case Problem.Location.OnHost(var host, var step) ->
+                toLocation(LineVocabulary.PlaceKind.HOST, Optional.of(host), step);
+            case Problem.Location.InCall() ->
+                toLocation(LineVocabulary.PlaceKind.COMMAND_LINE, Optional.empty(), Optional.empty());
         };
     }
 
-    private static ProblemLine.Place place(
+    private static ProblemLine.Place toLocation(
             LineVocabulary.PlaceKind kind, Optional<String> host, Optional<String> step) {
         return new ProblemLine.Place(
                 kind, Optional.empty(), OptionalInt.empty(), OptionalInt.empty(), OptionalInt.empty(), host, step);
@@ -48,7 +48,7 @@ public final class ProblemLineMapper {
                 type.summary(),
                 StepReference.fields(type).stream()
                         .map(field -> new ReferenceLine.Field(
-                                field.name(), field.type(), field.required(), field.fallback(), field.doc()))
+                                field.name(), field.type(), field.required(), field.defaultValue(), field.doc()))
                         .toList(),
                 type.outputs().stream()
                         .map(output -> new ReferenceLine.Output(
@@ -58,7 +58,7 @@ public final class ProblemLineMapper {
 
     public static ReferenceLine.LintRule of(Rule rule) {
         return new ReferenceLine.LintRule(
-                rule.code(), rule.slug(), rule.severity(), rule.title(), rule.doc(), rule.knows());
+                rule.code(), rule.slug(), rule.severity(), rule.title(), rule.doc(), rule.requiredInput());
     }
 
     static RunEventLine.Failure of(Failure failure) {

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Lines about what lasts: no event of a run, so they are in no journal. */
+/**
+ * JSON output lines about the progress of long-running operations. These lines are not run events and are not written
+ * to the journal.
+ */
 public sealed interface ProgressLine extends Line {
     @Doc("What is waited for now: for each host every 10 s, and once more when the wait nears its deadline.")
     record Waiting(

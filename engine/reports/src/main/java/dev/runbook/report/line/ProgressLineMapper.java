@@ -1,27 +1,27 @@
 package dev.runbook.report.line;
 
-import dev.runbook.report.live.Notice;
+import dev.runbook.report.live.ProgressNotice;
 import java.time.Duration;
 import java.util.OptionalInt;
 
-/** Maps what lasts to its lines. */
+/** Converts progress notices to JSON output lines. */
 public final class ProgressLineMapper {
     private ProgressLineMapper() {}
 
-    /** One line. */
-    public static ProgressLine of(Notice notice) {
-        if (notice.moved().isPresent()
+    /** Converts a progress notice to a transfer line or a waiting line. */
+    public static ProgressLine of(ProgressNotice notice) {
+        if (notice.transfer().isPresent()
                 && notice.host().isPresent()
                 && notice.action().isPresent()) {
-            var moved = notice.moved().get();
+            var moved = notice.transfer().get();
             return new ProgressLine.Transfer(
                     notice.at(),
                     notice.host().get(),
                     notice.action().get().step() + 1,
                     notice.action().get().index() + 1,
-                    notice.what(),
-                    seconds(notice.took()),
-                    seconds(notice.deadline().orElse(Duration.ZERO)),
+                    notice.description(),
+                    toSeconds(notice.elapsed()),
+                    toSeconds(notice.deadline().orElse(Duration.ZERO)),
                     notice.nearsDeadline(),
                     moved.bytes(),
                     moved.total(),
@@ -31,18 +31,18 @@ public final class ProgressLineMapper {
         return new ProgressLine.Waiting(
                 notice.at(),
                 notice.host(),
-                action.map(place -> OptionalInt.of(place.step() + 1)).orElse(OptionalInt.empty()),
-                action.map(place -> OptionalInt.of(place.index() + 1)).orElse(OptionalInt.empty()),
-                action.filter(Notice.ActionPlace::undo).isPresent(),
-                notice.what(),
-                seconds(notice.took()),
-                notice.deadline().map(ProgressLineMapper::seconds),
+                action.map(position -> OptionalInt.of(position.step() + 1)).orElse(OptionalInt.empty()),
+                action.map(position -> OptionalInt.of(position.index() + 1)).orElse(OptionalInt.empty()),
+                action.filter(ProgressNotice.ActionPosition::undo).isPresent(),
+                notice.description(),
+                toSeconds(notice.elapsed()),
+                notice.deadline().map(ProgressLineMapper::toSeconds),
                 notice.nearsDeadline(),
-                notice.seen(),
-                notice.away().map(ProgressLineMapper::seconds));
+                notice.lastObservation(),
+                notice.downtime().map(ProgressLineMapper::toSeconds));
     }
 
-    private static double seconds(Duration time) {
+    private static double toSeconds(Duration time) {
         return time.toMillis() / 1000.0;
     }
 }

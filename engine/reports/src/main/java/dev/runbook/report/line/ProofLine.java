@@ -3,7 +3,7 @@ package dev.runbook.report.line;
 import dev.runbook.step.Doc;
 import java.util.List;
 
-/** Lines about a plan that was run in every failure scenario. */
+/** JSON output lines about the results of running a plan in all failure scenarios. */
 public sealed interface ProofLine extends Line {
     @Doc("Result of a plan in every failure scenario.")
     record Proved(

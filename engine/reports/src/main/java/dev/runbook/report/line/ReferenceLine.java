@@ -6,7 +6,7 @@ import dev.runbook.step.Doc;
 import java.util.List;
 import java.util.Optional;
 
-/** Lines of the reference: step types and lint rules. */
+/** JSON output lines that document step types and lint rules. */
 public sealed interface ReferenceLine extends Line {
     @Doc("One step type.")
     record StepType(String name, String summary, List<Field> fields, List<Output> outputs) implements ReferenceLine {}
@@ -32,6 +32,6 @@ public sealed interface ReferenceLine extends Line {
             String title,
 
             @Doc("Why, and the remedy; Markdown.") String doc,
-            @Doc("What the check needs to know.") Rule.Knows knows)
+            @Doc("What the check needs to know.") Rule.RequiredInput knows)
             implements ReferenceLine {}
 }

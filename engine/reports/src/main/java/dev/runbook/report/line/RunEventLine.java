@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Lines about the events of a run, in the order of its journal. */
+/** JSON output lines for the events of a run, in journal order. */
 public sealed interface RunEventLine extends Line {
     @Doc("A run begins, or another controller takes it over.")
     record RunBegan(
@@ -138,5 +138,5 @@ public sealed interface RunEventLine extends Line {
             implements RunEventLine {}
 
     @Doc("The journal ends; rolled-back also when no step was begun.")
-    record RunEnded(Instant at, RunEvent.Ending ending) implements RunEventLine {}
+    record RunEnded(Instant at, RunEvent.ExitState ending) implements RunEventLine {}
 }

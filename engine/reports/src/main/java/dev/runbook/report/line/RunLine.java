@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Lines about runs as a whole: how they ended, and the artifacts and locks that they left. */
+/** JSON output lines about whole runs, including their outcomes and the artifacts and locks that they left behind. */
 public sealed interface RunLine extends Line {
     @Doc("How a run ended, and what is left for the operator to do.")
     record Outcome(

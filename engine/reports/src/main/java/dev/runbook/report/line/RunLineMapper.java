@@ -16,11 +16,14 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
-/** Maps events, outcomes and journals of runs to their lines. */
+/** Converts the events, outcomes and journals of runs to JSON output lines. */
 public final class RunLineMapper {
     private RunLineMapper() {}
 
-    /** An event for other programs; contents of files stay in the journal, because only a resume needs them. */
+    /**
+     * Converts an event to an output line. File contents are omitted and stay in the journal, because only a resumed
+     * run needs them.
+     */
     public static Line of(RunEvent event) {
         return switch (event) {
             case RunEvent.RunBegan began ->
@@ -43,10 +46,11 @@ public final class RunLineMapper {
                                         step.name(),
                                         step.type(),
                                         step.commits(),
-                                        hosts(step.actions())))
+                                        toHostActions(step.actions())))
                                 .toList());
             case RunEvent.StepIntended step ->
-                new RunEventLine.StepBegan(step.at(), step.step() + 1, step.name(), step.type(), hosts(step.actions()));
+                new RunEventLine.StepBegan(
+                        step.at(), step.step() + 1, step.name(), step.type(), toHostActions(step.actions()));
             case RunEvent.StepsReleased released ->
                 new RunEventLine.StepsReleased(released.at(), released.first() + 1, released.last() + 1);
             case RunEvent.StepsWithdrawn withdrawn ->
@@ -57,23 +61,23 @@ public final class RunLineMapper {
                         ended.step() + 1,
                         ended.host(),
                         ended.index() + 1,
-                        result(ended.result()),
-                        seconds(ended.result().took()),
-                        ended.result().why().map(ProblemLineMapper::of));
+                        toResult(ended.result()),
+                        toSeconds(ended.result().took()),
+                        ended.result().findFailure().map(ProblemLineMapper::of));
             case RunEvent.StepResumed resumed ->
-                new RunEventLine.StepResumed(resumed.at(), resumed.step() + 1, numbers(resumed));
-            case RunEvent.InDoubtResolved learned ->
+                new RunEventLine.StepResumed(resumed.at(), resumed.step() + 1, toActionNumbers(resumed));
+            case RunEvent.InDoubtResolved resolved ->
                 new RunEventLine.InDoubtResolved(
-                        learned.at(),
-                        learned.step() + 1,
-                        learned.host(),
-                        learned.index() + 1,
-                        learned.status(),
-                        learned.by());
+                        resolved.at(),
+                        resolved.step() + 1,
+                        resolved.host(),
+                        resolved.index() + 1,
+                        resolved.status(),
+                        resolved.by());
             case RunEvent.StepEnded ended -> new RunEventLine.StepEnded(ended.at(), ended.step() + 1);
             case RunEvent.CommitBegan commit -> new RunEventLine.CommitBegan(commit.at(), commit.step() + 1);
             case RunEvent.Committed committed -> new RunEventLine.Committed(committed.at(), committed.step() + 1);
-            case RunEvent.RollbackBegan began -> new RunEventLine.RollbackBegan(began.at(), cause(began.cause()));
+            case RunEvent.RollbackBegan began -> new RunEventLine.RollbackBegan(began.at(), toCause(began.cause()));
             case RunEvent.StepUndoBegan undo ->
                 new RunEventLine.StepUndoBegan(undo.at(), undo.step() + 1, undo.hosts());
             case RunEvent.UndoEnded ended ->
@@ -82,36 +86,36 @@ public final class RunLineMapper {
                         ended.step() + 1,
                         ended.host(),
                         ended.index() + 1,
-                        result(ended.result()),
-                        seconds(ended.result().took()),
-                        ended.result().why().map(ProblemLineMapper::of));
+                        toResult(ended.result()),
+                        toSeconds(ended.result().took()),
+                        ended.result().findFailure().map(ProblemLineMapper::of));
             case RunEvent.RunEnded ended -> new RunEventLine.RunEnded(ended.at(), ended.ending());
         };
     }
 
-    /** Returns the last line of a run. */
+    /** Returns the final output line of a run. */
     public static RunLine.Outcome of(
-            NextSteps run, RunOutcome outcome, int exitCode, List<String> proofs, List<String> lockedHosts) {
+            NextSteps run, RunOutcome outcome, int exitCode, List<String> verifiedChecks, List<String> lockedHosts) {
         return new RunLine.Outcome(
                 run.run(),
-                status(outcome),
+                toRunStatus(outcome),
                 exitCode,
-                cause(outcome).map(RunLineMapper::cause),
+                toCause(outcome).map(RunLineMapper::toCause),
                 leftovers(outcome).stream()
                         .map(left -> new RunLine.Leftover(
-                                left.host(), left.step(), left.what(), ProblemLineMapper.of(left.failure())))
+                                left.host(), left.step(), left.action(), ProblemLineMapper.of(left.failure())))
                         .toList(),
                 outcome instanceof RunOutcome.Undecided(var inDoubt)
-                        ? inDoubt.stream().map(RunLineMapper::inDoubt).toList()
+                        ? inDoubt.stream().map(RunLineMapper::toInDoubtLine).toList()
                         : List.of(),
-                outcome instanceof RunOutcome.RolledBack rolledBack ? rolledBack.remains() : List.of(),
-                proofs,
+                outcome instanceof RunOutcome.RolledBack rolledBack ? rolledBack.remainingChanges() : List.of(),
+                verifiedChecks,
                 run.isCommitted(),
                 lockedHosts,
-                run.after(outcome).stream().map(NextSteps.Step::command).toList());
+                run.suggestFor(outcome).stream().map(NextSteps.Step::command).toList());
     }
 
-    private static LineVocabulary.RunStatus status(RunOutcome outcome) {
+    private static LineVocabulary.RunStatus toRunStatus(RunOutcome outcome) {
         return switch (outcome) {
             case RunOutcome.Succeeded _ -> LineVocabulary.RunStatus.SUCCEEDED;
             case RunOutcome.RolledBack _ -> LineVocabulary.RunStatus.ROLLED_BACK;
@@ -119,24 +123,24 @@ public final class RunLineMapper {
             case RunOutcome.Stuck _ -> LineVocabulary.RunStatus.STUCK;
             case RunOutcome.TakenOver _ -> LineVocabulary.RunStatus.TAKEN_OVER;
             case RunOutcome.Undecided _ -> LineVocabulary.RunStatus.UNDECIDED;
-            case RunOutcome.NotBegun _ -> LineVocabulary.RunStatus.NOT_BEGUN;
+            case RunOutcome.NotStarted _ -> LineVocabulary.RunStatus.NOT_BEGUN;
         };
     }
 
-    private static Optional<RunEvent.Cause> cause(RunOutcome outcome) {
+    private static Optional<RunEvent.Cause> toCause(RunOutcome outcome) {
         return switch (outcome) {
             case RunOutcome.RolledBack rolledBack -> Optional.of(rolledBack.cause());
             case RunOutcome.Interrupted interrupted -> Optional.of(interrupted.cause());
             case RunOutcome.Stuck stuck -> Optional.of(stuck.cause());
             case RunOutcome.TakenOver(var by) -> Optional.of(new RunEvent.Cause.Requested(by));
-            case RunOutcome.Succeeded _, RunOutcome.Undecided _, RunOutcome.NotBegun _ -> Optional.empty();
+            case RunOutcome.Succeeded _, RunOutcome.Undecided _, RunOutcome.NotStarted _ -> Optional.empty();
         };
     }
 
-    private static List<RunOutcome.Leftover> leftovers(RunOutcome outcome) {
+    private static List<RunOutcome.UnresolvedAction> leftovers(RunOutcome outcome) {
         return switch (outcome) {
-            case RunOutcome.Stuck stuck -> stuck.leftovers();
-            case RunOutcome.NotBegun(var reasons) -> reasons;
+            case RunOutcome.Stuck stuck -> stuck.unresolvedActions();
+            case RunOutcome.NotStarted(var reasons) -> reasons;
             case RunOutcome.Succeeded _,
                     RunOutcome.RolledBack _,
                     RunOutcome.Interrupted _,
@@ -145,7 +149,7 @@ public final class RunLineMapper {
         };
     }
 
-    private static RunLine.InDoubtAction inDoubt(InDoubtAction action) {
+    private static RunLine.InDoubtAction toInDoubtLine(InDoubtAction action) {
         return new RunLine.InDoubtAction(
                 action.host(),
                 action.step() + 1,
@@ -153,7 +157,7 @@ public final class RunLineMapper {
                 action.program().describe());
     }
 
-    /** One run of a list. */
+    /** Converts a run to an entry of the run list. */
     public static RunLine.Run of(String run, List<RunEvent> events) {
         var began = events.stream()
                 .filter(RunEvent.RunBegan.class::isInstance)
@@ -161,14 +165,14 @@ public final class RunLineMapper {
                 .findFirst();
         return new RunLine.Run(
                 run,
-                status(events),
+                toRunStatus(events),
                 began.map(RunEvent.RunBegan::at),
                 began.map(RunEvent.RunBegan::runbook),
                 began.map(RunEvent.RunBegan::hosts).orElse(List.of()));
     }
 
-    private static LineVocabulary.RunStatus status(List<RunEvent> events) {
-        return RunText.ending(events)
+    private static LineVocabulary.RunStatus toRunStatus(List<RunEvent> events) {
+        return RunText.findExitState(events)
                 .map(ending -> switch (ending) {
                     case SUCCEEDED -> LineVocabulary.RunStatus.SUCCEEDED;
                     case ROLLED_BACK -> LineVocabulary.RunStatus.ROLLED_BACK;
@@ -178,7 +182,7 @@ public final class RunLineMapper {
                 .orElse(LineVocabulary.RunStatus.UNFINISHED);
     }
 
-    private static List<RunEventLine.HostNumbers> numbers(RunEvent.StepResumed resumed) {
+    private static List<RunEventLine.HostNumbers> toActionNumbers(RunEvent.StepResumed resumed) {
         var hosts = new ArrayList<RunEventLine.HostNumbers>();
         resumed.actions()
                 .forEach((host, indexes) -> hosts.add(new RunEventLine.HostNumbers(
@@ -186,7 +190,7 @@ public final class RunLineMapper {
         return hosts;
     }
 
-    private static List<RunEventLine.HostActions> hosts(Map<String, List<Action>> actions) {
+    private static List<RunEventLine.HostActions> toHostActions(Map<String, List<Action>> actions) {
         var hosts = new ArrayList<RunEventLine.HostActions>();
         new TreeMap<>(actions)
                 .forEach((host, each) -> hosts.add(new RunEventLine.HostActions(
@@ -194,7 +198,7 @@ public final class RunLineMapper {
         return hosts;
     }
 
-    private static RunEventLine.Cause cause(RunEvent.Cause cause) {
+    private static RunEventLine.Cause toCause(RunEvent.Cause cause) {
         return switch (cause) {
             case RunEvent.Cause.ActionFailed failed ->
                 new RunEventLine.Cause(
@@ -223,7 +227,7 @@ public final class RunLineMapper {
         };
     }
 
-    private static LineVocabulary.Result result(ActionResult result) {
+    private static LineVocabulary.Result toResult(ActionResult result) {
         return switch (result) {
             case ActionResult.Done _ -> LineVocabulary.Result.DONE;
             case ActionResult.AlreadyDone _ -> LineVocabulary.Result.ALREADY_DONE;
@@ -235,7 +239,7 @@ public final class RunLineMapper {
         };
     }
 
-    private static double seconds(Duration took) {
-        return took.toMillis() / 1000.0;
+    private static double toSeconds(Duration duration) {
+        return duration.toMillis() / 1000.0;
     }
 }

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Lines about what a restore of a snapshot deletes, restores and reverts. */
+/** JSON output lines about the objects that restoring a snapshot deletes, restores and reverts. */
 public sealed interface SnapshotDiffLine extends Line {
     @Doc("The snapshot of a diff.")
     record SnapshotAge(

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Lines about the content of a snapshot. */
+/** JSON output lines about the contents of a snapshot. */
 public sealed interface SnapshotLine extends Line {
     @Doc("Result of snapshot status.")
     record SnapshotStatus(

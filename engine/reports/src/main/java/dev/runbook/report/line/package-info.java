@@ -1,7 +1,8 @@
 /**
- * Output of {@code --json}: one family of records for all commands, and the mappers of plans, problems and events to it.
+ * The output of {@code --json}. Contains one family of records for all commands, and the mappers that convert plans,
+ * problems and events to these records.
  *
- * <p>Tests generate docs/json.md and docs/schema/events.json from these records.
+ * <p>Tests generate docs/json.md and docs/schema/events.json from the records.
  */
 @NullMarked
 package dev.runbook.report.line;

@@ -3,48 +3,49 @@ package dev.runbook.report.live;
 import dev.runbook.text.Style;
 
 /**
- * A line that is redrawn: it never takes more than one row. Its parts hold neither colours nor control characters.
+ * A status line that is redrawn in place and never occupies more than one terminal row. Its parts contain no colors or
+ * control characters.
  *
- * @param head cut where its time would find no room
- * @param time how long it lasts, of how long at most
- * @param shortTime the most important of it, kept as long as possible
- * @param tail cut first
+ * @param head the description, which is truncated if the time would not fit
+ * @param time the elapsed time and the time limit
+ * @param shortTime the most important part of the time, which is truncated last
+ * @param tail the details, which are truncated first
  */
 public record LiveRow(String head, String time, String shortTime, String tail, Tone tone) {
-    private static final int FIRST_WIDE = 0x1100;
+    private static final int FIRST_WIDE_CODE_POINT = 0x1100;
 
-    /** Of a part that is cut so much must be left to be understood. */
-    private static final int LEAST = 14;
+    /** The minimum number of columns that a truncated part needs to remain readable. */
+    private static final int MIN_PART_WIDTH = 14;
 
-    /** How a line is painted as a whole. */
+    /** The color scheme of a whole row. */
     public enum Tone {
         PLAIN,
-        /** There is nothing to wait for. */
+        /** The row has no pending work. */
         QUIET,
-        /** Read this one. */
+        /** The row needs the operator's attention. */
         STRONG,
-        /** It may fail soon. */
+        /** The operation may fail soon. */
         WARNING
     }
 
-    /** A line of one part. */
+    /** Creates a row that consists of a single text. */
     LiveRow(String text, Tone tone) {
         this(text, "", "", "", tone);
     }
 
-    /** What is noticed, behind the host's name. */
-    static LiveRow of(String name, Notice notice) {
+    /** Creates a row that shows a notice after the host name. */
+    static LiveRow of(String name, ProgressNotice notice) {
         return new LiveRow(
-                name + notice.head(),
-                notice.time(),
-                notice.shortTime(),
-                notice.tail(),
+                name + notice.formatDescription(),
+                notice.formatTime(),
+                notice.formatShortTime(),
+                notice.formatDetails(),
                 notice.nearsDeadline() ? Tone.WARNING : Tone.PLAIN);
     }
 
-    /** Cut to a number of columns and painted. */
-    public String shown(int columns, Style style) {
-        var cut = fitting(columns);
+    /** Truncates the row to the given number of columns and applies its color. */
+    public String render(int columns, Style style) {
+        var cut = fitToWidth(columns);
         return switch (tone) {
             case PLAIN -> cut;
             case QUIET -> style.dim(cut);
@@ -53,29 +54,29 @@ public record LiveRow(String head, String time, String shortTime, String tail, T
         };
     }
 
-    private String fitting(int columns) {
-        int room = columns - width(head);
-        if (width(time) + Math.min(width(tail), LEAST) <= room) {
-            return cut(head + time + tail, columns);
+    private String fitToWidth(int columns) {
+        int available = columns - width(head);
+        if (width(time) + Math.min(width(tail), MIN_PART_WIDTH) <= available) {
+            return truncate(head + time + tail, columns);
         }
-        if (width(shortTime) <= room || columns - width(shortTime) < LEAST) {
-            return cut(head + shortTime + tail, columns);
+        if (width(shortTime) <= available || columns - width(shortTime) < MIN_PART_WIDTH) {
+            return truncate(head + shortTime + tail, columns);
         }
-        return cut(head, columns - width(shortTime)) + shortTime;
+        return truncate(head, columns - width(shortTime)) + shortTime;
     }
 
     private static int width(String text) {
-        return text.codePoints().map(LiveRow::columns).sum();
+        return text.codePoints().map(LiveRow::displayWidth).sum();
     }
 
-    private static String cut(String text, int columns) {
+    private static String truncate(String text, int columns) {
         if (width(text) <= columns) {
             return text;
         }
         var cut = new StringBuilder();
         int used = 1;
         for (int at = 0; at < text.length(); at += Character.charCount(text.codePointAt(at))) {
-            used += columns(text.codePointAt(at));
+            used += displayWidth(text.codePointAt(at));
             if (used > columns) {
                 break;
             }
@@ -84,8 +85,13 @@ public record LiveRow(String head, String time, String shortTime, String tail, T
         return columns <= 0 ? "" : cut.append('…').toString();
     }
 
-    /** Taken for two where a terminal may take two: a line that is too short does no harm. */
-    private static int columns(int codePoint) {
-        return codePoint >= FIRST_WIDE && codePoint != '…' && (codePoint < 0x2000 || codePoint > 0x206f) ? 2 : 1;
+    /**
+     * Returns the display width of a character. Characters that may be wide count as two columns, because
+     * overestimating the width is harmless.
+     */
+    private static int displayWidth(int codePoint) {
+        return codePoint >= FIRST_WIDE_CODE_POINT && codePoint != '…' && (codePoint < 0x2000 || codePoint > 0x206f)
+                ? 2
+                : 1;
     }
 }

@@ -23,69 +23,72 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What every host of a run does now, from any thread. */
-public final class LiveRun implements RunObserver, Live {
-    /** How long a log may be silent. */
-    static final Duration PERIOD = Duration.ofSeconds(10);
+/** Tracks what each host of a run is currently doing. Thread-safe. */
+public final class LiveRun implements RunObserver, LiveProgress {
+    /** The maximum interval between log messages about an operation. */
+    static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    /** What ends sooner is seen in the log, and would only flicker. */
-    static final Duration SHORT = Duration.ofMillis(700);
+    /**
+     * The minimum duration of an operation before it is displayed. Shorter operations appear in the log and would only
+     * flicker on the terminal.
+     */
+    static final Duration MIN_DISPLAY_DURATION = Duration.ofMillis(700);
 
-    private static final int LONGEST_FINDING = 500;
+    private static final int MAX_MESSAGE_LENGTH = 500;
 
     private final Clock clock;
     private final Outage outage = new Outage();
-    private Optional<OutageForecast> predicted = Optional.empty();
+    private Optional<OutageForecast> outageForecast = Optional.empty();
 
-    /** Those of the current step: empty for one that has nothing to do at the moment. */
-    private final Map<String, Optional<HostNow>> hosts = new LinkedHashMap<>();
+    /** The current operation of each host in the current step, or empty for an idle host. */
+    private final Map<String, Optional<ActiveOperation>> hosts = new LinkedHashMap<>();
 
-    /** What is said of a host that has nothing to do. */
-    private final Map<String, String> idle = new LinkedHashMap<>();
+    /** The status text of each idle host. */
+    private final Map<String, String> idleStatus = new LinkedHashMap<>();
 
-    /** What is done outside of steps. */
-    private Optional<HostNow> between;
+    /** The current operation outside of any step. */
+    private Optional<ActiveOperation> nonStepOperation;
 
-    /** Hosts that are checked once more, and have not answered yet. */
+    /** The hosts that are being checked again and have not yet responded. */
     private final Set<String> unchecked = new LinkedHashSet<>();
 
-    private boolean backward;
-    private boolean shown;
+    private boolean rollingBack;
+    private boolean visible;
 
-    /** A run whose hosts are about to be locked. */
+    /** Creates a tracker for a run whose hosts are about to be locked. */
     public LiveRun(Clock clock) {
         this.clock = clock;
-        this.between = work("locking the hosts");
+        this.nonStepOperation = startOperation("locking the hosts");
     }
 
-    /** Compares the outage with what the plan said. */
-    public synchronized void predict(Optional<OutageForecast> forecast) {
-        predicted = forecast;
+    /** Sets the estimated downtime, which is displayed next to the actual downtime. */
+    public synchronized void setOutageForecast(Optional<OutageForecast> forecast) {
+        outageForecast = forecast;
     }
 
-    /** Takes in the events of an earlier process, in which an outage may have begun. */
+    /** Replays the events of an earlier process, during which an outage may have started. */
     public synchronized void replay(List<RunEvent> events) {
         events.forEach(outage::accept);
     }
 
-    private Optional<HostNow> work(String what) {
-        return Optional.of(
-                new HostNow(Optional.empty(), Optional.empty(), () -> what, Optional.empty(), clock.instant()));
+    private Optional<ActiveOperation> startOperation(String description) {
+        return Optional.of(new ActiveOperation(
+                Optional.empty(), Optional.empty(), () -> description, Optional.empty(), clock.instant()));
     }
 
-    /** These hosts, which are locked, are checked once more. */
-    public synchronized void checks(Collection<String> locked) {
+    /** Records that the given locked hosts are being checked again. */
+    public synchronized void startRecheck(Collection<String> locked) {
         unchecked.addAll(locked);
-        between = work(unchecked());
+        nonStepOperation = startOperation(describeRecheck());
     }
 
-    /** One of them has answered, or is given up. */
-    public synchronized void checked(String host) {
+    /** Records that a host has responded to the repeated check or that its check was abandoned. */
+    public synchronized void finishRecheck(String host) {
         unchecked.remove(host);
-        between.ifPresent(work -> work.rename(unchecked()));
+        nonStepOperation.ifPresent(work -> work.setDescription(describeRecheck()));
     }
 
-    private String unchecked() {
+    private String describeRecheck() {
         return "checking the hosts once more"
                 + (unchecked.isEmpty() ? "" : ", waiting for " + String.join(", ", unchecked));
     }
@@ -94,91 +97,96 @@ public final class LiveRun implements RunObserver, Live {
     public synchronized void accept(RunEvent event) {
         outage.accept(event);
         switch (event) {
-            case RunEvent.RunBegan _ -> between = work("locking the hosts");
-            case RunEvent.RunPlanned _ -> between = work("storing the plan on the hosts");
+            case RunEvent.RunBegan _ -> nonStepOperation = startOperation("locking the hosts");
+            case RunEvent.RunPlanned _ -> nonStepOperation = startOperation("storing the plan on the hosts");
             case RunEvent.StepIntended step ->
-                begin(step.actions().keySet().stream()
+                startStep(step.actions().keySet().stream()
                         .filter(host ->
                                 !step.actions().getOrDefault(host, List.of()).isEmpty())
                         .toList());
-            case RunEvent.StepResumed step -> begin(step.actions().keySet());
+            case RunEvent.StepResumed step -> startStep(step.actions().keySet());
             case RunEvent.StepUndoBegan step -> {
-                backward = true;
-                end();
-                begin(step.hosts());
+                rollingBack = true;
+                clearStep();
+                startStep(step.hosts());
             }
             case RunEvent.ActionEnded ended ->
-                ended(
+                onActionEnded(
                         ended.host(),
-                        new Notice.ActionPlace(ended.step(), ended.index(), false),
+                        new ProgressNotice.ActionPosition(ended.step(), ended.index(), false),
                         ended.result().succeeded());
             case RunEvent.UndoEnded ended ->
-                ended(
+                onActionEnded(
                         ended.host(),
-                        new Notice.ActionPlace(ended.step(), ended.index(), true),
+                        new ProgressNotice.ActionPosition(ended.step(), ended.index(), true),
                         ended.result().succeeded());
             case RunEvent.CommitBegan _ -> {
-                end();
-                between = work("writing the commit record on every host");
+                clearStep();
+                nonStepOperation = startOperation("writing the commit record on every host");
             }
-            case RunEvent.StepEnded _ -> begin(List.of());
-            case RunEvent.Committed _, RunEvent.RollbackBegan _ -> end();
+            case RunEvent.StepEnded _ -> startStep(List.of());
+            case RunEvent.Committed _, RunEvent.RollbackBegan _ -> clearStep();
             case RunEvent.RunEnded _ -> {
-                end();
-                between = work("releasing the locks");
+                clearStep();
+                nonStepOperation = startOperation("releasing the locks");
             }
             case RunEvent.InDoubtResolved _, RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> {}
         }
     }
 
-    private void end() {
+    private void clearStep() {
         hosts.clear();
-        begin(List.of());
+        startStep(List.of());
     }
 
-    private void begin(Collection<String> ofStep) {
-        between = Optional.empty();
-        // A host that need not wait for the others may be at work in a later step already.
-        hosts.values().removeIf(now -> now.filter(HostNow::acts).isEmpty());
-        idle.clear();
-        new TreeSet<>(ofStep).forEach(host -> {
+    private void startStep(Collection<String> stepHosts) {
+        nonStepOperation = Optional.empty();
+        // A host that does not wait for the others may already be working on a later step.
+        hosts.values()
+                .removeIf(now -> now.filter(ActiveOperation::isExecutingAction).isEmpty());
+        idleStatus.clear();
+        new TreeSet<>(stepHosts).forEach(host -> {
             hosts.putIfAbsent(host, Optional.empty());
-            idle.put(host, "beginning");
+            idleStatus.put(host, "beginning");
         });
-        // In an outage the block stays, so that its length can be read all the time.
-        shown &= outage.awaySince().isPresent();
+        // During an outage the status rows stay visible, so that the downtime is always shown.
+        visible &= outage.unavailableSince().isPresent();
     }
 
-    private void ended(String host, Notice.ActionPlace place, boolean succeeded) {
-        // The results of such a host come late.
-        boolean goneOn = hosts.getOrDefault(host, Optional.empty())
-                .filter(now -> now.acts() && !now.isAt(place))
+    private void onActionEnded(String host, ProgressNotice.ActionPosition position, boolean succeeded) {
+        // Results arrive late for a host that has already moved on to a later action.
+        boolean movedOn = hosts.getOrDefault(host, Optional.empty())
+                .filter(now -> now.isExecutingAction() && !now.isAt(position))
                 .isPresent();
-        if (hosts.containsKey(host) && !goneOn) {
+        if (hosts.containsKey(host) && !movedOn) {
             hosts.put(host, Optional.empty());
-            idle.put(host, succeeded ? "done" : "failed");
+            idleStatus.put(host, succeeded ? "done" : "failed");
         }
     }
 
     @Override
-    public synchronized void begins(int step, String host, int index, Action action) {
-        between = Optional.empty();
-        var place = new Notice.ActionPlace(step, index, backward);
-        var deadline = Optional.of(action.deadline()).filter(_ -> action.worksOutside());
-        var now = new HostNow(
-                Optional.of(host), Optional.of(place), () -> oneLine(NowText.of(action)), deadline, clock.instant());
-        hosts.put(host, Optional.of(action instanceof TransferAction ? now.transfer() : now));
+    public synchronized void onActionStart(int step, String host, int index, Action action) {
+        nonStepOperation = Optional.empty();
+        var position = new ProgressNotice.ActionPosition(step, index, rollingBack);
+        var deadline = Optional.of(action.deadline()).filter(_ -> action.spendsTimeExternally());
+        var now = new ActiveOperation(
+                Optional.of(host),
+                Optional.of(position),
+                () -> toSafeLine(RunningActionText.describe(action)),
+                deadline,
+                clock.instant());
+        hosts.put(host, Optional.of(action instanceof TransferAction ? now.markAsTransfer() : now));
     }
 
     @Override
-    public synchronized void waits(String host, String seen) {
-        var found = oneLine(seen);
+    public synchronized void onWaiting(String host, String observation) {
+        var found = toSafeLine(observation);
         hosts.getOrDefault(host, Optional.empty())
                 .ifPresentOrElse(
-                        now -> now.sees(found),
+                        now -> now.recordObservation(found),
                         () -> hosts.put(
                                 host,
-                                Optional.of(new HostNow(
+                                Optional.of(new ActiveOperation(
                                         Optional.of(host),
                                         Optional.empty(),
                                         () -> found,
@@ -187,94 +195,95 @@ public final class LiveRun implements RunObserver, Live {
     }
 
     @Override
-    public synchronized void transferred(String host, long bytes, OptionalLong total) {
-        // A transfer that was given up may still say so when the host does something else.
+    public synchronized void onTransferProgress(String host, long bytes, OptionalLong total) {
+        // An abandoned transfer may still report progress after the host has started another action.
         hosts.getOrDefault(host, Optional.empty())
-                .filter(HostNow::isTransfer)
-                .ifPresent(now -> now.moves(bytes, total, clock.instant()));
+                .filter(ActiveOperation::isTransfer)
+                .ifPresent(now -> now.recordProgress(bytes, total, clock.instant()));
     }
 
-    /** One line without secrets and without what would move a cursor. */
-    static String oneLine(String text) {
+    /** Converts text to a single line without secrets or control characters. */
+    static String toSafeLine(String text) {
         var line =
                 Redaction.mask(text.replaceAll("[\\p{Cntrl}\\p{Cf}\\s]+", " ").strip());
-        return line.length() <= LONGEST_FINDING ? line : line.substring(0, LONGEST_FINDING) + "…";
+        return line.length() <= MAX_MESSAGE_LENGTH ? line : line.substring(0, MAX_MESSAGE_LENGTH) + "…";
     }
 
-    private Stream<HostNow> all() {
-        return Stream.concat(hosts.values().stream().flatMap(Optional::stream), between.stream());
+    private Stream<ActiveOperation> activeOperations() {
+        return Stream.concat(hosts.values().stream().flatMap(Optional::stream), nonStepOperation.stream());
     }
 
-    private Optional<Duration> away(Instant now) {
-        return outage.awaySince().map(since -> Duration.between(since, now));
-    }
-
-    @Override
-    public synchronized List<Notice> due() {
-        return said(now -> all().filter(each -> each.isDue(now) || each.isWarningDue(now)));
+    private Optional<Duration> currentDowntime(Instant now) {
+        return outage.unavailableSince().map(since -> Duration.between(since, now));
     }
 
     @Override
-    public synchronized List<Notice> warnings() {
-        return said(now -> all().filter(each -> each.isWarningDue(now)));
+    public synchronized List<ProgressNotice> pollDueNotices() {
+        return takeNotices(now -> activeOperations().filter(each -> each.isDue(now) || each.isWarningDue(now)));
     }
 
-    /** Selects at a time. */
+    @Override
+    public synchronized List<ProgressNotice> pollDeadlineWarnings() {
+        return takeNotices(now -> activeOperations().filter(each -> each.isWarningDue(now)));
+    }
+
+    /** Selects the operations to report at a given time. */
     @FunctionalInterface
-    private interface Selection {
-        Stream<HostNow> at(Instant now);
+    private interface OperationSelector {
+        Stream<ActiveOperation> select(Instant now);
     }
 
-    private List<Notice> said(Selection selection) {
+    private List<ProgressNotice> takeNotices(OperationSelector selection) {
         var now = clock.instant();
-        return selection.at(now).toList().stream()
-                .map(each -> each.said(now, away(now)))
+        return selection.select(now).toList().stream()
+                .map(each -> each.takeLogNotice(now, currentDowntime(now)))
                 .toList();
     }
 
     @Override
-    public synchronized Optional<String> outage() {
-        return away(clock.instant()).map(this::outage);
+    public synchronized Optional<String> describeOutage() {
+        return currentDowntime(clock.instant()).map(this::outage);
     }
 
-    private String outage(Duration away) {
-        return "API away for " + Amounts.of(away)
-                + predicted
-                        .filter(_ -> !backward)
-                        .map(forecast -> ", about " + Amounts.of(forecast.length()) + " predicted")
+    private String outage(Duration downtime) {
+        return "API away for " + CompactFormat.formatDuration(downtime)
+                + outageForecast
+                        .filter(_ -> !rollingBack)
+                        .map(forecast -> ", about " + CompactFormat.formatDuration(forecast.length()) + " predicted")
                         .orElse("");
     }
 
-    /** A row for each host of the step, and one for the outage. */
+    /** Returns one row for each host in the step, and one for the outage. */
     @Override
-    public synchronized List<LiveRow> block(int most) {
+    public synchronized List<LiveRow> renderRows(int maxRows) {
         var now = clock.instant();
-        shown |= all().anyMatch(each -> each.took(now).compareTo(SHORT) >= 0);
-        if (!shown) {
+        visible |= activeOperations().anyMatch(each -> each.elapsed(now).compareTo(MIN_DISPLAY_DURATION) >= 0);
+        if (!visible) {
             return List.of();
         }
         var lines = new ArrayList<LiveRow>();
         int longest = hosts.keySet().stream().mapToInt(String::length).max().orElse(0);
-        // Where not all find room, those that are at work do.
+        // If not all hosts fit, show the busy hosts first.
         hosts.entrySet().stream()
                 .sorted(Comparator.comparing(
-                        entry -> hosts.size() > most && entry.getValue().isEmpty()))
-                .forEach(entry -> lines.add(line(entry.getKey(), longest, entry.getValue(), now)));
-        between.ifPresent(work -> lines.add(LiveRow.of("  ", work.notice(now, Optional.empty()))));
-        var footer = away(now).map(length -> new LiveRow("  " + outage(length), LiveRow.Tone.STRONG));
-        int room = Math.max(1, most - (footer.isPresent() ? 1 : 0));
-        if (lines.size() > room) {
-            int more = lines.size() - room + 1;
-            lines.subList(room - 1, lines.size()).clear();
-            lines.add(new LiveRow("  and " + more + " more hosts", LiveRow.Tone.QUIET));
+                        entry -> hosts.size() > maxRows && entry.getValue().isEmpty()))
+                .forEach(entry -> lines.add(buildRow(entry.getKey(), longest, entry.getValue(), now)));
+        nonStepOperation.ifPresent(work -> lines.add(LiveRow.of("  ", work.toNotice(now, Optional.empty()))));
+        var footer = currentDowntime(now).map(length -> new LiveRow("  " + outage(length), LiveRow.Tone.STRONG));
+        int availableRows = Math.max(1, maxRows - (footer.isPresent() ? 1 : 0));
+        if (lines.size() > availableRows) {
+            int hiddenHosts = lines.size() - availableRows + 1;
+            lines.subList(availableRows - 1, lines.size()).clear();
+            lines.add(new LiveRow("  and " + hiddenHosts + " more hosts", LiveRow.Tone.QUIET));
         }
         footer.ifPresent(lines::add);
         return lines;
     }
 
-    private LiveRow line(String host, int longest, Optional<HostNow> doing, Instant now) {
+    private LiveRow buildRow(String host, int longest, Optional<ActiveOperation> operation, Instant now) {
         var name = "  " + host + " ".repeat(longest - host.length()) + "  ";
-        return doing.map(work -> LiveRow.of(name, work.notice(now, Optional.empty())))
-                .orElseGet(() -> new LiveRow(name + idle.getOrDefault(host, ""), LiveRow.Tone.QUIET));
+        return operation
+                .map(work -> LiveRow.of(name, work.toNotice(now, Optional.empty())))
+                .orElseGet(() -> new LiveRow(name + idleStatus.getOrDefault(host, ""), LiveRow.Tone.QUIET));
     }
 }

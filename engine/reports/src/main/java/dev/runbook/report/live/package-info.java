@@ -1,7 +1,8 @@
 /**
- * What every host of a run does now: a model that is fed by the run's events and by what comes between them, and its text.
+ * Models and renders what each host of a run is currently doing, based on the run's events and the progress reports
+ * between them.
  *
- * <p>Pure: it has no thread and prints nothing. {@code cli.terminal} draws it.
+ * <p>This package starts no threads and prints nothing. {@code cli.terminal} draws its output.
  */
 @NullMarked
 package dev.runbook.report.live;

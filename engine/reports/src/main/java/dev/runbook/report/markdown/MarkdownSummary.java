@@ -6,7 +6,7 @@ import dev.runbook.plan.HostPlan;
 import dev.runbook.plan.Plan;
 import dev.runbook.plan.PlannedStep;
 import dev.runbook.plan.UnifiedDiff;
-import dev.runbook.prove.Proof;
+import dev.runbook.prove.SimulationResults;
 import dev.runbook.report.FailureText;
 import dev.runbook.report.Findings;
 import dev.runbook.report.NextSteps;
@@ -22,10 +22,13 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.stream.Collectors;
 
-/** One page: the outcome, the problems, and a table of steps and hosts with every action folded below. */
+/**
+ * Renders a Markdown page with the outcome, the problems and a table of steps and hosts, followed by a collapsed list
+ * of all actions.
+ */
 public final class MarkdownSummary {
-    /** GitHub refuses a summary beyond 1 MiB. */
-    private static final int LONGEST = 900_000;
+    /** The maximum page length. GitHub rejects summaries larger than 1 MiB. */
+    private static final int MAX_LENGTH = 900_000;
 
     private final Findings findings;
     private final StringBuilder text = new StringBuilder();
@@ -34,31 +37,31 @@ public final class MarkdownSummary {
         this.findings = findings;
     }
 
-    public static String of(Findings findings) {
-        return new MarkdownSummary(findings).page();
+    public static String render(Findings findings) {
+        return new MarkdownSummary(findings).renderPage();
     }
 
-    private String page() {
-        line("## runbook " + findings.command() + ": "
-                + escaped(findings.plan().map(Plan::runbook).orElse(findings.subject())));
-        line("");
-        line("**" + verdict() + "** · " + seconds(findings.took())
+    private String renderPage() {
+        appendLine("## runbook " + findings.command() + ": "
+                + escapeMarkdown(findings.plan().map(Plan::runbook).orElse(findings.subject())));
+        appendLine("");
+        appendLine("**" + describeResult() + "** · " + formatSeconds(findings.duration())
                 + findings.plan()
                         .map(plan -> " · run `" + plan.run().id() + "` · "
                                 + plan.hosts().size() + " hosts")
                         .orElse(""));
-        findings.outcome().ifPresent(this::outcome);
-        problems();
-        if (findings.proof().isPresent()) {
-            proof(findings.proof().get());
+        findings.outcome().ifPresent(this::appendOutcome);
+        appendProblems();
+        if (findings.simulation().isPresent()) {
+            appendSimulationResults(findings.simulation().get());
             return text.toString();
         }
-        steps();
-        findings.plan().ifPresent(this::actions);
+        appendSteps();
+        findings.plan().ifPresent(this::appendActions);
         return text.toString();
     }
 
-    private String verdict() {
+    private String describeResult() {
         return findings.outcome()
                 .map(outcome -> switch (outcome) {
                     case RunOutcome.Succeeded _ -> "Succeeded";
@@ -68,75 +71,75 @@ public final class MarkdownSummary {
                     case RunOutcome.TakenOver _ -> "Taken over: another controller has the run";
                     case RunOutcome.Stuck _ -> "Manual intervention required";
                     case RunOutcome.Undecided _ -> "Needs your decision: programs are in doubt; nothing was done";
-                    case RunOutcome.NotBegun _ -> "Not begun: no host was touched";
+                    case RunOutcome.NotStarted _ -> "Not begun: no host was touched";
                 })
-                .orElseGet(this::verdictWithoutARun);
+                .orElseGet(this::describeResultWithoutRun);
     }
 
-    private String verdictWithoutARun() {
-        if (findings.proof().isPresent()) {
-            return findings.proof().get().summary();
+    private String describeResultWithoutRun() {
+        if (findings.simulation().isPresent()) {
+            return findings.simulation().get().summary();
         }
         int errors = findings.errors().size();
         if (errors > 0) {
             return errors + (errors == 1 ? " problem blocks" : " problems block") + " the run";
         }
         return findings.plan()
-                .map(plan -> plan.changes() ? "Changes are pending; no host was touched" : "Nothing to change")
+                .map(plan -> plan.hasChanges() ? "Changes are pending; no host was touched" : "Nothing to change")
                 .orElse("No problem found");
     }
 
-    private void outcome(RunOutcome outcome) {
-        var lines = new FailureText(Style.PLAIN).outcome(outcome);
+    private void appendOutcome(RunOutcome outcome) {
+        var lines = new FailureText(Style.PLAIN).renderOutcome(outcome);
         if (!lines.isEmpty()) {
-            line("");
-            code("text", lines);
+            appendLine("");
+            appendCodeBlock("text", lines);
         }
     }
 
-    private void proof(Proof proof) {
-        proof.causes().forEach((verdict, count) -> {
-            line("");
-            line("### Violation in " + count + (count == 1 ? " scenario" : " scenarios"));
-            line("");
-            code("text", verdict.trace());
+    private void appendSimulationResults(SimulationResults proof) {
+        proof.failuresByCause().forEach((verdict, count) -> {
+            appendLine("");
+            appendLine("### Violation in " + count + (count == 1 ? " scenario" : " scenarios"));
+            appendLine("");
+            appendCodeBlock("text", verdict.trace());
         });
-        table("faults", proof.kinds());
-        table("state at the end", proof.ends());
+        appendCountTable("faults", proof.kinds());
+        appendCountTable("state at the end", proof.finalStates());
     }
 
-    private void table(String title, Map<String, Integer> counts) {
-        line("");
-        line("| " + title + " | scenarios |");
-        line("|---|---:|");
-        counts.forEach((name, count) -> line("| " + escaped(name) + " | " + count + " |"));
+    private void appendCountTable(String title, Map<String, Integer> counts) {
+        appendLine("");
+        appendLine("| " + title + " | scenarios |");
+        appendLine("|---|---:|");
+        counts.forEach((name, count) -> appendLine("| " + escapeMarkdown(name) + " | " + count + " |"));
     }
 
-    private void problems() {
+    private void appendProblems() {
         if (findings.problems().isEmpty()) {
             return;
         }
-        line("");
-        line("### Problems");
-        line("");
-        line("| | where | what | next |");
-        line("|---|---|---|---|");
+        appendLine("");
+        appendLine("### Problems");
+        appendLine("");
+        appendLine("| | where | what | next |");
+        appendLine("|---|---|---|---|");
         findings.problems()
-                .forEach(problem -> line("| " + problem.severity().word() + " `" + problem.code() + "` | "
-                        + escaped(where(problem)) + " | " + escaped(problem.summary()) + " | "
-                        + escaped(problem.next()) + " |"));
+                .forEach(problem -> appendLine("| " + problem.severity().label() + " `" + problem.code() + "` | "
+                        + escapeMarkdown(formatLocation(problem)) + " | " + escapeMarkdown(problem.summary()) + " | "
+                        + escapeMarkdown(problem.next()) + " |"));
     }
 
-    private static String where(Problem problem) {
+    private static String formatLocation(Problem problem) {
         return switch (problem.where()) {
-            case Problem.Where.InText(var position) -> position.toString();
-            case Problem.Where.OnHost(var host, var step) ->
+            case Problem.Location.InText(var position) -> position.toString();
+            case Problem.Location.OnHost(var host, var step) ->
                 host + step.map(name -> ", " + name).orElse("");
-            case Problem.Where.InCall() -> "";
+            case Problem.Location.InCall() -> "";
         };
     }
 
-    private void steps() {
+    private void appendSteps() {
         var steps = findings.steps();
         SequencedSet<String> hosts = new LinkedHashSet<>();
         findings.plan().ifPresent(plan -> hosts.addAll(plan.hosts()));
@@ -144,96 +147,101 @@ public final class MarkdownSummary {
         if (steps.isEmpty()) {
             return;
         }
-        line("");
-        line("### Steps");
-        line("");
-        line("| | step | " + hosts.stream().map(MarkdownSummary::escaped).collect(Collectors.joining(" | ")) + " |");
-        line("|---|---|" + "---|".repeat(hosts.size()));
+        appendLine("");
+        appendLine("### Steps");
+        appendLine("");
+        appendLine("| | step | "
+                + hosts.stream().map(MarkdownSummary::escapeMarkdown).collect(Collectors.joining(" | ")) + " |");
+        appendLine("|---|---|" + "---|".repeat(hosts.size()));
         for (var step : steps) {
-            line("| " + (step.index() + 1) + " | " + escaped(step.name()) + " `" + step.type() + "` | "
-                    + hosts.stream().map(host -> cell(step, host)).collect(Collectors.joining(" | ")) + " |");
+            appendLine("| " + (step.index() + 1) + " | " + escapeMarkdown(step.name()) + " `" + step.type() + "` | "
+                    + hosts.stream().map(host -> formatCell(step, host)).collect(Collectors.joining(" | ")) + " |");
         }
     }
 
-    private String cell(StepResult step, String host) {
-        var on = step.hosts().get(host);
-        if (on == null) {
+    private String formatCell(StepResult step, String host) {
+        var hostResult = step.hosts().get(host);
+        if (hostResult == null) {
             return "";
         }
         if (findings.events().isEmpty()) {
-            return on.actions() == 0 ? "nothing" : on.actions() == 1 ? "1 action" : on.actions() + " actions";
+            return hostResult.actions() == 0
+                    ? "nothing"
+                    : hostResult.actions() == 1 ? "1 action" : hostResult.actions() + " actions";
         }
-        var progress = switch (on.progress()) {
+        var progress = switch (hostResult.progress()) {
             case NOT_REACHED -> "not reached";
             case IN_PART -> "interrupted";
             case FAILED -> "**failed**";
-            case DONE -> on.actions() == 0 ? "nothing to do" : "ok " + seconds(on.took());
+            case DONE -> hostResult.actions() == 0 ? "nothing to do" : "ok " + formatSeconds(hostResult.duration());
         };
-        var rollback = on.notUndone().isPresent() ? ", **not undone**" : on.rolledBack() ? ", rolled back" : "";
+        var rollback = hostResult.failedUndo().isPresent()
+                ? ", **not undone**"
+                : hostResult.rolledBack() ? ", rolled back" : "";
         return progress + rollback;
     }
 
-    private void actions(Plan plan) {
-        line("");
-        line("<details><summary>Every action</summary>");
-        line("");
+    private void appendActions(Plan plan) {
+        appendLine("");
+        appendLine("<details><summary>Every action</summary>");
+        appendLine("");
         for (var step : plan.steps()) {
-            if (text.length() > LONGEST) {
-                line("The rest is left out, because GitHub refuses a longer summary. `runbook plan` shows all"
+            if (text.length() > MAX_LENGTH) {
+                appendLine("The rest is left out, because GitHub refuses a longer summary. `runbook plan` shows all"
                         + " actions.");
                 break;
             }
-            actions(step);
+            appendActions(step);
         }
-        line("</details>");
+        appendLine("</details>");
     }
 
-    private void actions(PlannedStep step) {
-        line("**" + (step.index() + 1) + ". " + escaped(step.name()) + "**"
+    private void appendActions(PlannedStep step) {
+        appendLine("**" + (step.index() + 1) + ". " + escapeMarkdown(step.name()) + "**"
                 + (step.commits() ? ": after this step the run only continues forward (commit)" : ""));
-        line("");
+        appendLine("");
         step.hosts().forEach((host, planned) -> {
-            var lines = lines(planned);
+            var lines = describeHostPlan(planned);
             if (!lines.isEmpty()) {
-                line(escaped(host));
-                code("diff", lines);
-                line("");
+                appendLine(escapeMarkdown(host));
+                appendCodeBlock("diff", lines);
+                appendLine("");
             }
         });
     }
 
-    private static List<String> lines(HostPlan planned) {
+    private static List<String> describeHostPlan(HostPlan planned) {
         var lines = new ArrayList<String>();
         planned.actions().stream()
-                .filter(action -> action.direction().forward())
+                .filter(action -> action.direction().includesForward())
                 .forEach(action -> lines.add("  " + action.describe()));
         planned.notes().forEach(note -> lines.add("  # " + note));
-        planned.diffs().forEach(diff -> lines.addAll(UnifiedDiff.of(diff)));
+        planned.diffs().forEach(diff -> lines.addAll(UnifiedDiff.render(diff)));
         return lines;
     }
 
-    private void line(String line) {
+    private void appendLine(String line) {
         text.append(ControlCharacters.escapeLine(line, Style.PLAIN)).append('\n');
     }
 
-    /** In a fence that no line of the text can close. */
-    private void code(String language, List<String> lines) {
+    /** Appends a code block whose fence is longer than any fence in the content. */
+    private void appendCodeBlock(String language, List<String> lines) {
         int longest = lines.stream()
                 .mapToInt(line -> line.length() - line.replaceFirst("^ *`+", "").length())
                 .max()
                 .orElse(0);
         var fence = "`".repeat(Math.max(3, longest + 1));
-        line(fence + language);
-        lines.forEach(this::line);
-        line(fence);
+        appendLine(fence + language);
+        lines.forEach(this::appendLine);
+        appendLine(fence);
     }
 
-    /** Text for a table or a heading, with Markdown escaped. */
-    private static String escaped(String text) {
+    /** Escapes Markdown syntax in text for a table cell or a heading. */
+    private static String escapeMarkdown(String text) {
         return text.replaceAll("[\\\\`*_\\[\\]<>|~#]", "\\\\$0").replaceAll("\\s+", " ");
     }
 
-    private static String seconds(Duration took) {
-        return String.format(Locale.ROOT, "%.1f s", took.toMillis() / 1000.0);
+    private static String formatSeconds(Duration duration) {
+        return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1000.0);
     }
 }

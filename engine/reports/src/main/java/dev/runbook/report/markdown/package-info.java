@@ -1,4 +1,4 @@
-/** A plan, its problems and its outcome as a page of Markdown. */
+/** Renders a plan, its problems and its outcome as a Markdown page. */
 @NullMarked
 package dev.runbook.report.markdown;
 

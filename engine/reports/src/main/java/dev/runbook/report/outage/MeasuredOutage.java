@@ -13,15 +13,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How long the API was away in a run that succeeded. Its text is stored beside the journal, because the journal takes half a
- * second to read.
+ * The API downtime of a successful run. The measurement is stored as text next to the journal, because reading the
+ * journal takes half a second.
  *
- * @param hosts of the run
+ * @param hosts the hosts of the run
  */
-public record MeasuredOutage(String run, Set<String> hosts, Map<OutagePhase, Part> phases) {
+public record MeasuredOutage(String run, Set<String> hosts, Map<OutagePhase, PhaseMeasurement> phases) {
     private static final String FORMAT = "outage 1";
     private static final String TAB = "\t";
-    /** Without it the text was not written to its end. */
+    /** The end marker, without which the text is incomplete. */
     private static final String END = "end";
 
     public MeasuredOutage {
@@ -30,17 +30,17 @@ public record MeasuredOutage(String run, Set<String> hosts, Map<OutagePhase, Par
     }
 
     /**
-     * One phase.
+     * The measurement of one phase.
      *
-     * @param work what was done in it; another run that does the same takes about as long
+     * @param work the work done in the phase. Another run that does the same work takes about as long.
      */
-    public record Part(Duration length, Set<String> work) {
-        public Part {
+    public record PhaseMeasurement(Duration length, Set<String> work) {
+        public PhaseMeasurement {
             work = Set.copyOf(work);
         }
     }
 
-    /** Empty for a run that has not succeeded, or took no API server away. */
+    /** Measures the downtime of a run. Returns empty if the run did not succeed or stopped no API server. */
     public static Optional<MeasuredOutage> of(String run, List<RunEvent> events) {
         var outage = Outage.of(events);
         var hosts = new TreeSet<String>();
@@ -49,18 +49,22 @@ public record MeasuredOutage(String run, Set<String> hosts, Map<OutagePhase, Par
             if (event instanceof RunEvent.RunBegan began) {
                 hosts.addAll(began.hosts());
             } else if (event instanceof RunEvent.RunEnded ended) {
-                succeeded = ended.ending() == RunEvent.Ending.SUCCEEDED;
+                succeeded = ended.ending() == RunEvent.ExitState.SUCCEEDED;
             }
         }
-        var work = OutageStep.work(outage.steps());
-        var phases = new EnumMap<OutagePhase, Part>(OutagePhase.class);
+        var work = OutageStep.workSignature(outage.steps());
+        var phases = new EnumMap<OutagePhase, PhaseMeasurement>(OutagePhase.class);
         outage.phases()
-                .forEach((phase, length) -> phases.put(phase, new Part(length, work.getOrDefault(phase, Set.of()))));
+                .forEach((phase, length) ->
+                        phases.put(phase, new PhaseMeasurement(length, work.getOrDefault(phase, Set.of()))));
         return succeeded && !phases.isEmpty() ? Optional.of(new MeasuredOutage(run, hosts, phases)) : Optional.empty();
     }
 
-    /** A line of hosts, then one for each phase: its name, its length in ns, what was done. Fields are separated by tabs. */
-    public String text() {
+    /**
+     * Serializes the measurement as tab-separated text. One line lists the hosts, and then one line per phase gives its
+     * name, its duration in nanoseconds and its work.
+     */
+    public String serialize() {
         var lines = new ArrayList<>(List.of(FORMAT, String.join(TAB, new TreeSet<>(hosts))));
         phases.forEach((phase, part) -> {
             var fields = new ArrayList<>(
@@ -72,7 +76,10 @@ public record MeasuredOutage(String run, Set<String> hosts, Map<OutagePhase, Par
         return String.join("\n", lines) + "\n";
     }
 
-    /** Empty when the text is of another version of this program, or not whole. */
+    /**
+     * Parses a serialized measurement. Returns empty if the text is incomplete or was written by another version of the
+     * CLI.
+     */
     public static Optional<MeasuredOutage> parse(String run, String text) {
         var lines = text.lines().toList();
         if (lines.size() < 4
@@ -80,23 +87,23 @@ public record MeasuredOutage(String run, Set<String> hosts, Map<OutagePhase, Par
                 || !lines.getLast().equals(END)) {
             return Optional.empty();
         }
-        var phases = new EnumMap<OutagePhase, Part>(OutagePhase.class);
+        var phases = new EnumMap<OutagePhase, PhaseMeasurement>(OutagePhase.class);
         try {
             for (var line : lines.subList(2, lines.size() - 1)) {
-                var fields = fields(line);
+                var fields = splitFields(line);
                 phases.put(
                         OutagePhase.valueOf(fields.getFirst()),
-                        new Part(
+                        new PhaseMeasurement(
                                 Duration.ofNanos(Long.parseLong(fields.get(1))),
                                 Set.copyOf(fields.subList(2, fields.size()))));
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException otherVersion) {
             return Optional.empty();
         }
-        return Optional.of(new MeasuredOutage(run, Set.copyOf(fields(lines.get(1))), phases));
+        return Optional.of(new MeasuredOutage(run, Set.copyOf(splitFields(lines.get(1))), phases));
     }
 
-    private static List<String> fields(String line) {
+    private static List<String> splitFields(String line) {
         return Arrays.asList(line.split(TAB, -1));
     }
 }

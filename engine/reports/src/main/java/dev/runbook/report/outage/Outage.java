@@ -19,25 +19,27 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Time without an API: from the moment when the first API server is told to stop until the last one serves requests with rights, or is ready where
- * none can be made. */
+/**
+ * Measures API downtime. The downtime starts when the first API server is told to stop. It ends when the last API
+ * server accepts authenticated requests, or is ready if no authenticated request can be made.
+ */
 public final class Outage {
     private final TreeMap<Integer, RunEvent.StepIntended> intended = new TreeMap<>();
-    private Optional<RunEvent.StepIntended> stopping = Optional.empty();
-    private Optional<Edge> stopped = Optional.empty();
-    private Optional<Edge> ready = Optional.empty();
-    /** Hosts whose API servers the plan asks, and those that were ready since the stop. */
-    private Set<String> asked = Set.of();
+    private Optional<RunEvent.StepIntended> stopStep = Optional.empty();
+    private Optional<Boundary> stopped = Optional.empty();
+    private Optional<Boundary> ready = Optional.empty();
+    /** The hosts whose API servers the plan probes for readiness. */
+    private Set<String> probedHosts = Set.of();
 
-    private final Set<String> answered = new HashSet<>();
-    private Optional<String> until = Optional.empty();
-    private boolean undone;
+    private final Set<String> readyHosts = new HashSet<>();
+    private Optional<String> endDescription = Optional.empty();
+    private boolean rolledBack;
     private boolean ended;
 
-    /** Begin or end of the outage, and the step of it. */
-    private record Edge(int step, Instant at) {}
+    /** The start or end of the outage, and the step in which it occurred. */
+    private record Boundary(int step, Instant at) {}
 
-    /** Of a run that has ended, or of all that it has done so far. */
+    /** Measures the outage from the events of a finished or ongoing run. */
     public static Outage of(List<RunEvent> events) {
         var outage = new Outage();
         events.forEach(outage::accept);
@@ -49,47 +51,51 @@ public final class Outage {
             case RunEvent.StepIntended step -> {
                 intended.put(step.step(), step);
                 if (step.type().equals("stop-apiserver")
-                        && stopping.isEmpty()
+                        && stopStep.isEmpty()
                         && step.actions().values().stream().anyMatch(actions -> !actions.isEmpty())) {
-                    stopping = Optional.of(step);
-                    if (step.actions().values().stream().anyMatch(actions -> ApiStop.isNext(actions, -1))) {
-                        began(step.at());
+                    stopStep = Optional.of(step);
+                    if (step.actions().values().stream()
+                            .anyMatch(actions -> ApiStopActionFinder.isStopActionNext(actions, -1))) {
+                        markStarted(step.at());
                     }
                 }
             }
-            // Nothing has taken an API server away yet.
-            case RunEvent.ActionEnded _ when stopping.isEmpty() -> {}
+            // No API server has been stopped yet.
+            case RunEvent.ActionEnded _ when stopStep.isEmpty() -> {}
             case RunEvent.ActionEnded ended -> {
-                if (ApiStop.isNext(stoppingOn(ended.step(), ended.host()), ended.index())) {
-                    began(ended.at());
+                if (ApiStopActionFinder.isStopActionNext(stopActionsOn(ended.step(), ended.host()), ended.index())) {
+                    markStarted(ended.at());
                 }
                 if (ended.result().succeeded()
-                        && answers(Direction.FORWARD, ended.step(), ended.host(), ended.index(), ended.result())) {
-                    ready = Optional.of(new Edge(ended.step(), ended.at()));
+                        && recordFirstResponse(
+                                Direction.FORWARD, ended.step(), ended.host(), ended.index(), ended.result())) {
+                    ready = Optional.of(new Boundary(ended.step(), ended.at()));
                 }
             }
             case RunEvent.RunPlanned planned ->
-                asked = planned.plan().steps().stream()
-                        .flatMap(step -> OutagePhase.asking(step.actions()).stream())
+                probedHosts = planned.plan().steps().stream()
+                        .flatMap(step -> OutagePhase.hostsWithApiProbe(step.actions()).stream())
                         .collect(Collectors.toSet());
             case RunEvent.StepEnded step ->
-                stopping.filter(begin -> begin.step() == step.step()).ifPresent(begin -> began(begin.at()));
-            // What lies before the stop is undone once the API servers are back.
+                stopStep.filter(begin -> begin.step() == step.step()).ifPresent(begin -> markStarted(begin.at()));
+            // Steps that precede the stop are undone only after the API servers are running again.
             case RunEvent.StepUndoBegan undo ->
-                undone |= stopped.filter(begin -> undo.step() < begin.step()).isPresent();
-            // What another run superseded is not awaited.
+                rolledBack |=
+                        stopped.filter(begin -> undo.step() < begin.step()).isPresent();
+            // Waits that another run has superseded are not executed, so only completed waits count.
             case RunEvent.UndoEnded undo
             when undo.result() instanceof ActionResult.Done ->
-                answers(Direction.BACKWARD, undo.step(), undo.host(), undo.index(), undo.result());
-            case RunEvent.RollbackBegan _ when !over() -> answered.clear();
+                recordFirstResponse(Direction.BACKWARD, undo.step(), undo.host(), undo.index(), undo.result());
+            case RunEvent.RollbackBegan _ when !isOver() -> readyHosts.clear();
             case RunEvent.RunEnded _ -> ended = true;
-            // Once more when a run is resumed.
+            // RunBegan is recorded again when a run is resumed.
             case RunEvent.RunBegan _ -> ended = false;
-            // An earlier controller took the API server away, and died before it knew.
-            case RunEvent.InDoubtResolved learned -> {
-                if (learned.status() != RunState.ActionStatus.NOT_STARTED
-                        && ApiStop.is(stoppingOn(learned.step(), learned.host()), learned.index())) {
-                    stopping.ifPresent(begin -> began(begin.at()));
+            // An earlier controller stopped the API server and died before it recorded the result.
+            case RunEvent.InDoubtResolved resolved -> {
+                if (resolved.status() != RunState.ActionStatus.NOT_STARTED
+                        && ApiStopActionFinder.isStopAction(
+                                stopActionsOn(resolved.step(), resolved.host()), resolved.index())) {
+                    stopStep.ifPresent(begin -> markStarted(begin.at()));
                 }
             }
             case RunEvent.StepsReleased _,
@@ -102,69 +108,73 @@ public final class Outage {
         }
     }
 
-    /** Whether this is a host's first answer since the stop. */
-    private boolean answers(Direction direction, int step, String host, int index, ActionResult result) {
+    /** Records a successful API probe, and returns whether it is the host's first since the stop. */
+    private boolean recordFirstResponse(Direction direction, int step, String host, int index, ActionResult result) {
         var actions = actionsOf(step).getOrDefault(host, List.of());
         if (stopped.isEmpty()
                 || index >= actions.size()
                 || actions.get(index).direction() != direction
                 || !(actions.get(index) instanceof Await await)
-                || !OutagePhase.asksApi(await.probe())
-                || !answered.add(host)) {
+                || !OutagePhase.probesApi(await.probe())
+                || !readyHosts.add(host)) {
             return false;
         }
         boolean served = await.probe() instanceof Probe.ApiServes
                 && !(result instanceof ActionResult.Done(var _, var note) && note.isPresent());
-        until = Optional.of("The outage ended when "
+        endDescription = Optional.of("The outage ended when "
                 + (served
                         ? "the last API server served a request with rights."
                         : "/readyz of the last API server answered 200."));
         return true;
     }
 
-    private void began(Instant at) {
+    private void markStarted(Instant at) {
         if (stopped.isEmpty()) {
-            stopped = stopping.map(step -> new Edge(step.step(), at));
+            stopped = stopStep.map(step -> new Boundary(step.step(), at));
         }
     }
 
-    private List<Action> stoppingOn(int step, String host) {
-        return stopping.filter(begin -> begin.step() == step)
+    private List<Action> stopActionsOn(int step, String host) {
+        return stopStep.filter(begin -> begin.step() == step)
                 .map(RunEvent.StepIntended::actions)
                 .map(actions -> actions.get(host))
                 .orElse(List.of());
     }
 
-    /** Since when the API is away; empty before, and once every API server that the plan asks is ready. */
-    public Optional<Instant> awaySince() {
-        return stopped.filter(_ -> !over() && !ended).map(Edge::at);
+    /**
+     * Returns the start of the ongoing outage. Returns empty before the outage, and after all API servers that the plan
+     * probes are ready.
+     */
+    public Optional<Instant> unavailableSince() {
+        return stopped.filter(_ -> !isOver() && !ended).map(Boundary::at);
     }
 
-    private boolean over() {
-        return undone || (!asked.isEmpty() && answered.containsAll(asked));
+    private boolean isOver() {
+        return rolledBack || (!probedHosts.isEmpty() && readyHosts.containsAll(probedHosts));
     }
 
-    /** A sentence on what counted as its end; empty while none answered. */
-    public Optional<String> until() {
-        return until;
+    /** Returns a sentence that states which event ended the outage, or empty if no API server has responded yet. */
+    public Optional<String> endDescription() {
+        return endDescription;
     }
 
-    /** Whether a step is part of the outage. */
+    /** Returns whether a step is part of the outage. */
     public boolean includes(int step) {
         return length().isPresent()
                 && stopped.orElseThrow().step() <= step
                 && step <= ready.orElseThrow().step();
     }
 
-    /** Empty when no API server was stopped, or none was ready afterwards. */
+    /** Returns the duration of the outage, or empty if no API server was stopped or none became ready afterward. */
     public Optional<Duration> length() {
         return stopped.flatMap(begin ->
                 ready.filter(end -> end.step() > begin.step()).map(end -> Duration.between(begin.at(), end.at())));
     }
 
     /**
-     * The length by phase, in order: each step lasts until the next one begins, the first one from when it takes an API server
-     * away. Empty when there was no outage, or no end of it.
+     * Returns the duration of each phase, in order. Each step lasts until the next step starts, and the first step
+     * counts from the moment when it stops an API server. Returns an empty map if there was no outage or the outage did
+     * not end.
      */
     public Map<OutagePhase, Duration> phases() {
         var phases = new EnumMap<OutagePhase, Duration>(OutagePhase.class);
@@ -191,7 +201,7 @@ public final class Outage {
                 .orElse(Map.of());
     }
 
-    /** The steps of the outage, as they were begun. */
+    /** Returns the steps of the outage in the order in which they started. */
     List<OutageStep> steps() {
         return intended.values().stream()
                 .filter(step -> includes(step.step()))

@@ -15,18 +15,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * How long the API will be away.
+ * The estimated API downtime of a plan.
  *
- * @param phases in order
- * @param earlierRun the run on the same hosts whose figures these are, as far as it did the same; empty for figures of other
- *     clusters
+ * @param phases the duration of each phase, in order
+ * @param earlierRun the earlier run on the same hosts that supplied the figures for phases with the same work, or empty
+ *     if the figures come from other clusters
  */
 public record OutageForecast(Map<OutagePhase, Duration> phases, Optional<String> earlierRun) {
     public OutageForecast {
         phases = Collections.unmodifiableMap(new EnumMap<>(phases));
     }
 
-    /** Empty for a plan that stops no API server, or waits for none afterwards. */
+    /** Estimates the downtime of a plan. Returns empty if the plan stops no API server or waits for none afterward. */
     public static Optional<OutageForecast> of(Plan plan, Optional<MeasuredOutage> earlier) {
         return of(
                 plan.steps().stream()
@@ -39,12 +39,12 @@ public record OutageForecast(Map<OutagePhase, Duration> phases, Optional<String>
                 earlier);
     }
 
-    /** The same for the plan in a journal. */
+    /** Estimates the downtime of the plan in a journal. */
     public static Optional<OutageForecast> of(RunPlan plan) {
         return of(plan, Optional.empty());
     }
 
-    /** The same with an earlier run on the same hosts. */
+    /** Estimates the downtime of the plan in a journal, using the figures of an earlier run on the same hosts. */
     public static Optional<OutageForecast> of(RunPlan plan, Optional<MeasuredOutage> earlier) {
         return of(
                 plan.steps().stream()
@@ -58,43 +58,45 @@ public record OutageForecast(Map<OutagePhase, Duration> phases, Optional<String>
         while (first < steps.size() && !steps.get(first).stopsApi()) {
             first++;
         }
-        var within = new ArrayList<OutageStep>();
-        var asked = new HashSet<String>();
+        var outageSteps = new ArrayList<OutageStep>();
+        var probedHosts = new HashSet<String>();
         int needed = 0;
         for (var step : steps.subList(first, steps.size())) {
-            within.add(step);
-            // The outage ends with the step in which the last API server is asked for the first time.
-            if (asked.addAll(OutagePhase.asking(step.actions()))) {
-                needed = within.size();
+            outageSteps.add(step);
+            // The outage ends with the step that first probes the last API server.
+            if (probedHosts.addAll(OutagePhase.hostsWithApiProbe(step.actions()))) {
+                needed = outageSteps.size();
             }
         }
         if (needed < 2) {
             return Optional.empty();
         }
-        within.subList(needed, within.size()).clear();
+        outageSteps.subList(needed, outageSteps.size()).clear();
         var phases = new EnumMap<OutagePhase, Duration>(OutagePhase.class);
-        within.forEach(step -> phases.merge(step.phase(), StepEstimate.of(step), Duration::plus));
-        var measured = earlier.map(run -> measured(run, within)).orElse(Map.of());
+        outageSteps.forEach(step -> phases.merge(step.phase(), StepEstimate.estimate(step), Duration::plus));
+        var measured =
+                earlier.map(run -> findComparablePhases(run, outageSteps)).orElse(Map.of());
         phases.putAll(measured);
-        // The earlier run may have restored less.
-        var usual = Map.copyOf(phases);
-        StepEstimate.reading(steps)
-                .forEach((phase, least) ->
-                        phases.computeIfPresent(phase, (_, length) -> Collections.max(List.of(length, least))));
+        // The earlier run may have restored less data.
+        var unadjusted = Map.copyOf(phases);
+        StepEstimate.estimateDatabaseReads(steps)
+                .forEach((phase, minimum) ->
+                        phases.computeIfPresent(phase, (_, length) -> Collections.max(List.of(length, minimum))));
         return Optional.of(new OutageForecast(
-                phases, earlier.map(MeasuredOutage::run).filter(_ -> !measured.isEmpty() && phases.equals(usual))));
+                phases,
+                earlier.map(MeasuredOutage::run).filter(_ -> !measured.isEmpty() && phases.equals(unadjusted))));
     }
 
-    /** The phases in which the earlier run did the same. */
-    private static Map<OutagePhase, Duration> measured(MeasuredOutage earlier, List<OutageStep> steps) {
-        var now = OutageStep.work(steps);
+    /** Returns the measured durations of the phases in which the earlier run did the same work. */
+    private static Map<OutagePhase, Duration> findComparablePhases(MeasuredOutage earlier, List<OutageStep> steps) {
+        var plannedWork = OutageStep.workSignature(steps);
         return earlier.phases().entrySet().stream()
-                .filter(phase -> phase.getValue().work().equals(now.get(phase.getKey())))
+                .filter(phase -> phase.getValue().work().equals(plannedWork.get(phase.getKey())))
                 .collect(Collectors.toMap(
                         Map.Entry::getKey, phase -> phase.getValue().length()));
     }
 
-    /** All phases together. */
+    /** Returns the total duration of all phases. */
     public Duration length() {
         return phases.values().stream().reduce(Duration.ZERO, Duration::plus);
     }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A part of the time without an API, in the order in which they come. */
+/** The phases of API downtime, in chronological order. */
 public enum OutagePhase {
     STOP_API("stopping the API servers"),
     STOP_MEMBERS("stopping the members"),
@@ -17,15 +17,15 @@ public enum OutagePhase {
     VERIFY("verifying them"),
     START_API("starting the API servers");
 
-    private final String text;
+    private final String description;
 
-    OutagePhase(String text) {
-        this.text = text;
+    OutagePhase(String description) {
+        this.description = description;
     }
 
-    /** What is done in it, as in "5 s stopping the API servers". */
-    public String text() {
-        return text;
+    /** Returns a description of the phase for use in a phrase such as "5 s stopping the API servers". */
+    public String description() {
+        return description;
     }
 
     static OutagePhase of(String stepType, Map<String, List<Action>> actions) {
@@ -34,32 +34,33 @@ public enum OutagePhase {
             case "stop-etcd" -> STOP_MEMBERS;
             case "start-etcd" -> START_MEMBERS;
             case "start-apiserver", "restart-kubelet" -> START_API;
-            case "verify" -> asksApi(actions) ? START_API : VERIFY;
-            // Between the stop and the start of the members: the configuration, the data, and what a runbook adds.
+            case "verify" -> probesApi(actions) ? START_API : VERIFY;
+            // All other steps run while the members are stopped. They switch the configuration and data, or are custom
+            // steps.
             default -> SWITCH;
         };
     }
 
-    static boolean asksApi(Map<String, List<Action>> actions) {
-        return !asking(actions).isEmpty();
+    static boolean probesApi(Map<String, List<Action>> actions) {
+        return !hostsWithApiProbe(actions).isEmpty();
     }
 
-    /** Hosts whose API servers are asked whether they are ready. */
-    static Set<String> asking(Map<String, List<Action>> actions) {
+    /** Returns the hosts whose API servers are probed for readiness. */
+    static Set<String> hostsWithApiProbe(Map<String, List<Action>> actions) {
         var hosts = new HashSet<String>();
-        actions.forEach((host, ofHost) -> {
-            if (ofHost.stream().anyMatch(OutagePhase::asksApi)) {
+        actions.forEach((host, hostActions) -> {
+            if (hostActions.stream().anyMatch(OutagePhase::probesApi)) {
                 hosts.add(host);
             }
         });
         return hosts;
     }
 
-    static boolean asksApi(Action action) {
-        return action.direction().forward() && action instanceof Await await && asksApi(await.probe());
+    static boolean probesApi(Action action) {
+        return action.direction().includesForward() && action instanceof Await await && probesApi(await.probe());
     }
 
-    static boolean asksApi(Probe probe) {
+    static boolean probesApi(Probe probe) {
         return probe instanceof Probe.ApiServes || probe instanceof Probe.HttpsOk;
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A step of a plan or of a run, as far as an outage is concerned. */
+/** A step of a plan or run, reduced to the data needed to estimate API downtime. */
 record OutageStep(String type, Map<String, List<Action>> actions) {
     OutageStep {
         actions = Map.copyOf(actions);
@@ -20,24 +20,28 @@ record OutageStep(String type, Map<String, List<Action>> actions) {
     }
 
     boolean stopsApi() {
-        return type.equals("stop-apiserver") && actions.values().stream().anyMatch(ofHost -> !ofHost.isEmpty());
+        return type.equals("stop-apiserver")
+                && actions.values().stream().anyMatch(hostActions -> !hostActions.isEmpty());
     }
 
-    /** What it does, so that two steps with the same take about the same time: the same kinds of actions, the same graces. */
-    Set<String> work() {
+    /**
+     * Returns a signature of the step's work: the kinds of its actions and their grace periods. Steps with equal
+     * signatures take about the same time.
+     */
+    Set<String> workSignature() {
         var work = new TreeSet<String>();
         actions.values().stream()
                 .flatMap(List::stream)
-                .filter(action -> action.direction().forward() && action.worksOutside())
+                .filter(action -> action.direction().includesForward() && action.spendsTimeExternally())
                 .forEach(action ->
                         work.add(action instanceof ContainerAction ? action.describe() : type + " " + action.kind()));
         return work;
     }
 
-    static Map<OutagePhase, Set<String>> work(Collection<OutageStep> steps) {
+    static Map<OutagePhase, Set<String>> workSignature(Collection<OutageStep> steps) {
         var work = new EnumMap<OutagePhase, Set<String>>(OutagePhase.class);
         steps.forEach(
-                step -> work.computeIfAbsent(step.phase(), _ -> new TreeSet<>()).addAll(step.work()));
+                step -> work.computeIfAbsent(step.phase(), _ -> new TreeSet<>()).addAll(step.workSignature()));
         return work;
     }
 }

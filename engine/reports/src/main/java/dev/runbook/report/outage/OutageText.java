@@ -8,46 +8,46 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Text of a predicted and of a measured outage. */
+/** Formats estimated and measured API downtime as text. */
 public final class OutageText {
     private OutageText() {}
 
-    /** One sentence for a plan. */
-    public static String of(OutageForecast forecast) {
-        return "The API will be away for about " + Math.max(1, Math.round(seconds(forecast.length()))) + " s: "
+    /** Returns a one-sentence description of the estimated downtime, for display in a plan. */
+    public static String format(OutageForecast forecast) {
+        return "The API will be away for about " + Math.max(1, Math.round(toSeconds(forecast.length()))) + " s: "
                 + forecast.phases().entrySet().stream()
-                        .map(phase ->
-                                rounded(phase.getValue()) + " " + phase.getKey().text())
+                        .map(phase -> formatSeconds(phase.getValue()) + " "
+                                + phase.getKey().description())
                         .collect(Collectors.joining(", "))
                 + forecast.earlierRun()
                         .map(run -> ", as in run " + run + " on these hosts.")
                         .orElse(", as measured on other clusters.");
     }
 
-    /** The measured outage by phase, beside the prediction. */
-    public static List<String> of(
+    /** Returns lines that show the measured downtime of each phase next to the estimate. */
+    public static List<String> format(
             Duration length, Map<OutagePhase, Duration> phases, Optional<OutageForecast> forecast) {
         var lines = new ArrayList<String>();
-        lines.add("The API was away for " + rounded(length)
-                + forecast.map(predicted -> ", predicted were " + rounded(predicted.length()))
+        lines.add("The API was away for " + formatSeconds(length)
+                + forecast.map(predicted -> ", predicted were " + formatSeconds(predicted.length()))
                         .orElse("")
                 + ":");
-        phases.forEach((phase, took) -> lines.add("%9s  %s%s"
+        phases.forEach((phase, duration) -> lines.add("%9s  %s%s"
                 .formatted(
-                        rounded(took),
-                        phase.text(),
+                        formatSeconds(duration),
+                        phase.description(),
                         forecast.flatMap(predicted ->
                                         Optional.ofNullable(predicted.phases().get(phase)))
-                                .map(predicted -> " (" + rounded(predicted) + ")")
+                                .map(predicted -> " (" + formatSeconds(predicted) + ")")
                                 .orElse(""))));
         return List.copyOf(lines);
     }
 
-    private static String rounded(Duration time) {
-        return String.format(Locale.ROOT, "%.1f s", seconds(time));
+    private static String formatSeconds(Duration time) {
+        return String.format(Locale.ROOT, "%.1f s", toSeconds(time));
     }
 
-    private static double seconds(Duration time) {
+    private static double toSeconds(Duration time) {
         return time.toMillis() / 1000.0;
     }
 }

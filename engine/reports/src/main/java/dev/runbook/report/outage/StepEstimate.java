@@ -20,49 +20,55 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How long a step of an outage takes, as such steps were measured on a kubeadm 1.36 cluster of three stacked members (etcd 3.6.8,
- * containerd 1.7, 2 cores) and, for systemd, on Debian's etcd.
+ * Estimates the duration of a step during API downtime. The figures were measured on a kubeadm 1.36 cluster with three
+ * stacked members (etcd 3.6.8, containerd 1.7, 2 cores) and, for systemd, on Debian's etcd.
  */
 final class StepEstimate {
-    /** An API server with open watches lives until it is killed, and the kubelet's grace for it is 30 s. */
-    private static final Duration API_SERVER_BY_KUBELET = Duration.ofMillis(30_800);
-
-    /** A leader that hands over to a member which is stopping too. */
-    private static final Duration MEMBERS_BY_KUBELET = Duration.ofMillis(7_300);
-
-    private static final Duration STOP = Duration.ofMillis(400);
-    private static final Duration MEMBER_IN_TURN_STOPS = Duration.ofMillis(400);
-    private static final Duration MEMBER_IN_TURN_STARTS = Duration.ofMillis(900);
-    private static final Duration CONTAINER_RUNS = Duration.ofSeconds(1);
-
-    /** A running kubelet looks for manifests every 20 s. */
-    private static final Duration KUBELET_SCANS = Duration.ofMillis(12_200);
-
-    private static final Duration UNIT_RUNS = Duration.ofMillis(640);
+    /** An API server with open watches keeps running until the kubelet kills it after a grace period of 30 s. */
+    private static final Duration API_SERVER_STOP_BY_KUBELET = Duration.ofMillis(30_800);
 
     /**
-     * From the kubelet's start until the API server accepts authenticated requests. Calibrated on the fleet's Kubernetes 1.34.3,
-     * where the API downtime of a restore is 12 to 15 s.
+     * The stop time of members, including the leader's attempt to transfer leadership to a member that is also
+     * stopping.
      */
-    private static final Duration API_SERVER_SERVES = Duration.ofMillis(6_500);
+    private static final Duration MEMBER_STOP_BY_KUBELET = Duration.ofMillis(7_300);
+
+    private static final Duration STOP = Duration.ofMillis(400);
+    private static final Duration ROLLING_MEMBER_STOP = Duration.ofMillis(400);
+    private static final Duration ROLLING_MEMBER_START = Duration.ofMillis(900);
+    private static final Duration CONTAINER_START = Duration.ofSeconds(1);
+
+    /** A running kubelet scans for manifests every 20 s. */
+    private static final Duration KUBELET_MANIFEST_SCAN = Duration.ofMillis(12_200);
+
+    private static final Duration UNIT_START = Duration.ofMillis(640);
+
+    /**
+     * The time from the kubelet's start until the API server accepts authenticated requests. Calibrated on the test
+     * fleet with Kubernetes 1.34.3, where a restore causes 12 to 15 s of API downtime.
+     */
+    private static final Duration API_SERVER_START = Duration.ofMillis(6_500);
 
     private static final Duration API_SERVER_READY = Duration.ofMillis(7_600);
 
-    /** Kubelets renew theirs every 10 s. */
-    private static final Duration LEASES = Duration.ofSeconds(10);
+    /** Kubelets renew their leases every 10 s. */
+    private static final Duration LEASE_RENEWAL = Duration.ofSeconds(10);
 
-    private static final Duration PROOF = Duration.ofMillis(600);
+    private static final Duration VERIFICATION = Duration.ofMillis(600);
     private static final Duration FILE_ACTION = Duration.ofMillis(13);
 
-    /** Bytes a second. A member of 2 GB started in 10 s and was proven in 3; one of 8 GB, too large for its memory, in 115 and 40. */
-    private static final long STARTS = 100_000_000;
+    /**
+     * The rate at which a starting member reads its database, in bytes per second. A 2 GB member started in 10 s and
+     * was verified in 3 s. An 8 GB member, which did not fit in memory, took 115 s and 40 s.
+     */
+    private static final long START_BYTES_PER_SECOND = 100_000_000;
 
-    private static final long HASHES = 250_000_000;
+    private static final long HASH_BYTES_PER_SECOND = 250_000_000;
 
     private StepEstimate() {}
 
-    /** The phases in which members read all that the steps restore. */
-    static Map<OutagePhase, Duration> reading(List<OutageStep> steps) {
+    /** Returns the estimated duration of the phases in which members read the entire restored database. */
+    static Map<OutagePhase, Duration> estimateDatabaseReads(List<OutageStep> steps) {
         var restored = steps.stream()
                 .filter(step -> step.type().equals("restore"))
                 .flatMap(step -> step.actions().values().stream().flatMap(List::stream))
@@ -71,64 +77,68 @@ final class StepEstimate {
                 .toList();
         long bytes =
                 restored.stream().mapToLong(TransferAction.SendFile::size).max().orElse(0);
-        // Without a predicted HashKV, members are asked for theirs one after the other.
-        long inTurn = restored.stream().filter(send -> !send.needsSource()).count();
+        // Without a predicted HashKV, the members are queried for their hashes one at a time.
+        long sequentialHashes =
+                restored.stream().filter(send -> !send.needsSource()).count();
         return Map.of(
                 OutagePhase.START_MEMBERS,
-                Duration.ofSeconds(bytes / STARTS),
+                Duration.ofSeconds(bytes / START_BYTES_PER_SECOND),
                 OutagePhase.VERIFY,
-                Duration.ofSeconds(Math.max(1, inTurn) * bytes / HASHES));
+                Duration.ofSeconds(Math.max(1, sequentialHashes) * bytes / HASH_BYTES_PER_SECOND));
     }
 
-    static Duration of(OutageStep step) {
+    static Duration estimate(OutageStep step) {
         return step.actions().values().stream()
-                .map(StepEstimate::ofHost)
+                .map(StepEstimate::estimateForHost)
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO)
-                .plus(MEMBER_IN_TURN_STOPS.multipliedBy(hostsThatAwait(step, Probe.PeerStopped.class)))
-                .plus(MEMBER_IN_TURN_STARTS.multipliedBy(
-                        Math.max(0, hostsThatAwait(step, Probe.PeerServes.class) - 1)));
+                .plus(ROLLING_MEMBER_STOP.multipliedBy(countHostsAwaiting(step, Probe.PeerStopped.class)))
+                .plus(ROLLING_MEMBER_START.multipliedBy(
+                        Math.max(0, countHostsAwaiting(step, Probe.PeerServes.class) - 1)));
     }
 
-    private static long hostsThatAwait(OutageStep step, Class<? extends Probe> probe) {
+    private static long countHostsAwaiting(OutageStep step, Class<? extends Probe> probe) {
         return step.actions().values().stream()
                 .filter(actions -> actions.stream()
                         .anyMatch(action -> action instanceof Await await && probe.isInstance(await.probe())))
                 .count();
     }
 
-    /** Actions come one after the other; what is waited for has begun at the same moment, so the longest wait counts. */
-    private static Duration ofHost(List<Action> actions) {
+    /**
+     * Estimates the duration of one host's actions. Actions run sequentially, so their durations add up. The awaited
+     * events all start at the same time, so only the longest wait counts.
+     */
+    private static Duration estimateForHost(List<Action> actions) {
         var work = Duration.ZERO;
         var wait = Duration.ZERO;
         boolean kubeletStarts = false;
         for (var action : actions) {
-            if (!action.direction().forward()) {
+            if (!action.direction().includesForward()) {
                 continue;
             }
             kubeletStarts |= action instanceof ServiceAction.StartUnit || action instanceof ServiceAction.RestartUnit;
             if (action instanceof Await await) {
-                var awaited = of(await.probe(), kubeletStarts);
+                var awaited = estimate(await.probe(), kubeletStarts);
                 wait = wait.compareTo(awaited) < 0 ? awaited : wait;
                 if (await.probe() instanceof Probe.ApiServes) {
-                    // Here the outage ends.
+                    // API downtime ends at this probe.
                     break;
                 }
             } else {
-                work = work.plus(of(action));
+                work = work.plus(estimate(action));
             }
         }
         return work.plus(wait);
     }
 
-    private static Duration of(Action action) {
+    private static Duration estimate(Action action) {
         return switch (action) {
             case ContainerAction.StopContainers stop ->
                 stop.containers().contains("kube-apiserver") ? stop.grace().plus(STOP) : STOP;
             case ContainerAction.EndContainers end ->
                 end.containers().stream().anyMatch(each -> each.container().equals("kube-apiserver"))
-                        ? API_SERVER_BY_KUBELET
-                        : MEMBERS_BY_KUBELET;
+                        ? API_SERVER_STOP_BY_KUBELET
+                        : MEMBER_STOP_BY_KUBELET;
             case ServiceAction.StopUnit _ -> STOP;
             case ServiceAction.StartUnit _, ServiceAction.RestartUnit _, ServiceAction.ReloadUnits _ ->
                 FILE_ACTION.multipliedBy(8);
@@ -146,11 +156,11 @@ final class StepEstimate {
         };
     }
 
-    private static Duration of(Probe probe, boolean kubeletStarts) {
+    private static Duration estimate(Probe probe, boolean kubeletStarts) {
         return switch (probe) {
-            case Probe.ContainerRunning _ -> kubeletStarts ? CONTAINER_RUNS : KUBELET_SCANS;
-            case Probe.UnitActive _ -> UNIT_RUNS;
-            case Probe.ApiServes _ -> API_SERVER_SERVES;
+            case Probe.ContainerRunning _ -> kubeletStarts ? CONTAINER_START : KUBELET_MANIFEST_SCAN;
+            case Probe.UnitActive _ -> UNIT_START;
+            case Probe.ApiServes _ -> API_SERVER_START;
             case Probe.HttpsOk _ -> API_SERVER_READY;
             case Probe.MemberIs _,
                     Probe.AcceptsWrites _,
@@ -159,9 +169,9 @@ final class StepEstimate {
                     Probe.MembersCompared _,
                     Probe.KeyPresence _,
                     Probe.KeyCount _,
-                    Probe.WithinLimits _ -> PROOF;
-            case Probe.LeasesRenewed _, Probe.KubeletsConnected _ -> LEASES;
-            // Those of the order among hosts are counted by host.
+                    Probe.WithinLimits _ -> VERIFICATION;
+            case Probe.LeasesRenewed _, Probe.KubeletsConnected _ -> LEASE_RENEWAL;
+            // Probes that enforce an order among hosts are accounted for separately, per host.
             case Probe.PeerServes _,
                     Probe.PeerStopped _,
                     Probe.ContainerGone _,

@@ -1,7 +1,7 @@
 /**
- * How long a restore's clients are without an API, by phase: predicted from a plan, and measured from the events of a run.
+ * Computes the API downtime of a restore by phase, either estimated from a plan or measured from the events of a run.
  *
- * <p>May use plan and journal.
+ * <p>May depend on the plan and journal packages.
  */
 @NullMarked
 package dev.runbook.report.outage;

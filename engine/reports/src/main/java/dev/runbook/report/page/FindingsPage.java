@@ -1,13 +1,16 @@
 package dev.runbook.report.page;
 
 import dev.runbook.model.Problem;
-import dev.runbook.prove.Proof;
+import dev.runbook.prove.SimulationResults;
 import dev.runbook.report.Findings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The page of a command without a run or a plan: the problems that block it, or the scenarios of a proof. */
+/**
+ * Renders the page for a command that produced neither a run nor a plan. The page shows the blocking problems or the
+ * failure scenarios of {@code prove}.
+ */
 final class FindingsPage {
     private final Html html = new Html();
     private final Findings findings;
@@ -16,43 +19,44 @@ final class FindingsPage {
         this.findings = findings;
     }
 
-    static String of(Findings findings) {
+    static String render(Findings findings) {
         var page = new FindingsPage(findings);
         page.write();
-        return Document.of("runbook " + findings.command() + " " + findings.subject(), page.html);
+        return HtmlDocument.render("runbook " + findings.command() + " " + findings.subject(), page.html);
     }
 
     private void write() {
-        var sections = new Sections(html);
+        var sections = new PageSections(html);
         var figures = new LinkedHashMap<String, String>();
         figures.put("command", "runbook " + findings.command());
-        figures.put("began", TimeText.of(findings.began()));
-        figures.put("took", TimeText.of(findings.took()));
-        sections.header(verdict(), findings.subject(), figures, false);
+        figures.put("began", TimeText.format(findings.startTime()));
+        figures.put("took", TimeText.format(findings.duration()));
+        sections.writeHeader(buildVerdict(), findings.subject(), figures, false);
         html.element("main", () -> {
             if (!findings.problems().isEmpty()) {
-                sections.section(
-                        "problems", "Problems", () -> findings.problems().forEach(this::problem));
+                sections.writeSection(
+                        "problems", "Problems", () -> findings.problems().forEach(this::writeProblem));
             }
-            findings.proof().ifPresent(proof -> scenarios(sections, proof));
+            findings.simulation().ifPresent(proof -> writeScenarios(sections, proof));
         });
-        sections.footer("findings");
+        sections.writeFooter("findings");
     }
 
-    private Verdict verdict() {
-        if (findings.proof().isPresent()) {
-            var proof = findings.proof().get();
+    private Verdict buildVerdict() {
+        if (findings.simulation().isPresent()) {
+            var proof = findings.simulation().get();
             return proof.failed().isEmpty()
                     ? new Verdict(
                             Verdict.Tone.GOOD,
                             "No violation",
-                            "Each of " + proof.scenarios() + " failure scenarios ended restored, or as before.",
+                            "Each of " + proof.scenarioCount() + " failure scenarios ended restored, or as before.",
                             List.of())
                     : new Verdict(
                             Verdict.Tone.BAD,
                             "Invariants violated",
                             proof.summary() + ".",
-                            List.of(new Verdict.Next("Do not apply this runbook: the traces below show why.", "")));
+                            List.of(new Verdict.Recommendation(
+                                    "Do not apply this runbook: the traces below show why.", "")));
         }
         int errors = findings.errors().size();
         return errors == 0
@@ -61,15 +65,15 @@ final class FindingsPage {
                         Verdict.Tone.BAD,
                         errors == 1 ? "1 problem blocks the run" : errors + " problems block the run",
                         "Nothing was changed.",
-                        List.of(new Verdict.Next("Each problem below says what to do about it.", "")));
+                        List.of(new Verdict.Recommendation("Each problem below says what to do about it.", "")));
     }
 
-    private void problem(Problem problem) {
+    private void writeProblem(Problem problem) {
         html.element(
                 "div",
                 () -> {
                     html.element("p", () -> {
-                        html.element("strong", where(problem));
+                        html.element("strong", formatLocation(problem));
                         html.text(problem.summary() + " ");
                         html.element("code", problem.code(), "class", "type");
                     });
@@ -79,28 +83,28 @@ final class FindingsPage {
                 problem.isError() ? "evidence" : "evidence warning");
     }
 
-    private static String where(Problem problem) {
+    private static String formatLocation(Problem problem) {
         return switch (problem.where()) {
-            case Problem.Where.InText(var position) -> position + ": ";
-            case Problem.Where.OnHost(var host, var step) ->
+            case Problem.Location.InText(var position) -> position + ": ";
+            case Problem.Location.OnHost(var host, var step) ->
                 host + step.map(name -> ", " + name).orElse("") + ": ";
-            case Problem.Where.InCall() -> "";
+            case Problem.Location.InCall() -> "";
         };
     }
 
-    private void scenarios(Sections sections, Proof proof) {
-        proof.causes()
-                .forEach((verdict, count) -> sections.section(
+    private void writeScenarios(PageSections sections, SimulationResults proof) {
+        proof.failuresByCause()
+                .forEach((verdict, count) -> sections.writeSection(
                         "violation-" + Integer.toHexString(verdict.hashCode()),
                         "Violation in " + count + (count == 1 ? " scenario" : " scenarios"),
                         () -> html.element("pre", String.join("\n", verdict.trace()), "tabindex", "0")));
-        sections.section("scenarios", "Scenarios", () -> {
-            counts("faults", proof.kinds());
-            counts("state at the end", proof.ends());
+        sections.writeSection("scenarios", "Scenarios", () -> {
+            writeCountTable("faults", proof.kinds());
+            writeCountTable("state at the end", proof.finalStates());
         });
     }
 
-    private void counts(String title, Map<String, Integer> counts) {
+    private void writeCountTable(String title, Map<String, Integer> counts) {
         html.element(
                 "table",
                 () -> {

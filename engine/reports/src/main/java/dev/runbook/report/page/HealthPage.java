@@ -1,56 +1,63 @@
 package dev.runbook.report.page;
 
+import dev.runbook.health.HealthIndicator;
 import dev.runbook.health.MemberHealth;
-import dev.runbook.health.Sign;
-import dev.runbook.health.Suspect;
+import dev.runbook.health.SuspectMember;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The health of members over the time watched: a row of small plots for each sign, all of a row on one scale. */
+/**
+ * Renders the health of members over the observed period. Each health indicator gets a row of small plots that share
+ * one scale.
+ */
 public final class HealthPage {
     private static final int WIDTH = 200;
     private static final int HEIGHT = 48;
 
     private final Html html = new Html();
-    private final List<List<MemberHealth>> moments;
+    private final List<List<MemberHealth>> intervals;
 
-    private HealthPage(List<List<MemberHealth>> moments) {
-        this.moments = moments;
+    private HealthPage(List<List<MemberHealth>> intervals) {
+        this.intervals = intervals;
     }
 
     /**
-     * The page.
+     * Renders the health page as HTML.
      *
-     * @param members over the time that the verdict is of
-     * @param moments the same from each look to the next, between these times
+     * @param members the health of each member over the period that the verdict covers
+     * @param intervals the health of each member in every sampling interval between the start and end times
      */
-    public static String of(List<MemberHealth> members, List<List<MemberHealth>> moments, Instant from, Instant to) {
-        var page = new HealthPage(moments);
+    public static String render(
+            List<MemberHealth> members, List<List<MemberHealth>> intervals, Instant from, Instant to) {
+        var page = new HealthPage(intervals);
         var html = page.html;
-        var sections = new Sections(html);
+        var sections = new PageSections(html);
         var figures = new LinkedHashMap<String, String>();
-        figures.put("watched from", TimeText.of(from));
-        figures.put("for", TimeText.of(Duration.between(from, to)));
+        figures.put("watched from", TimeText.format(from));
+        figures.put("for", TimeText.format(Duration.between(from, to)));
         figures.put("dashed", "the limit");
-        sections.header(verdict(members), "Health of etcd's members", figures, false);
+        sections.writeHeader(buildVerdict(members), "Health of etcd's members", figures, false);
         html.element("main", () -> {
-            for (var sign : Sign.values()) {
-                sections.section(
-                        sign.name(),
-                        sign.label(),
+            for (var indicator : HealthIndicator.values()) {
+                sections.writeSection(
+                        indicator.name(),
+                        indicator.label(),
                         () -> html.element(
-                                "div", () -> members.forEach(member -> page.plot(sign, member)), "class", "plots"));
+                                "div",
+                                () -> members.forEach(member -> page.writePlot(indicator, member)),
+                                "class",
+                                "plots"));
             }
         });
-        return Document.of("Health of etcd's members", html);
+        return HtmlDocument.render("Health of etcd's members", html);
     }
 
-    private static Verdict verdict(List<MemberHealth> members) {
-        var suspects = Suspect.among(members);
-        var general = String.join(" ", Suspect.ofAll(members));
+    private static Verdict buildVerdict(List<MemberHealth> members) {
+        var suspects = SuspectMember.findSuspects(members);
+        var general = String.join(" ", SuspectMember.describeClusterProblems(members));
         return suspects.isEmpty()
                 ? new Verdict(
                         general.isEmpty() ? Verdict.Tone.GOOD : Verdict.Tone.WARNING,
@@ -61,43 +68,50 @@ public final class HealthPage {
                         Verdict.Tone.BAD,
                         "Suspect: "
                                 + suspects.stream()
-                                        .map(Suspect::host)
+                                        .map(SuspectMember::host)
                                         .distinct()
                                         .collect(Collectors.joining(", ")),
                         general,
                         suspects.stream()
-                                .map(suspect -> new Verdict.Next(suspect.describe() + ": " + suspect.remedy(), ""))
+                                .map(suspect ->
+                                        new Verdict.Recommendation(suspect.describe() + ": " + suspect.remedy(), ""))
                                 .toList());
     }
 
-    private void plot(Sign sign, MemberHealth member) {
-        double top = moments.stream()
+    private void writePlot(HealthIndicator indicator, MemberHealth member) {
+        double top = intervals.stream()
                 .flatMap(List::stream)
-                .flatMap(each -> each.of(sign).stream())
-                .reduce(Math.max(1, sign.limit()), Math::max);
+                .flatMap(each -> each.indicatorValue(indicator).stream())
+                .reduce(Math.max(1, indicator.limit()), Math::max);
         var path = new StringBuilder();
         boolean drawing = false;
-        for (int index = 0; index < moments.size(); index++) {
-            var value = moments.get(index).stream()
+        for (int index = 0; index < intervals.size(); index++) {
+            var value = intervals.get(index).stream()
                     .filter(each -> each.host().equals(member.host()))
                     .findFirst()
-                    .flatMap(each -> each.of(sign));
+                    .flatMap(each -> each.indicatorValue(indicator));
             if (value.isPresent()) {
                 path.append(drawing ? 'L' : 'M')
-                        .append(WIDTH * index / moments.size())
+                        .append(WIDTH * index / intervals.size())
                         .append(' ')
-                        .append(height(value.get() / top))
+                        .append(toYCoordinate(value.get() / top))
                         .append('H')
-                        .append(WIDTH * (index + 1) / moments.size());
+                        .append(WIDTH * (index + 1) / intervals.size());
             }
             drawing = value.isPresent();
         }
-        var caption = member.host() + ": " + member.of(sign).map(sign::format).orElse("not measured");
+        var caption = member.host() + ": "
+                + member.indicatorValue(indicator).map(indicator::format).orElse("not measured");
         html.element("figure", () -> {
             html.element(
                     "svg",
-                    () -> html.empty("path", "class", "limit", "d", "M0 " + height(sign.limit() / top) + "H" + WIDTH)
-                            .empty("path", "d", path.toString()),
+                    () -> html.emptyElement(
+                                    "path",
+                                    "class",
+                                    "limit",
+                                    "d",
+                                    "M0 " + toYCoordinate(indicator.limit() / top) + "H" + WIDTH)
+                            .emptyElement("path", "d", path.toString()),
                     "viewBox",
                     "0 0 " + WIDTH + " " + HEIGHT,
                     "preserveAspectRatio",
@@ -110,7 +124,7 @@ public final class HealthPage {
         });
     }
 
-    private static long height(double part) {
+    private static long toYCoordinate(double part) {
         return Math.round(HEIGHT - 4 - (HEIGHT - 8) * part);
     }
 }

@@ -2,60 +2,63 @@ package dev.runbook.report.page;
 
 import java.util.stream.Collectors;
 
-/** Writes HTML that is well-formed XML, too. All text passes one function that escapes it. */
+/** Writes HTML that is also well-formed XML. All text passes through a single escaping function. */
 public final class Html {
-    private final StringBuilder written = new StringBuilder();
+    private final StringBuilder buffer = new StringBuilder();
 
-    /** An element with a text. */
+    /** Writes an element that contains text. */
     public Html element(String name, String text, String... attributes) {
         return element(name, () -> text(text), attributes);
     }
 
     /**
-     * An element with what the content writes.
+     * Writes an element whose children are written by a callback.
      *
-     * @param attributes names and values in turn; one with an empty value is left out
+     * @param attributes alternating names and values. Attributes with an empty value are omitted.
      */
     public Html element(String name, Runnable content, String... attributes) {
-        begin(name, attributes);
-        written.append('>');
+        openTag(name, attributes);
+        buffer.append('>');
         content.run();
-        written.append("</").append(name).append('>');
+        buffer.append("</").append(name).append('>');
         return this;
     }
 
-    /** An element that has no content. */
-    public Html empty(String name, String... attributes) {
-        begin(name, attributes);
-        written.append("/>");
+    /** Writes an element that has no content. */
+    public Html emptyElement(String name, String... attributes) {
+        openTag(name, attributes);
+        buffer.append("/>");
         return this;
     }
 
     public Html text(String text) {
-        written.append(escaped(text));
+        buffer.append(escape(text));
         return this;
     }
 
-    /** What this class has written before, and the style sheet. */
-    void verbatim(String markup) {
-        written.append(markup);
+    /** Appends markup without escaping. Use only for the style sheet and for markup that this class produced. */
+    void appendRaw(String markup) {
+        buffer.append(markup);
     }
 
-    private void begin(String name, String... attributes) {
-        written.append('<').append(name);
+    private void openTag(String name, String... attributes) {
+        buffer.append('<').append(name);
         for (int index = 0; index < attributes.length; index += 2) {
             if (!attributes[index + 1].isEmpty()) {
-                written.append(' ')
+                buffer.append(' ')
                         .append(attributes[index])
                         .append("=\"")
-                        .append(escaped(attributes[index + 1]))
+                        .append(escape(attributes[index + 1]))
                         .append('"');
             }
         }
     }
 
-    /** Text for every place in a document. What XML cannot hold, such as colours of a terminal, is replaced. */
-    static String escaped(String text) {
+    /**
+     * Escapes text for use anywhere in a document. Characters that XML does not allow, such as terminal color codes,
+     * are replaced.
+     */
+    static String escape(String text) {
         return text.codePoints()
                 .mapToObj(character -> switch (character) {
                     case '&' -> "&amp;";
@@ -77,6 +80,6 @@ public final class Html {
 
     @Override
     public String toString() {
-        return written.toString();
+        return buffer.toString();
     }
 }

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 
-/** The time without an API by phase: predicted, and measured beside it where a run has measured it. */
+/** Renders a table of API downtime by phase, with the estimate and, if available, the measured value. */
 record PhaseTable(Html html) {
     void write(Map<OutagePhase, Duration> predicted, Map<OutagePhase, Duration> measured) {
         html.element(
@@ -16,21 +16,21 @@ record PhaseTable(Html html) {
                             "thead",
                             () -> html.element("tr", () -> {
                                 html.element("th", "phase", "scope", "col");
-                                head(predicted, "predicted");
-                                head(measured, "measured");
+                                writeHeader(predicted, "predicted");
+                                writeHeader(measured, "measured");
                             }));
                     html.element("tbody", () -> {
                         Arrays.stream(OutagePhase.values())
                                 .filter(phase -> predicted.containsKey(phase) || measured.containsKey(phase))
                                 .forEach(phase -> html.element("tr", () -> {
-                                    html.element("th", phase.text(), "scope", "row");
-                                    cell(predicted, Optional.ofNullable(predicted.get(phase)));
-                                    cell(measured, Optional.ofNullable(measured.get(phase)));
+                                    html.element("th", phase.description(), "scope", "row");
+                                    writeCell(predicted, Optional.ofNullable(predicted.get(phase)));
+                                    writeCell(measured, Optional.ofNullable(measured.get(phase)));
                                 }));
                         html.element("tr", () -> {
                             html.element("th", "together", "scope", "row");
-                            cell(predicted, Optional.of(sum(predicted)));
-                            cell(measured, Optional.of(sum(measured)));
+                            writeCell(predicted, Optional.of(sum(predicted)));
+                            writeCell(measured, Optional.of(sum(measured)));
                         });
                     });
                 },
@@ -38,15 +38,15 @@ record PhaseTable(Html html) {
                 "phases");
     }
 
-    private void head(Map<OutagePhase, Duration> column, String name) {
+    private void writeHeader(Map<OutagePhase, Duration> column, String name) {
         if (!column.isEmpty()) {
             html.element("th", name, "scope", "col", "class", "number");
         }
     }
 
-    private void cell(Map<OutagePhase, Duration> column, Optional<Duration> time) {
+    private void writeCell(Map<OutagePhase, Duration> column, Optional<Duration> time) {
         if (!column.isEmpty()) {
-            html.element("td", time.map(TimeText::of).orElse(""), "class", "number");
+            html.element("td", time.map(TimeText::format).orElse(""), "class", "number");
         }
     }
 

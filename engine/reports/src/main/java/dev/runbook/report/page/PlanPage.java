@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The page of a plan, for the one who has to approve it: what changes, for how long, and until when it can be rolled back. */
+/**
+ * Renders a plan for the person who approves it. The page shows the changes, the expected downtime, and the last step
+ * at which a rollback is possible.
+ */
 public final class PlanPage {
     private final Html html = new Html();
     private final Plan plan;
@@ -20,13 +23,14 @@ public final class PlanPage {
     private final Context context;
 
     /**
-     * What is known of a plan beside itself.
+     * Additional information that is shown with a plan.
      *
-     * @param impact on current objects, in sentences; empty where it was not computed
-     * @param file in which the plan is saved
+     * @param impact sentences that describe the impact on current objects, or an empty list if the impact was not
+     *     computed
+     * @param file the file in which the plan is saved
      */
     public record Context(
-            RunEvent.Call call, Optional<OutageForecast> forecast, List<String> impact, Optional<String> file) {
+            RunEvent.Invocation call, Optional<OutageForecast> forecast, List<String> impact, Optional<String> file) {
         public Context {
             impact = List.copyOf(impact);
         }
@@ -41,26 +45,31 @@ public final class PlanPage {
                 RunHistory.of(List.of(began, JournaledPlan.of(plan, plan.run().planned())));
     }
 
-    public static String of(Plan plan, Context context) {
+    public static String render(Plan plan, Context context) {
         var page = new PlanPage(plan, context);
         page.write();
-        return Document.of("Plan: " + plan.runbook() + ", run " + plan.run().id(), page.html);
+        return HtmlDocument.render(
+                "Plan: " + plan.runbook() + ", run " + plan.run().id(), page.html);
     }
 
     private void write() {
-        var sections = new Sections(html);
-        sections.header(verdict(), plan.runbook(), figures(), plan.run().id().endsWith("-sim"));
+        var sections = new PageSections(html);
+        sections.writeHeader(
+                buildVerdict(),
+                plan.runbook(),
+                buildKeyFigures(),
+                plan.run().id().endsWith("-sim"));
         html.element("main", () -> {
             var review = history.review().orElseThrow();
-            sections.warnings(review.warnings());
+            sections.writeWarnings(review.warnings());
             if (!context.impact().isEmpty()) {
-                sections.section(
+                sections.writeSection(
                         "impact",
                         "Effect on current objects",
                         () -> html.element("pre", String.join("\n", context.impact()), "tabindex", "0"));
             }
             context.forecast()
-                    .ifPresent(forecast -> sections.section("outage", "Time without an API server", () -> {
+                    .ifPresent(forecast -> sections.writeSection("outage", "Time without an API server", () -> {
                         html.element(
                                 "p",
                                 forecast.earlierRun()
@@ -70,16 +79,16 @@ public final class PlanPage {
                                 "note");
                         new PhaseTable(html).write(forecast.phases(), Map.of());
                     }));
-            sections.edits(review.edits(), history);
-            sections.section("steps", "Steps", () -> new StepList(html, history, true).write());
-            sections.proof(ProofRow.of(history), true);
-            sections.facts(began, history);
+            sections.writeFileEdits(review.edits(), history);
+            sections.writeSection("steps", "Steps", () -> new StepList(html, history, true).write());
+            sections.writeVerification(VerificationRow.of(history), true);
+            sections.writeInputs(began, history);
         });
-        sections.footer("plan");
+        sections.writeFooter("plan");
     }
 
-    private Verdict verdict() {
-        if (!plan.changes()) {
+    private Verdict buildVerdict() {
+        if (!plan.hasChanges()) {
             return new Verdict(
                     Verdict.Tone.GOOD, "Nothing to change", "Every host is as the runbook wants it.", List.of());
         }
@@ -92,18 +101,19 @@ public final class PlanPage {
                 "Changes to approve",
                 safety + " Nothing was changed yet.",
                 List.of(context.file()
-                        .map(file -> new Verdict.Next("To apply exactly this plan, once:", "runbook apply " + file))
-                        .orElse(new Verdict.Next(
+                        .map(file -> new Verdict.Recommendation(
+                                "To apply exactly this plan, once:", "runbook apply " + file))
+                        .orElse(new Verdict.Recommendation(
                                 "This plan was not saved: `runbook apply` plans again and asks for confirmation.",
                                 ""))));
     }
 
-    private Map<String, String> figures() {
+    private Map<String, String> buildKeyFigures() {
         var figures = new LinkedHashMap<String, String>();
-        context.forecast().ifPresent(forecast -> figures.put("API away for about", TimeText.of(forecast.length())));
+        context.forecast().ifPresent(forecast -> figures.put("API away for about", TimeText.format(forecast.length())));
         figures.put("hosts", String.join(", ", plan.hosts()));
         figures.put("steps", String.valueOf(plan.steps().size()));
-        figures.put("planned", TimeText.of(plan.run().planned()));
+        figures.put("planned", TimeText.format(plan.run().planned()));
         figures.put("run", plan.run().id());
         return figures;
     }

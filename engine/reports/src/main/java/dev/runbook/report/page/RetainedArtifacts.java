@@ -1,6 +1,6 @@
 package dev.runbook.report.page;
 
-import dev.runbook.execute.RetainedFolders;
+import dev.runbook.execute.RetainedDirectories;
 import dev.runbook.journal.RunEvent;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.EtcdDataAction;
@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a run left on its hosts and on this machine, and what it is. */
+/** Lists and describes the files that a run left on its hosts and on the controller. */
 final class RetainedArtifacts {
-    private static final String THIS_MACHINE = "controller";
+    private static final String CONTROLLER = "controller";
     private static final Set<String> DONE = Set.of("done", "in place", "not undone");
 
     private final RunPageData data;
@@ -27,17 +27,20 @@ final class RetainedArtifacts {
     }
 
     /**
-     * A retained file or folder.
+     * A retained file or directory.
      *
-     * @param what its contents in words
+     * @param description a description of the contents
      */
-    record Artifact(String path, String what) {}
+    record Artifact(String path, String description) {}
 
-    static boolean any(RunPageData data) {
+    static boolean hasArtifacts(RunPageData data) {
         return !of(data).isEmpty();
     }
 
-    /** By place: hosts with the same ones share an entry, and a place without any is left out. */
+    /**
+     * Returns the artifacts grouped by host. Hosts with the same artifacts share an entry, and hosts without artifacts
+     * are omitted.
+     */
     static Map<String, List<Artifact>> of(RunPageData data) {
         return new RetainedArtifacts(data).find();
     }
@@ -45,45 +48,51 @@ final class RetainedArtifacts {
     private Map<String, List<Artifact>> find() {
         var hosts = new LinkedHashMap<List<Artifact>, List<String>>();
         if (data.events().stream().anyMatch(RunEvent.RunPlanned.class::isInstance)) {
-            RetainedFolders.of(data.events()).forEach((host, folders) -> {
-                var found = folders.stream().flatMap(folder -> in(folder, host)).toList();
+            RetainedDirectories.of(data.events()).forEach((host, directories) -> {
+                var found = directories.stream()
+                        .flatMap(directory -> findInDirectory(directory, host))
+                        .toList();
                 hosts.computeIfAbsent(found, _ -> new ArrayList<>()).add(host);
             });
         }
-        var places = new LinkedHashMap<String, List<Artifact>>();
-        hosts.forEach((found, on) -> places.put(String.join(", ", on), found));
-        places.put(THIS_MACHINE, here());
-        places.values().removeIf(List::isEmpty);
-        return places;
+        var byLocation = new LinkedHashMap<String, List<Artifact>>();
+        hosts.forEach((found, hostNames) -> byLocation.put(String.join(", ", hostNames), found));
+        byLocation.put(CONTROLLER, findOnController());
+        byLocation.values().removeIf(List::isEmpty);
+        return byLocation;
     }
 
-    private Stream<Artifact> in(String folder, String host) {
-        var written = records(host)
+    private Stream<Artifact> findInDirectory(String directory, String host) {
+        var written = actionRecords(host)
                 .flatMap(record ->
                         record.action() instanceof FileAction.CreateFile file ? Stream.of(file.path()) : Stream.empty())
                 .toList();
-        var originals = records(host)
-                .flatMap(record -> original(record, folder, written).stream())
+        var originals = actionRecords(host)
+                .flatMap(record -> findRetainedOriginal(record, directory, written).stream())
                 .distinct()
                 .toList();
-        return originals.isEmpty() ? Stream.of(new Artifact(folder, "files of the run")) : originals.stream();
+        return originals.isEmpty() ? Stream.of(new Artifact(directory, "files of the run")) : originals.stream();
     }
 
-    private Stream<ActionRecord> records(String host) {
+    private Stream<ActionRecord> actionRecords(String host) {
         return data.history().plan().stream()
                 .flatMap(step -> data.history().actions(step.index()).getOrDefault(host, List.of()).stream());
     }
 
-    /** What an action saved or moved into the folder, unless it was moved back, or is a file that the run had written. */
-    private static Optional<Artifact> original(ActionRecord record, String folder, List<String> written) {
+    /**
+     * Returns the artifact that an action saved in or moved to the directory. Returns empty if the file was moved back
+     * or was created by the run itself.
+     */
+    private static Optional<Artifact> findRetainedOriginal(
+            ActionRecord record, String directory, List<String> written) {
         boolean inDoubt = record.state().equals("in doubt");
         if (record.action() instanceof EtcdDataAction.SaveSnapshot save
                 && DONE.contains(record.state())
-                && save.path().startsWith(folder + "/")) {
+                && save.path().startsWith(directory + "/")) {
             return Optional.of(new Artifact(save.path(), "snapshot of the cluster, taken in this run"));
         }
         return inDoubt || DONE.contains(record.state())
-                ? moved(record.action(), folder + "/")
+                ? findMoveInto(record.action(), directory + "/")
                         .filter(move -> !written.contains(move.from()))
                         .map(move -> new Artifact(
                                 move.to(),
@@ -92,17 +101,18 @@ final class RetainedArtifacts {
                 : Optional.empty();
     }
 
-    private static Optional<FileAction.MovePath> moved(Action action, String inside) {
+    private static Optional<FileAction.MovePath> findMoveInto(Action action, String directoryPrefix) {
         return switch (action) {
             case FileAction.MovePath move
-            when move.to().startsWith(inside) && !move.from().startsWith(inside) -> Optional.of(move);
+            when move.to().startsWith(directoryPrefix) && !move.from().startsWith(directoryPrefix) -> Optional.of(move);
             case FileAction.ReplaceFile edit
-            when edit.kept().startsWith(inside) -> Optional.of(new FileAction.MovePath(edit.path(), edit.kept()));
+            when edit.kept().startsWith(directoryPrefix) ->
+                Optional.of(new FileAction.MovePath(edit.path(), edit.kept()));
             default -> Optional.empty();
         };
     }
 
-    private List<Artifact> here() {
+    private List<Artifact> findOnController() {
         return data.history().plan().stream()
                 .flatMap(step -> data.history().actions(step.index()).values().stream())
                 .flatMap(List::stream)

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The page of a run: how it ended and what to do, then how it went, then every detail. */
+/** Renders the report of a run: first the outcome and next steps, then the timeline, then all details. */
 public final class RunPage {
     private final Html html = new Html();
     private final RunPageData data;
@@ -21,28 +21,34 @@ public final class RunPage {
     }
 
     /**
-     * The page of a run of now or of last week.
+     * Renders the page for a current or past run.
      *
-     * @param events of its journal, which has its beginning
-     * @param forecast of its outage; empty for the figures of other clusters
-     * @param outcome as this process knows it; a journal does not hold all of it
+     * @param events the events from the run's journal, which must include the start of the run
+     * @param forecast the estimated API downtime, or empty to use figures measured on other clusters
+     * @param outcome the outcome as known to this process, which has details that the journal lacks
      */
-    public static String of(List<RunEvent> events, Optional<OutageForecast> forecast, Optional<RunOutcome> outcome) {
+    public static String render(
+            List<RunEvent> events, Optional<OutageForecast> forecast, Optional<RunOutcome> outcome) {
         var began = events.stream()
                 .filter(RunEvent.RunBegan.class::isInstance)
                 .map(RunEvent.RunBegan.class::cast)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("a run without a beginning"));
         var history = RunHistory.of(events);
-        var away = ApiAway.of(events);
+        var downtime = ApiDowntime.of(events);
         var predicted = forecast.or(() -> events.stream()
                 .filter(RunEvent.RunPlanned.class::isInstance)
                 .findFirst()
                 .flatMap(event -> OutageForecast.of(((RunEvent.RunPlanned) event).plan())));
         var page = new RunPage(new RunPageData(
-                began, List.copyOf(events), history, away, away.isPresent() ? predicted : Optional.empty(), outcome));
+                began,
+                List.copyOf(events),
+                history,
+                downtime,
+                downtime.isPresent() ? predicted : Optional.empty(),
+                outcome));
         page.write();
-        return Document.of(page.title(), page.html);
+        return HtmlDocument.render(page.title(), page.html);
     }
 
     private String title() {
@@ -50,77 +56,77 @@ public final class RunPage {
     }
 
     private void write() {
-        var sections = new Sections(html);
+        var sections = new PageSections(html);
         var verdict = Verdict.of(data);
-        boolean pretended = data.simulated() && verdict.tone() != Verdict.Tone.GOOD;
-        sections.header(
+        boolean simulatedFailure = data.isSimulated() && verdict.tone() != Verdict.Tone.GOOD;
+        sections.writeHeader(
                 verdict,
                 data.begin().runbook(),
-                figures(),
-                data.simulated(),
-                pretended ? "On real hosts, what to do next" : "What to do next");
+                buildKeyFigures(),
+                data.isSimulated(),
+                simulatedFailure ? "On real hosts, what to do next" : "What to do next");
         html.element("main", () -> {
-            evidence(sections);
+            writeFailures(sections);
             if (!data.history().steps().isEmpty()) {
-                sections.section("timeline", "Timeline", () -> {
+                sections.writeSection("timeline", "Timeline", () -> {
                     new Timeline(html, data).write();
-                    outage();
+                    writeDowntime();
                 });
             }
-            sections.proof(ProofRow.of(data.history()), false);
+            sections.writeVerification(VerificationRow.of(data.history()), false);
             data.history().review().ifPresent(review -> {
-                sections.warnings(review.warnings());
-                sections.edits(review.edits(), data.history());
+                sections.writeWarnings(review.warnings());
+                sections.writeFileEdits(review.edits(), data.history());
             });
             if (!data.history().plan().isEmpty()) {
-                sections.section("steps", "Steps", () -> new StepList(html, data.history(), false).write());
+                sections.writeSection("steps", "Steps", () -> new StepList(html, data.history(), false).write());
             }
-            sections.section("retained", "Retained artifacts", this::retained);
-            sections.facts(data.begin(), data.history());
+            sections.writeSection("retained", "Retained artifacts", this::writeRetainedArtifacts);
+            sections.writeInputs(data.begin(), data.history());
         });
-        sections.footer("journal");
+        sections.writeFooter("journal");
     }
 
-    private Map<String, String> figures() {
+    private Map<String, String> buildKeyFigures() {
         var figures = new LinkedHashMap<String, String>();
         figures.put("run", data.run());
-        figures.put("began", TimeText.of(data.began()));
-        figures.put("took", TimeText.of(Duration.between(data.began(), data.lastly())));
+        figures.put("began", TimeText.format(data.startTime()));
+        figures.put("took", TimeText.format(Duration.between(data.startTime(), data.lastEventTime())));
         figures.put("hosts", String.join(", ", data.begin().hosts()));
-        data.away()
-                .ifPresent(away -> figures.put(
+        data.downtime()
+                .ifPresent(downtime -> figures.put(
                         "API away",
-                        TimeText.of(away.length())
+                        TimeText.format(downtime.length())
                                 + data.forecast()
-                                        .map(predicted -> " (predicted " + TimeText.of(predicted.length()) + ")")
+                                        .map(predicted -> " (predicted " + TimeText.format(predicted.length()) + ")")
                                         .orElse("")));
         data.begin().controller().ifPresent(by -> figures.put("by", by));
         return figures;
     }
 
-    private void evidence(Sections sections) {
+    private void writeFailures(PageSections sections) {
         var cause = data.cause();
-        var left = Evidence.leftovers(data);
+        var left = FailedAction.findUnfinished(data);
         if (cause.isEmpty() && left.isEmpty()) {
             return;
         }
-        sections.section("failure", "What went wrong", () -> {
+        sections.writeSection("failure", "What went wrong", () -> {
             data.rollback().ifPresent(rollback -> {
-                Evidence.of(rollback).ifPresent(sections::evidence);
+                FailedAction.of(rollback).ifPresent(sections::writeFailure);
                 if (rollback.cause() instanceof RunEvent.Cause.Requested(var by)) {
                     html.element("p", "Rolled back on request: " + by + ".");
                 }
             });
             if (!left.isEmpty()) {
-                html.element("h3", data.committed() || cause.isEmpty() ? "Left to do" : "Left to undo");
-                left.forEach(sections::evidence);
+                html.element("h3", data.isCommitted() || cause.isEmpty() ? "Left to do" : "Left to undo");
+                left.forEach(sections::writeFailure);
             }
         });
     }
 
-    private void outage() {
+    private void writeDowntime() {
         var outage = Outage.of(data.events());
-        if (data.away().filter(ApiAway::over).isEmpty()) {
+        if (data.downtime().filter(ApiDowntime::finished).isEmpty()) {
             return;
         }
         if (!outage.phases().isEmpty()) {
@@ -128,24 +134,24 @@ public final class RunPage {
             new PhaseTable(html)
                     .write(data.forecast().map(OutageForecast::phases).orElse(Map.of()), outage.phases());
         }
-        outage.until().ifPresent(end -> html.element("p", end));
+        outage.endDescription().ifPresent(end -> html.element("p", end));
     }
 
-    private void retained() {
-        var places = RetainedArtifacts.of(data);
-        if (places.isEmpty()) {
+    private void writeRetainedArtifacts() {
+        var byLocation = RetainedArtifacts.of(data);
+        if (byLocation.isEmpty()) {
             html.element("p", "None.");
             return;
         }
         html.element(
                 "dl",
-                () -> places.forEach((place, artifacts) -> {
-                    html.element("dt", place);
+                () -> byLocation.forEach((location, artifacts) -> {
+                    html.element("dt", location);
                     html.element(
                             "dd",
                             () -> artifacts.forEach(artifact -> {
                                 html.element("code", artifact.path());
-                                html.element("p", artifact.what(), "class", "note");
+                                html.element("p", artifact.description(), "class", "note");
                             }));
                 }),
                 "class",

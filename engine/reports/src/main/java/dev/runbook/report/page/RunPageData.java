@@ -10,31 +10,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the sections of a run's page have in common.
+ * The data shared by all sections of a run's page.
  *
- * @param forecast of the time without an API
- * @param outcome as this process knows it; empty for a run that is read from its journal
+ * @param forecast the estimated API downtime
+ * @param outcome the outcome as known to this process, or empty if the run was read from its journal
  */
 record RunPageData(
         RunEvent.RunBegan begin,
         List<RunEvent> events,
         RunHistory history,
-        Optional<ApiAway> away,
+        Optional<ApiDowntime> downtime,
         Optional<OutageForecast> forecast,
         Optional<RunOutcome> outcome) {
     String run() {
         return begin.run();
     }
 
-    Instant began() {
+    Instant startTime() {
         return begin.at();
     }
 
-    Instant lastly() {
+    Instant lastEventTime() {
         return events.getLast().at();
     }
 
-    String nameOf(int step) {
+    String stepName(int step) {
         return history.plan().stream()
                 .filter(each -> each.index() == step)
                 .map(RunPlan.Step::name)
@@ -42,16 +42,22 @@ record RunPageData(
                 .orElse("");
     }
 
-    /** Simulated runs have it in their id, so that no list hides it. */
-    boolean simulated() {
+    /**
+     * Returns whether the run was simulated. Simulated runs are marked in their ID so that every listing shows the
+     * fact.
+     */
+    boolean isSimulated() {
         return run().endsWith("-sim");
     }
 
-    boolean committed() {
+    boolean isCommitted() {
         return events.stream().anyMatch(RunEvent.Committed.class::isInstance);
     }
 
-    /** The first one, if a resumed run was rolled back in several parts. */
+    /**
+     * Returns the event that started the rollback. If a resumed run was rolled back in several parts, returns the first
+     * such event.
+     */
     Optional<RunEvent.RollbackBegan> rollback() {
         return events.stream()
                 .filter(RunEvent.RollbackBegan.class::isInstance)

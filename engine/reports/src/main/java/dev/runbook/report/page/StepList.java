@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Every step with every action, folded; a step with a failure is open. Hosts that did the same are shown once. */
+/**
+ * Renders every step and its actions as a collapsed list, with failed steps expanded. Hosts with identical actions are
+ * shown once.
+ */
 final class StepList {
     private final Html html;
     private final RunHistory history;
@@ -23,14 +26,14 @@ final class StepList {
         this.planOnly = planOnly;
     }
 
-    /** Hosts whose actions read the same and ended the same. */
+    /** A group of hosts whose actions have the same descriptions and results. */
     private record Group(List<String> hosts, List<List<ActionRecord>> records) {}
 
     void write() {
-        html.element("div", () -> history.plan().forEach(this::step), "class", "steps");
+        html.element("div", () -> history.plan().forEach(this::writeStep), "class", "steps");
     }
 
-    private void step(RunPlan.Step step) {
+    private void writeStep(RunPlan.Step step) {
         var all = history.actions(step.index()).values().stream()
                 .flatMap(List::stream)
                 .toList();
@@ -41,11 +44,11 @@ final class StepList {
         html.element(
                 "details",
                 () -> {
-                    html.element("summary", () -> summary(step, all, failed));
+                    html.element("summary", () -> writeSummary(step, all, failed));
                     step.question()
                             .ifPresent(
                                     question -> html.element("p", "Asks first: " + question.text(), "class", "note"));
-                    groups(step.index()).forEach(this::group);
+                    groupHosts(step.index()).forEach(this::writeGroup);
                 },
                 "id",
                 "step-" + (step.index() + 1),
@@ -55,7 +58,7 @@ final class StepList {
                 failed ? "open" : "");
     }
 
-    private void summary(RunPlan.Step step, List<ActionRecord> all, boolean failed) {
+    private void writeSummary(RunPlan.Step step, List<ActionRecord> all, boolean failed) {
         html.element("span", String.valueOf(step.index() + 1), "class", "index");
         html.text(" ");
         html.element("span", () -> {
@@ -67,20 +70,20 @@ final class StepList {
             }
         });
         html.text(" ");
-        var state = planOnly ? actions(all) : state(step, all, failed);
+        var state = planOnly ? formatActionCount(all) : describeState(step, all, failed);
         html.element("span", state, "class", "state " + state.replace(' ', '-'));
         html.text(" ");
-        html.element("span", planOnly ? "" : took(step.index()), "class", "took");
+        html.element("span", planOnly ? "" : formatStepDuration(step.index()), "class", "took");
     }
 
-    private static String actions(List<ActionRecord> all) {
+    private static String formatActionCount(List<ActionRecord> all) {
         long count = all.stream()
-                .filter(record -> record.action().direction().forward())
+                .filter(record -> record.action().direction().includesForward())
                 .count();
         return count == 0 ? "nothing to do" : count == 1 ? "1 action" : count + " actions";
     }
 
-    private String state(RunPlan.Step step, List<ActionRecord> all, boolean failed) {
+    private String describeState(RunPlan.Step step, List<ActionRecord> all, boolean failed) {
         if (failed) {
             return all.stream().anyMatch(record -> record.state().equals("not undone")) ? "not undone" : "failed";
         }
@@ -93,16 +96,16 @@ final class StepList {
         return all.isEmpty() && !step.commits() ? "nothing to do" : "done";
     }
 
-    private String took(int step) {
-        return history.took(step).map(TimeText::of).orElse("");
+    private String formatStepDuration(int step) {
+        return history.durationOf(step).map(TimeText::format).orElse("");
     }
 
-    private List<Group> groups(int step) {
+    private List<Group> groupHosts(int step) {
         var groups = new LinkedHashMap<List<String>, Group>();
         history.actions(step).forEach((host, records) -> {
-            // What only a rollback does is there if it failed.
+            // Rollback-only actions are shown only if they failed.
             var forward = records.stream()
-                    .filter(record -> record.action().direction().forward()
+                    .filter(record -> record.action().direction().includesForward()
                             || record.state().equals("not undone"))
                     .toList();
             var key = forward.stream()
@@ -115,7 +118,7 @@ final class StepList {
         return List.copyOf(groups.values());
     }
 
-    private void group(Group group) {
+    private void writeGroup(Group group) {
         html.element("h3", String.join(", ", group.hosts()));
         var first = group.records().getFirst();
         if (first.isEmpty()) {
@@ -124,12 +127,12 @@ final class StepList {
         }
         html.element("ol", () -> {
             for (int index = 0; index < first.size(); index++) {
-                action(group, index);
+                writeAction(group, index);
             }
         });
     }
 
-    private void action(Group group, int index) {
+    private void writeAction(Group group, int index) {
         var record = group.records().getFirst().get(index);
         html.element("li", () -> {
             if (!planOnly) {
@@ -142,25 +145,27 @@ final class StepList {
             }
             html.element("span", record.action().describe(), "class", "what");
             html.text(" ");
-            html.element("span", longest(group, index), "class", "took");
+            html.element("span", formatLongestDuration(group, index), "class", "took");
             Stream.of(record.result(), record.undo())
                     .flatMap(Optional::stream)
-                    .flatMap(result -> result.why().stream())
-                    .forEach(why -> html.element("pre", FailureLines.of(why)));
+                    .flatMap(result -> result.findFailure().stream())
+                    .forEach(why -> html.element("pre", FailureFormatter.format(why)));
             if (planOnly && !record.action().command().isEmpty()) {
                 html.element("pre", String.join(" ", record.action().command()));
             }
         });
     }
 
-    /** Empty for what took no time worth a word. */
-    private static String longest(Group group, int index) {
+    /**
+     * Formats the longest duration of an action across the hosts. Returns an empty string for durations under 50 ms.
+     */
+    private static String formatLongestDuration(Group group, int index) {
         return group.records().stream()
                 .flatMap(records -> records.get(index).result().stream())
                 .map(ActionResult::took)
                 .max(Duration::compareTo)
                 .filter(took -> took.toMillis() >= 50)
-                .map(TimeText::of)
+                .map(TimeText::format)
                 .orElse("");
     }
 }

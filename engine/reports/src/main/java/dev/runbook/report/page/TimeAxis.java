@@ -1,6 +1,6 @@
 package dev.runbook.report.page;
 
-import dev.runbook.report.HostWork;
+import dev.runbook.report.HostActivity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,44 +10,45 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Instants as places on a line. Long times in which no host works, as between an interruption and its resume, are shortened:
- * else a night would leave no room for the run.
+ * Maps instants to positions on a timeline. Long idle periods, such as between an interruption and a resume, are
+ * compressed so that they do not crowd out the run itself.
  */
 final class TimeAxis {
-    private static final Duration SHORTEST_CUT = Duration.ofSeconds(10);
-    private static final double LONGEST_IDLE_SHARE = 0.25;
-    private static final double CUT_SHARE = 0.03;
-    private static final int MOST_TICKS = 8;
+    private static final Duration MIN_COMPRESSED_PERIOD = Duration.ofSeconds(10);
+    private static final double MAX_IDLE_SHARE = 0.25;
+    private static final double COMPRESSED_SHARE = 0.03;
+    private static final int MAX_TICKS = 8;
     private static final List<Integer> TICK_SECONDS =
             List.of(1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 86_400);
 
     private final Instant from;
     private final Instant to;
-    private final List<Cut> cuts = new ArrayList<>();
+    private final List<IdlePeriod> compressedPeriods = new ArrayList<>();
 
-    /** A time that is drawn as if it had lasted only {@code shown}. */
-    record Cut(Instant from, Instant to, Duration shown) {
-        private Duration saved(Instant at) {
+    /** An idle period that is drawn as if it had lasted only {@code shown}. */
+    record IdlePeriod(Instant from, Instant to, Duration shown) {
+        private Duration omittedBefore(Instant at) {
             if (!at.isAfter(from)) {
                 return Duration.ZERO;
             }
-            var whole = Duration.between(from, to);
+            var total = Duration.between(from, to);
             var passed = Duration.between(from, at.isBefore(to) ? at : to);
-            double share = (double) passed.toMillis() / whole.toMillis();
-            return Duration.ofMillis(Math.round(share * whole.minus(shown).toMillis()));
+            double share = (double) passed.toMillis() / total.toMillis();
+            return Duration.ofMillis(Math.round(share * total.minus(shown).toMillis()));
         }
     }
 
-    TimeAxis(Instant from, Instant to, Collection<HostWork> work) {
+    TimeAxis(Instant from, Instant to, Collection<HostActivity> work) {
         this.from = from;
         this.to = to;
-        var sorted = work.stream().sorted(Comparator.comparing(HostWork::from)).toList();
-        var idle = new ArrayList<Cut>();
+        var sorted =
+                work.stream().sorted(Comparator.comparing(HostActivity::from)).toList();
+        var idle = new ArrayList<IdlePeriod>();
         var until = from;
         var busy = Duration.ZERO;
         for (var each : sorted) {
             if (each.from().isAfter(until)) {
-                idle.add(new Cut(until, each.from(), Duration.ZERO));
+                idle.add(new IdlePeriod(until, each.from(), Duration.ZERO));
                 until = each.from();
             }
             if (each.to().isAfter(until)) {
@@ -57,50 +58,51 @@ final class TimeAxis {
         }
         for (var each : idle) {
             var lasted = Duration.between(each.from(), each.to());
-            if (lasted.compareTo(SHORTEST_CUT) > 0 && lasted.toMillis() > LONGEST_IDLE_SHARE * busy.toMillis()) {
-                cuts.add(new Cut(each.from(), each.to(), Duration.ofMillis(Math.round(busy.toMillis() * CUT_SHARE))));
+            if (lasted.compareTo(MIN_COMPRESSED_PERIOD) > 0 && lasted.toMillis() > MAX_IDLE_SHARE * busy.toMillis()) {
+                compressedPeriods.add(new IdlePeriod(
+                        each.from(), each.to(), Duration.ofMillis(Math.round(busy.toMillis() * COMPRESSED_SHARE))));
             }
         }
     }
 
-    List<Cut> cuts() {
-        return cuts;
+    List<IdlePeriod> compressedPeriods() {
+        return compressedPeriods;
     }
 
-    /** From 0 to 100. */
+    /** Returns the position of an instant on the axis, from 0 to 100. */
     double percent(Instant at) {
-        double whole = Math.max(1, shown(to).toMillis());
-        return Math.clamp(100 * shown(at).toMillis() / whole, 0, 100);
+        double total = Math.max(1, displayedOffset(to).toMillis());
+        return Math.clamp(100 * displayedOffset(at).toMillis() / total, 0, 100);
     }
 
-    private Duration shown(Instant at) {
+    private Duration displayedOffset(Instant at) {
         var passed = Duration.between(from, at);
-        for (var cut : cuts) {
-            passed = passed.minus(cut.saved(at));
+        for (var cut : compressedPeriods) {
+            passed = passed.minus(cut.omittedBefore(at));
         }
         return passed;
     }
 
-    /** Round times after the beginning, few enough to be labelled. */
+    /** Returns tick marks at round offsets from the start, few enough that each can have a label. */
     List<Duration> ticks() {
-        var whole = Duration.between(from, to);
-        long shown = Math.max(1, shown(to).toSeconds());
+        var total = Duration.between(from, to);
+        long shown = Math.max(1, displayedOffset(to).toSeconds());
         int every = TICK_SECONDS.stream()
-                .filter(seconds -> shown / seconds < MOST_TICKS)
+                .filter(seconds -> shown / seconds < MAX_TICKS)
                 .findFirst()
                 .orElse(7 * 86_400);
         var ticks = new ArrayList<Duration>();
-        for (long second = 0; second <= whole.toSeconds() && ticks.size() < 200; second += every) {
+        for (long second = 0; second <= total.toSeconds() && ticks.size() < 200; second += every) {
             var at = from.plusSeconds(second);
-            if (cuts.stream().noneMatch(cut -> at.isAfter(cut.from()) && at.isBefore(cut.to()))) {
+            if (compressedPeriods.stream().noneMatch(cut -> at.isAfter(cut.from()) && at.isBefore(cut.to()))) {
                 ticks.add(Duration.ofSeconds(second));
             }
         }
         return ticks;
     }
 
-    Instant at(Duration afterBeginning) {
-        return from.plus(afterBeginning);
+    Instant instantAt(Duration offset) {
+        return from.plus(offset);
     }
 
     static String percent(double value) {

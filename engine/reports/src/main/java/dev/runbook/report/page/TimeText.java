@@ -6,26 +6,26 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Times as a reader wants them: never more digits than matter. */
+/** Formats times and durations for display, without unnecessary precision. */
 final class TimeText {
-    private static final DateTimeFormatter MOMENT =
+    private static final DateTimeFormatter DATE_TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
 
-    private static final DateTimeFormatter CLOCK =
+    private static final DateTimeFormatter TIME_OF_DAY =
             DateTimeFormatter.ofPattern("HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
 
     private TimeText() {}
 
-    static String of(Instant at) {
-        return MOMENT.format(at);
+    static String format(Instant at) {
+        return DATE_TIME.format(at);
     }
 
-    /** For an event within a run, as logs of hosts have it. */
-    static String clock(Instant at) {
-        return CLOCK.format(at);
+    /** Formats the time of day of an event, for comparison with the logs on the hosts. */
+    static String formatTimeOfDay(Instant at) {
+        return TIME_OF_DAY.format(at);
     }
 
-    static String of(Duration time) {
+    static String format(Duration time) {
         if (time.toMillis() < 9_950) {
             return String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
         }
@@ -38,8 +38,8 @@ final class TimeText {
                 : seconds / 3600 + " h " + seconds % 3600 / 60 + " min";
     }
 
-    /** For an axis, such as {@code 25 s} or {@code 1:30}. */
-    static String tick(Duration time) {
+    /** Formats an axis label, such as {@code 25 s} or {@code 1:30}. */
+    static String formatTick(Duration time) {
         long seconds = time.toSeconds();
         if (seconds < 60) {
             return seconds + " s";

@@ -2,8 +2,8 @@ package dev.runbook.report.page;
 
 import static dev.runbook.report.page.TimeAxis.percent;
 
-import dev.runbook.report.HostWork;
-import dev.runbook.report.HostWork.Kind;
+import dev.runbook.report.HostActivity;
+import dev.runbook.report.HostActivity.Kind;
 import dev.runbook.report.StepTime;
 import dev.runbook.report.outage.OutageForecast;
 import java.time.Duration;
@@ -11,14 +11,20 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
-/** A lane for each host over one axis of time, with the steps above and the time without an API across. */
+/**
+ * Renders a timeline with one lane per host, a lane for the steps at the top, and API downtime shaded across the host
+ * lanes.
+ */
 final class Timeline {
-    /** In percent of the width: a bar that shows its step's number on a wide screen, and on every screen. */
-    private static final double ROOM_WHEN_WIDE = 1.4;
+    /**
+     * The minimum width of a bar, in percent, that shows its step number on wide screens. The next constant is the
+     * minimum for all screens.
+     */
+    private static final double MIN_LABEL_WIDTH_ON_WIDE_SCREEN = 1.4;
 
-    private static final double ROOM = 4;
-    private static final double THINNEST = 0.15;
-    private static final double THINNEST_FAILURE = 0.6;
+    private static final double MIN_LABEL_WIDTH = 4;
+    private static final double MIN_BAR_WIDTH = 0.15;
+    private static final double MIN_FAILURE_BAR_WIDTH = 0.6;
 
     private final Html html;
     private final RunPageData data;
@@ -28,40 +34,44 @@ final class Timeline {
         this.html = html;
         this.data = data;
         this.axis = new TimeAxis(
-                data.began(),
-                data.lastly(),
-                data.history().work().values().stream().flatMap(List::stream).toList());
+                data.startTime(),
+                data.lastEventTime(),
+                data.history().activities().values().stream()
+                        .flatMap(List::stream)
+                        .toList());
     }
 
     void write() {
         html.element(
                 "div",
                 () -> {
-                    lane("steps", "Steps", this::steps);
-                    data.history().work().forEach((host, work) -> lane("host", host, () -> host(host, work)));
-                    data.away().ifPresent(this::api);
-                    lane("axis", "", this::ticks);
+                    drawLane("steps", "Steps", this::drawSteps);
+                    data.history()
+                            .activities()
+                            .forEach((host, work) -> drawLane("host", host, () -> drawHost(host, work)));
+                    data.downtime().ifPresent(this::drawDowntimeLanes);
+                    drawLane("axis", "", this::drawTicks);
                 },
                 "class",
                 "timeline");
-        legend();
+        drawLegend();
     }
 
-    /** Measured above predicted, both from the same moment. */
-    private void api(ApiAway away) {
-        lane(
+    /** Draws the measured API downtime above the estimate, with both bars starting at the same time. */
+    private void drawDowntimeLanes(ApiDowntime downtime) {
+        drawLane(
                 "api",
-                "API away " + TimeText.of(away.length()) + (away.over() ? "" : ", not over"),
-                () -> bar(away.from(), away.to(), "measured", ""));
+                "API away " + TimeText.format(downtime.length()) + (downtime.finished() ? "" : ", not over"),
+                () -> drawBar(downtime.from(), downtime.to(), "measured", ""));
         data.forecast()
                 .map(OutageForecast::length)
-                .ifPresent(predicted -> lane(
+                .ifPresent(predicted -> drawLane(
                         "api",
-                        "predicted " + TimeText.of(predicted),
-                        () -> bar(away.from(), away.from().plus(predicted), "predicted", "")));
+                        "predicted " + TimeText.format(predicted),
+                        () -> drawBar(downtime.from(), downtime.from().plus(predicted), "predicted", "")));
     }
 
-    private void lane(String kind, String name, Runnable bars) {
+    private void drawLane(String kind, String name, Runnable bars) {
         html.element("div", name, "class", "name " + kind);
         html.element(
                 "svg",
@@ -71,41 +81,43 @@ final class Timeline {
                 "role",
                 kind.equals("steps") ? "group" : "img",
                 "aria-label",
-                label(kind, name));
+                ariaLabel(kind, name));
     }
 
-    private String label(String kind, String name) {
+    private String ariaLabel(String kind, String name) {
         return switch (kind) {
-            case "host" -> name + ": " + summary(data.history().work().getOrDefault(name, List.of()));
+            case "host" ->
+                name + ": " + summarizeWork(data.history().activities().getOrDefault(name, List.of()));
             case "axis" -> "Time since the beginning";
             default -> name;
         };
     }
 
-    private static String summary(List<HostWork> work) {
-        return "worked " + TimeText.of(total(work, false)) + ", waited " + TimeText.of(total(work, true));
+    private static String summarizeWork(List<HostActivity> work) {
+        return "worked " + TimeText.format(totalDuration(work, false)) + ", waited "
+                + TimeText.format(totalDuration(work, true));
     }
 
-    private static Duration total(List<HostWork> work, boolean waiting) {
+    private static Duration totalDuration(List<HostActivity> work, boolean waiting) {
         return work.stream()
                 .filter(each -> (each.kind() == Kind.WAIT) == waiting)
                 .map(each -> Duration.between(each.from(), each.to()))
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    private void steps() {
-        data.history().steps().stream().map(StepTime::from).findFirst().ifPresent(this::checks);
+    private void drawSteps() {
+        data.history().steps().stream().map(StepTime::from).findFirst().ifPresent(this::drawInitialChecks);
         for (var step : data.history().steps()) {
             double width = axis.percent(step.to()) - axis.percent(step.from());
             var label = (step.undo() ? "Rollback of step " : "Step ") + (step.step() + 1) + ", "
-                    + data.nameOf(step.step()) + ": " + TimeText.of(step.took());
-            if (width < ROOM_WHEN_WIDE) {
-                bar(step.from(), step.to(), step.undo() ? "undo" : "step", label);
+                    + data.stepName(step.step()) + ": " + TimeText.format(step.duration());
+            if (width < MIN_LABEL_WIDTH_ON_WIDE_SCREEN) {
+                drawBar(step.from(), step.to(), step.undo() ? "undo" : "step", label);
             } else {
                 html.element(
                         "a",
                         () -> {
-                            bar(step.from(), step.to(), step.undo() ? "undo" : "step", label);
+                            drawBar(step.from(), step.to(), step.undo() ? "undo" : "step", label);
                             html.element(
                                     "text",
                                     String.valueOf(step.step() + 1),
@@ -114,7 +126,7 @@ final class Timeline {
                                     "y",
                                     "15",
                                     "class",
-                                    width < ROOM ? "number tight" : "number");
+                                    width < MIN_LABEL_WIDTH ? "number tight" : "number");
                         },
                         "href",
                         "#step-" + (step.step() + 1),
@@ -124,20 +136,23 @@ final class Timeline {
         }
     }
 
-    /** Before its first step a run takes the locks, and checks whether the plan still holds. */
-    private void checks(Instant first) {
+    /**
+     * Draws the period before the first step, in which the run acquires the locks and checks that the plan is still
+     * valid.
+     */
+    private void drawInitialChecks(Instant first) {
         double width = axis.percent(first);
-        if (width >= ROOM_WHEN_WIDE) {
-            var took = TimeText.of(Duration.between(data.began(), first));
-            bar(data.began(), first, "before", "Locks, and the last check of the plan: " + took);
+        if (width >= MIN_LABEL_WIDTH_ON_WIDE_SCREEN) {
+            var took = TimeText.format(Duration.between(data.startTime(), first));
+            drawBar(data.startTime(), first, "before", "Locks, and the last check of the plan: " + took);
         }
-        if (width >= 2 * ROOM) {
+        if (width >= 2 * MIN_LABEL_WIDTH) {
             html.element("text", "checks", "x", percent(width / 2), "y", "16", "class", "number tight");
         }
     }
 
-    private void host(String host, List<HostWork> work) {
-        band();
+    private void drawHost(String host, List<HostActivity> work) {
+        drawBackgroundBands();
         for (var step : data.history().steps()) {
             if (!data.history()
                     .actions(step.step())
@@ -158,21 +173,21 @@ final class Timeline {
                         "idle");
             }
         }
-        // A failure is drawn last, because it may have taken no time.
+        // Draw failures last so that they stay visible even if they took no time.
         work.stream()
                 .sorted(Comparator.comparing(each -> each.kind() == Kind.FAILED))
-                .forEach(each -> bar(
+                .forEach(each -> drawBar(
                         each.from(),
                         each.to(),
                         each.kind().name().toLowerCase(java.util.Locale.ROOT),
-                        host + ", step " + (each.step() + 1) + ", " + data.nameOf(each.step()) + ": "
+                        host + ", step " + (each.step() + 1) + ", " + data.stepName(each.step()) + ": "
                                 + (each.kind() == Kind.FAILED
                                         ? "failed"
-                                        : word(each.kind()) + " "
-                                                + TimeText.of(Duration.between(each.from(), each.to())))));
+                                        : describeKind(each.kind()) + " "
+                                                + TimeText.format(Duration.between(each.from(), each.to())))));
     }
 
-    private static String word(Kind kind) {
+    private static String describeKind(Kind kind) {
         return switch (kind) {
             case WORK -> "worked";
             case WAIT -> "waited";
@@ -181,20 +196,20 @@ final class Timeline {
         };
     }
 
-    private void band() {
-        data.away()
-                .ifPresent(away -> html.element(
+    private void drawBackgroundBands() {
+        data.downtime()
+                .ifPresent(downtime -> html.element(
                         "rect",
                         "",
                         "x",
-                        percent(axis.percent(away.from())),
+                        percent(axis.percent(downtime.from())),
                         "width",
-                        percent(axis.percent(away.to()) - axis.percent(away.from())),
+                        percent(axis.percent(downtime.to()) - axis.percent(downtime.from())),
                         "height",
                         "100%",
                         "class",
                         "away"));
-        for (var cut : axis.cuts()) {
+        for (var cut : axis.compressedPeriods()) {
             html.element(
                     "rect",
                     "",
@@ -209,7 +224,7 @@ final class Timeline {
         }
     }
 
-    private void bar(Instant from, Instant to, String kind, String title) {
+    private void drawBar(Instant from, Instant to, String kind, String title) {
         double begin = axis.percent(from);
         html.element(
                 "rect",
@@ -221,7 +236,8 @@ final class Timeline {
                 "x",
                 percent(begin),
                 "width",
-                percent(Math.max(kind.equals("failed") ? THINNEST_FAILURE : THINNEST, axis.percent(to) - begin)),
+                percent(Math.max(
+                        kind.equals("failed") ? MIN_FAILURE_BAR_WIDTH : MIN_BAR_WIDTH, axis.percent(to) - begin)),
                 "y",
                 "4",
                 "height",
@@ -230,12 +246,12 @@ final class Timeline {
                 kind);
     }
 
-    private void ticks() {
+    private void drawTicks() {
         for (var tick : axis.ticks()) {
-            double at = axis.percent(axis.at(tick));
+            double at = axis.percent(axis.instantAt(tick));
             html.element(
                     "text",
-                    TimeText.tick(tick),
+                    TimeText.formatTick(tick),
                     "x",
                     percent(at),
                     "y",
@@ -245,35 +261,37 @@ final class Timeline {
         }
     }
 
-    private void legend() {
+    private void drawLegend() {
         html.element(
                 "p",
                 () -> {
-                    key("work", "working");
-                    key("wait", "waiting for a probe");
-                    key("idle", "waiting for other hosts");
-                    if (has(Kind.UNDO)) {
-                        key("undo", "rolling back");
+                    drawLegendEntry("work", "working");
+                    drawLegendEntry("wait", "waiting for a probe");
+                    drawLegendEntry("idle", "waiting for other hosts");
+                    if (hasWorkOfKind(Kind.UNDO)) {
+                        drawLegendEntry("undo", "rolling back");
                     }
-                    if (has(Kind.FAILED)) {
-                        key("failed", "failed");
+                    if (hasWorkOfKind(Kind.FAILED)) {
+                        drawLegendEntry("failed", "failed");
                     }
-                    if (data.away().isPresent()) {
-                        key("away", "no API server");
+                    if (data.downtime().isPresent()) {
+                        drawLegendEntry("away", "no API server");
                     }
-                    if (!axis.cuts().isEmpty()) {
-                        key("cut", "no work for a long time, shortened");
+                    if (!axis.compressedPeriods().isEmpty()) {
+                        drawLegendEntry("cut", "no work for a long time, shortened");
                     }
                 },
                 "class",
                 "legend");
     }
 
-    private boolean has(Kind kind) {
-        return data.history().work().values().stream().flatMap(List::stream).anyMatch(each -> each.kind() == kind);
+    private boolean hasWorkOfKind(Kind kind) {
+        return data.history().activities().values().stream()
+                .flatMap(List::stream)
+                .anyMatch(each -> each.kind() == kind);
     }
 
-    private void key(String kind, String text) {
+    private void drawLegendEntry(String kind, String text) {
         html.element("span", () -> {
             html.element(
                     "svg",

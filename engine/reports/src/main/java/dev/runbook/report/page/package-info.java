@@ -1,7 +1,8 @@
 /**
- * A run, a plan or a proof as one HTML file, which needs no network, no script and no other file.
+ * Renders a run, a plan or the results of {@code prove} as a single HTML file that needs no network access, scripts or
+ * other files.
  *
- * <p>May use everything of {@code report}; touches no disk but for its own style sheet.
+ * <p>May depend on everything in {@code report}. Reads no files other than its own style sheet.
  */
 @NullMarked
 package dev.runbook.report.page;

@@ -3,7 +3,7 @@ package dev.runbook.report.sarif;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The codes of lint rules. */
+/** Looks up the description of a lint rule by its code. */
 public final class LintCodes implements RuleLookup {
     @Override
     public Optional<Rule> find(String code) {

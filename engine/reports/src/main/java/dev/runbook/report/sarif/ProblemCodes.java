@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 
-/** The codes of problems in runbooks, inventories and values. */
+/** Looks up the descriptions of the error codes reported for runbooks, inventories and input values. */
 public final class ProblemCodes implements RuleLookup {
     private static final String FILE = "codes.properties";
 

@@ -3,20 +3,20 @@ package dev.runbook.report.sarif;
 import java.util.List;
 import java.util.Optional;
 
-/** Looks up the meaning of a problem's code. */
+/** Looks up the description of a problem code. */
 @FunctionalInterface
 public interface RuleLookup {
     Optional<Rule> find(String code);
 
     /**
-     * One rule.
+     * The description of a rule.
      *
-     * @param title in one line
-     * @param help in Markdown: the fault, and the remedy
+     * @param title a one-line title
+     * @param help Markdown text that explains the problem and how to fix it
      */
     record Rule(String title, String help) {}
 
-    /** The rule of the first lookup that knows the code. */
+    /** Returns a lookup that tries the given lookups in order and uses the first match. */
     static RuleLookup firstOf(List<RuleLookup> all) {
         return code -> all.stream().flatMap(rules -> rules.find(code).stream()).findFirst();
     }

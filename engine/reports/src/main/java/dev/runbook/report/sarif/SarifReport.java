@@ -11,42 +11,52 @@ import java.util.TreeSet;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Problems as SARIF 2.1.0 (docs.oasis-open.org/sarif/sarif/v2.1.0), with the fields that GitHub's code scanning requires. */
+/**
+ * Renders problems as SARIF 2.1.0 (docs.oasis-open.org/sarif/sarif/v2.1.0), including the fields that GitHub code
+ * scanning requires.
+ */
 public final class SarifReport {
     private static final JsonMapper MAPPER = new JsonMapper();
     private static final String SCHEMA =
             "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json";
 
     private final Path root;
-    private final Path current;
-    private final String subject;
+    private final Path workingDirectory;
+    private final String defaultFile;
     private final RuleLookup rules;
     private final List<String> codes;
 
-    private SarifReport(Path root, Path current, String subject, RuleLookup rules, List<Problem> problems) {
+    private SarifReport(
+            Path root, Path workingDirectory, String defaultFile, RuleLookup rules, List<Problem> problems) {
         this.root = root;
-        this.current = current;
-        this.subject = subject;
+        this.workingDirectory = workingDirectory;
+        this.defaultFile = defaultFile;
         this.rules = rules;
         this.codes =
                 List.copyOf(new TreeSet<>(problems.stream().map(Problem::code).toList()));
     }
 
     /**
-     * The document, which ends with a line end.
+     * Returns the SARIF document, terminated by a newline.
      *
-     * @param version of this program
-     * @param root folder that paths in the report are relative to, absolute
-     * @param current folder that paths of problems are relative to, absolute
-     * @param subject file that a problem without a place is reported for
+     * @param version the version of the CLI
+     * @param root the absolute directory that paths in the report are relative to
+     * @param workingDirectory the absolute directory that paths in the problems are relative to
+     * @param defaultFile the file to report for problems that have no location
      */
-    public static String of(
-            String version, Path root, Path current, String subject, List<Problem> problems, RuleLookup rules) {
-        var report = new SarifReport(root, current, subject, rules, problems);
-        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(report.document(version, problems)) + "\n";
+    public static String render(
+            String version,
+            Path root,
+            Path workingDirectory,
+            String defaultFile,
+            List<Problem> problems,
+            RuleLookup rules) {
+        var report = new SarifReport(root, workingDirectory, defaultFile, rules, problems);
+        return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(report.buildDocument(version, problems))
+                + "\n";
     }
 
-    private ObjectNode document(String version, List<Problem> problems) {
+    private ObjectNode buildDocument(String version, List<Problem> problems) {
         var document = MAPPER.createObjectNode();
         document.put("$schema", SCHEMA);
         document.put("version", "2.1.0");
@@ -55,17 +65,17 @@ public final class SarifReport {
         driver.put("name", "runbook");
         driver.put("semanticVersion", version);
         var all = driver.putArray("rules");
-        codes.forEach(code -> all.add(rule(code)));
+        codes.forEach(code -> all.add(buildRule(code)));
         run.putObject("originalUriBaseIds")
                 .putObject("%SRCROOT%")
                 .put("uri", root.toUri().toString().replaceFirst("/?$", "/"));
         run.put("columnKind", "utf16CodeUnits");
         var results = run.putArray("results");
-        problems.forEach(problem -> results.add(result(problem)));
+        problems.forEach(problem -> results.add(buildResult(problem)));
         return document;
     }
 
-    private ObjectNode rule(String code) {
+    private ObjectNode buildRule(String code) {
         var found = rules.find(code);
         var title = found.map(RuleLookup.Rule::title).orElse(code.replace('-', ' '));
         var help = found.map(RuleLookup.Rule::help).orElse(title);
@@ -76,31 +86,31 @@ public final class SarifReport {
         return rule;
     }
 
-    private ObjectNode result(Problem problem) {
+    private ObjectNode buildResult(Problem problem) {
         var result = MAPPER.createObjectNode()
                 .put("ruleId", problem.code())
                 .put("ruleIndex", codes.indexOf(problem.code()))
-                .put("level", problem.severity().word());
+                .put("level", problem.severity().label());
         result.putObject("message")
                 .put("text", problem.summary() + (problem.next().isEmpty() ? "" : " (" + problem.next() + ")"));
         var location = result.putArray("locations").addObject();
         var physical = location.putObject("physicalLocation");
-        var position = position(problem);
+        var position = findPosition(problem);
         physical.putObject("artifactLocation")
-                .put("uri", uri(position.map(Position::file).orElse(subject)))
+                .put("uri", toUri(position.map(Position::file).orElse(defaultFile)))
                 .put("uriBaseId", "%SRCROOT%");
-        position.ifPresent(at -> physical.set("region", region(at)));
+        position.ifPresent(at -> physical.set("region", buildRegion(at)));
         return result;
     }
 
-    private static Optional<Position> position(Problem problem) {
-        return problem.where() instanceof Problem.Where.InText(var position)
+    private static Optional<Position> findPosition(Problem problem) {
+        return problem.where() instanceof Problem.Location.InText(var position)
                         && !position.file().startsWith("-")
                 ? Optional.of(position)
                 : Optional.empty();
     }
 
-    private static ObjectNode region(Position at) {
+    private static ObjectNode buildRegion(Position at) {
         var region = MAPPER.createObjectNode()
                 .put("startLine", at.line())
                 .put("startColumn", at.column())
@@ -109,9 +119,12 @@ public final class SarifReport {
         return region;
     }
 
-    /** Relative to the root, as code scanning wants it; a file elsewhere keeps its whole path. */
-    private String uri(String file) {
-        var path = current.resolve(file).normalize();
+    /**
+     * Returns a URI relative to the root directory, as code scanning requires. Files outside the root keep their
+     * absolute path.
+     */
+    private String toUri(String file) {
+        var path = workingDirectory.resolve(file).normalize();
         try {
             return path.startsWith(root)
                     ? new URI(null, null, root.relativize(path).toString(), null).toASCIIString()

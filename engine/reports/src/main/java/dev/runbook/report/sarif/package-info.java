@@ -1,4 +1,4 @@
-/** Problems as SARIF 2.1.0, the format that code scanning reads. */
+/** Reports problems in SARIF 2.1.0, the format that code scanning tools read. */
 @NullMarked
 package dev.runbook.report.sarif;
 

@@ -14,20 +14,20 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The schema for tests: a field that it does not declare is an error here. */
+/** A strict version of the JSON schema for tests, which rejects undeclared fields. */
 public final class LineSchema {
-    private static final Schema STRICT = strict();
+    private static final Schema STRICT = loadStrictSchema();
 
     private LineSchema() {}
 
-    public static void assertFits(String line) {
+    public static void assertMatchesSchema(String line) {
         assertThat(STRICT.validate(line, InputFormat.JSON)).as(line).isEmpty();
     }
 
-    private static Schema strict() {
+    private static Schema loadStrictSchema() {
         try {
             var document = new JsonMapper().readTree(Files.readString(Path.of("../../docs/schema/events.json")));
-            document.get("$defs").forEach(LineSchema::close);
+            document.get("$defs").forEach(LineSchema::forbidAdditionalProperties);
             return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12)
                     .getSchema(document.toString(), InputFormat.JSON);
         } catch (IOException e) {
@@ -35,7 +35,7 @@ public final class LineSchema {
         }
     }
 
-    private static void close(JsonNode definition) {
+    private static void forbidAdditionalProperties(JsonNode definition) {
         if (definition.has("properties")) {
             ((ObjectNode) definition).put("additionalProperties", false);
         }

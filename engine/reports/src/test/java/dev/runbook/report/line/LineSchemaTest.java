@@ -2,8 +2,8 @@ package dev.runbook.report.line;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.AnyRecord;
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
+import dev.runbook.RecordArbitraries;
 import dev.runbook.RecordSchema;
 import dev.runbook.recorded.FactsFile;
 import dev.runbook.step.Doc;
@@ -23,26 +23,28 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** docs/json.md and docs/schema/events.json match the records. */
+/** Tests that docs/json.md and docs/schema/events.json match the records. */
 class LineSchemaTest {
     private static final String SCHEMA = "../../../../../docs/schema/events.json";
     private static final String PAGE = "../../../../../docs/json.md";
     private static final String BEGIN = "<!-- the types are made from dev.runbook.report.line.Line -->\n";
 
-    private static List<Class<?>> lines() {
-        return leaves(Line.class).sorted(Comparator.comparing(LineWriter::type)).toList();
+    private static List<Class<?>> lineTypes() {
+        return leafTypes(Line.class)
+                .sorted(Comparator.comparing(LineWriter::typeName))
+                .toList();
     }
 
-    private static Stream<Class<?>> leaves(Class<?> family) {
+    private static Stream<Class<?>> leafTypes(Class<?> family) {
         return family.isSealed()
-                ? Arrays.stream(family.getPermittedSubclasses()).flatMap(LineSchemaTest::leaves)
+                ? Arrays.stream(family.getPermittedSubclasses()).flatMap(LineSchemaTest::leafTypes)
                 : Stream.of(family);
     }
 
     @Test
-    void theSchemaIsThatOfTheRecords() throws IOException {
+    void keepsSchemaInSyncWithRecords() throws IOException {
         var mapper = new JsonMapper();
-        var records = new RecordSchema(LineWriter::word);
+        var records = new RecordSchema(LineWriter::toKebabCase);
         var schema = mapper.createObjectNode();
         schema.put("$schema", "https://json-schema.org/draft/2020-12/schema");
         schema.put("title", "One line of runbook --json");
@@ -52,18 +54,21 @@ class LineSchemaTest {
                         + " meaning, the version increases.");
         var choice = schema.putArray("oneOf");
         var definitions = schema.putObject("$defs");
-        for (var line : lines()) {
-            var object = records.object(line);
-            choice.addObject().put("$ref", "#/$defs/" + LineWriter.type(line));
-            definitions.set(LineWriter.type(line), enveloped(object, LineWriter.type(line), LineWriter.VERSION));
+        for (var line : lineTypes()) {
+            var object = records.objectSchema(line);
+            choice.addObject().put("$ref", "#/$defs/" + LineWriter.typeName(line));
+            definitions.set(
+                    LineWriter.typeName(line),
+                    addTypeAndVersion(object, LineWriter.typeName(line), LineWriter.VERSION));
         }
         choice.addObject().put("$ref", "#/$defs/facts");
-        definitions.set("facts", enveloped(facts(mapper), "facts", FactsFile.VERSION));
+        definitions.set("facts", addTypeAndVersion(factsSchema(mapper), "facts", FactsFile.VERSION));
         records.definitions().forEach(definitions::set);
-        Golden.assertMatches(SCHEMA, mapper.writerWithDefaultPrettyPrinter().writeValueAsString(schema) + "\n");
+        GoldenFiles.assertMatches(
+                SCHEMA, mapper.writerWithDefaultPrettyPrinter().writeValueAsString(schema) + "\n");
     }
 
-    private static ObjectNode enveloped(ObjectNode object, String type, int version) {
+    private static ObjectNode addTypeAndVersion(ObjectNode object, String type, int version) {
         var properties = (ObjectNode) object.get("properties");
         var rest = properties.deepCopy();
         properties.removeAll();
@@ -74,8 +79,8 @@ class LineSchemaTest {
         return object;
     }
 
-    /** A document of its own with a version of its own, described here by its top-level fields. */
-    private static ObjectNode facts(JsonMapper mapper) {
+    /** Returns the schema of the facts document, which has its own version. Only the top-level fields are described. */
+    private static ObjectNode factsSchema(JsonMapper mapper) {
         var object = mapper.createObjectNode();
         object.put("type", "object");
         object.put("description", "Result of runbook facts; the same as in a facts file.");
@@ -94,26 +99,26 @@ class LineSchemaTest {
     }
 
     @Test
-    void thePageDescribesEveryType() throws IOException {
+    void documentsEveryLineType() throws IOException {
         var page = Files.readString(java.nio.file.Path.of("src/test/resources").resolve(PAGE));
         var text = new StringBuilder(page.substring(0, page.indexOf(BEGIN) + BEGIN.length()));
-        for (var line : lines()) {
-            text.append("\n### ").append(LineWriter.type(line)).append("\n\n");
+        for (var line : lineTypes()) {
+            text.append("\n### ").append(LineWriter.typeName(line)).append("\n\n");
             text.append(line.getAnnotation(Doc.class).value()).append("\n\n| field | meaning |\n|---|---|\n");
             for (var component : line.getRecordComponents()) {
-                text.append("| `%s` | %s |\n".formatted(component.getName(), meaning(component)));
+                text.append("| `%s` | %s |\n".formatted(component.getName(), describeComponent(component)));
             }
         }
-        Golden.assertMatches(PAGE, text.toString());
+        GoldenFiles.assertMatches(PAGE, text.toString());
     }
 
-    private static String meaning(RecordComponent component) {
+    private static String describeComponent(RecordComponent component) {
         var doc = Optional.ofNullable(component.getAnnotation(Doc.class))
                 .or(() -> Optional.ofNullable(component.getType().getAnnotation(Doc.class)))
                 .map(Doc::value);
         if (component.getType().isEnum()) {
             var words = Arrays.stream(component.getType().getEnumConstants())
-                    .map(word -> "`" + LineWriter.word((Enum<?>) word) + "`")
+                    .map(word -> "`" + LineWriter.toKebabCase((Enum<?>) word) + "`")
                     .toList();
             return (doc.map(text -> text + " ").orElse("") + String.join(", ", words));
         }
@@ -121,28 +126,28 @@ class LineSchemaTest {
     }
 
     @Property(tries = 300)
-    void everyLineFitsTheSchema(@ForAll("anyLine") Line line) {
-        LineSchema.assertFits(LineWriter.write(line));
+    void writesOnlyLinesThatMatchSchema(@ForAll("anyLine") Line line) {
+        LineSchema.assertMatchesSchema(LineWriter.write(line));
     }
 
     @Provide
     Arbitrary<Line> anyLine() {
-        return AnyRecord.of(Line.class);
+        return RecordArbitraries.of(Line.class);
     }
 
-    /** Checks that the schema refuses wrong lines, because else the property above would prove nothing. */
+    /** The schema must reject invalid lines, because otherwise the property test above would be meaningless. */
     @Test
-    void theSchemaRefusesWrongLines() {
+    void rejectsInvalidLines() {
         var line = LineWriter.write(new RunEventLine.StepEnded(java.time.Instant.EPOCH, 3));
-        LineSchema.assertFits(line);
-        for (var wrong : List.of(
+        LineSchema.assertMatchesSchema(line);
+        for (var invalid : List.of(
                 line.replace("step-ended", "step-finished"),
                 line.replace("\"version\":2", "\"version\":1"),
                 line.replace("\"step\":3", "\"step\":\"3\""),
                 line.replace("\"step\":3", "\"step\":3,\"more\":1"),
                 line.replace(",\"step\":3", ""))) {
-            assertThat(wrong).isNotEqualTo(line);
-            org.assertj.core.api.Assertions.assertThatThrownBy(() -> LineSchema.assertFits(wrong))
+            assertThat(invalid).isNotEqualTo(line);
+            org.assertj.core.api.Assertions.assertThatThrownBy(() -> LineSchema.assertMatchesSchema(invalid))
                     .isInstanceOf(AssertionError.class);
         }
     }

@@ -18,9 +18,12 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A run as it is seen: what happens goes in, and what is shown and logged at which time is written down. */
+/**
+ * A test helper and fake clock that feeds events into a live run and records what is displayed and logged at each point
+ * in time.
+ */
 final class LiveTranscript extends Clock {
-    private static final Instant BEGIN = Instant.parse("2026-01-02T03:04:05Z");
+    private static final Instant START_TIME = Instant.parse("2026-01-02T03:04:05Z");
 
     private Duration now = Duration.ZERO;
     private final LiveRun run = new LiveRun(this);
@@ -28,7 +31,7 @@ final class LiveTranscript extends Clock {
 
     @Override
     public Instant instant() {
-        return BEGIN.plus(now);
+        return START_TIME.plus(now);
     }
 
     @Override
@@ -45,16 +48,16 @@ final class LiveTranscript extends Clock {
         return run;
     }
 
-    LiveTranscript at(double seconds) {
+    LiveTranscript advanceTo(double seconds) {
         now = Duration.ofMillis((long) (seconds * 1000));
         return this;
     }
 
-    private void note(String what) {
-        text.append("%6.1f s  %s%n".formatted(now.toMillis() / 1000.0, what));
+    private void recordLine(String message) {
+        text.append("%6.1f s  %s%n".formatted(now.toMillis() / 1000.0, message));
     }
 
-    LiveTranscript plan(String... types) {
+    LiveTranscript sendPlan(String... types) {
         var steps = java.util.stream.IntStream.range(0, types.length)
                 .mapToObj(index ->
                         new RunPlan.Step(index, types[index], types[index], Map.of(), false, true, Optional.empty()))
@@ -63,75 +66,76 @@ final class LiveTranscript extends Clock {
         return this;
     }
 
-    LiveTranscript event(RunEvent event) {
-        note(event.getClass().getSimpleName());
+    LiveTranscript sendEvent(RunEvent event) {
+        recordLine(event.getClass().getSimpleName());
         run.accept(event);
         return this;
     }
 
-    LiveTranscript step(int step, String type, String... hosts) {
-        note("step " + type + " begins on " + String.join(", ", hosts));
+    LiveTranscript startStep(int step, String type, String... hosts) {
+        recordLine("step " + type + " begins on " + String.join(", ", hosts));
         var actions = List.of(hosts).stream()
                 .collect(Collectors.toMap(Function.identity(), _ -> List.<Action>of(LiveRunTest.STOP_UNIT)));
         run.accept(new RunEvent.StepIntended(instant(), step, type, type, actions));
         return this;
     }
 
-    LiveTranscript begins(int step, String host, int index, Action action) {
-        note(host + " begins: " + action.describe());
-        run.begins(step, host, index, action);
+    LiveTranscript startAction(int step, String host, int index, Action action) {
+        recordLine(host + " begins: " + action.describe());
+        run.onActionStart(step, host, index, action);
         return this;
     }
 
-    LiveTranscript sees(String host, String found) {
-        note(host + " sees: " + found);
-        run.waits(host, found);
+    LiveTranscript reportObservation(String host, String found) {
+        recordLine(host + " sees: " + found);
+        run.onWaiting(host, found);
         return this;
     }
 
-    LiveTranscript moves(String host, long bytes, OptionalLong total) {
-        note(host + " has moved " + bytes + " bytes");
-        run.transferred(host, bytes, total);
+    LiveTranscript reportTransferProgress(String host, long bytes, OptionalLong total) {
+        recordLine(host + " has moved " + bytes + " bytes");
+        run.onTransferProgress(host, bytes, total);
         return this;
     }
 
-    LiveTranscript done(int step, String host, int index) {
-        note(host + " ends well");
+    LiveTranscript completeAction(int step, String host, int index) {
+        recordLine(host + " ends well");
         run.accept(new RunEvent.ActionEnded(instant(), step, host, index, new ActionResult.Done(Duration.ZERO)));
         return this;
     }
 
-    LiveTranscript failed(int step, String host, int index) {
-        note(host + " fails");
+    LiveTranscript failAction(int step, String host, int index) {
+        recordLine(host + " fails");
         run.accept(new RunEvent.ActionEnded(
                 instant(), step, host, index, new ActionResult.Failed(Failure.of("why"), Duration.ZERO)));
         return this;
     }
 
-    /** The terminal's block, between bars of its width. */
-    LiveTranscript shown(int columns, int rows) {
-        var block = run.block(rows);
+    /** Records the rows that a terminal of the given size would display, each prefixed with a bar. */
+    LiveTranscript captureDisplay(int columns, int rows) {
+        var block = run.renderRows(rows);
         if (block.isEmpty()) {
             text.append("          (nothing is drawn)\n");
         }
         for (var row : block) {
-            text.append("          |").append(row.shown(columns, Style.PLAIN)).append('\n');
+            text.append("          |").append(row.render(columns, Style.PLAIN)).append('\n');
         }
         return this;
     }
 
-    LiveTranscript shown() {
-        return shown(100, 10);
+    LiveTranscript captureDisplay() {
+        return captureDisplay(100, 10);
     }
 
-    /** What a log gets until then, asked four times a second. */
-    LiveTranscript logged(double until) {
+    /** Advances the clock to the given time and records the log messages, polling four times per second. */
+    LiveTranscript captureLogUntil(double until) {
         for (double second = now.toMillis() / 1000.0; second <= until; second += 0.25) {
-            at(second);
-            var due = run.due();
-            due.forEach(notice -> note("log:" + (notice.nearsDeadline() ? " (yellow)" : "") + notice.line()));
+            advanceTo(second);
+            var due = run.pollDueNotices();
+            due.forEach(
+                    notice -> recordLine("log:" + (notice.nearsDeadline() ? " (yellow)" : "") + notice.toLogLine()));
             if (!due.isEmpty()) {
-                run.outage().ifPresent(away -> note("log:        " + away));
+                run.describeOutage().ifPresent(downtime -> recordLine("log:        " + downtime));
             }
         }
         return this;

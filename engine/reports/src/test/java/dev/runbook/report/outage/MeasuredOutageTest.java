@@ -13,20 +13,20 @@ class MeasuredOutageTest {
             Set.of("cp1", "cp2"),
             Map.of(
                     OutagePhase.STOP_API,
-                    new MeasuredOutage.Part(
+                    new MeasuredOutage.PhaseMeasurement(
                             Duration.ofMillis(2305), Set.of("stop-apiserver Await", "stop container kube-apiserver")),
                     OutagePhase.SWITCH,
-                    new MeasuredOutage.Part(Duration.ofNanos(7), Set.of())));
+                    new MeasuredOutage.PhaseMeasurement(Duration.ofNanos(7), Set.of())));
 
     @Test
-    void itsTextIsReadAgain() {
-        assertThat(MeasuredOutage.parse("r1", OUTAGE.text())).contains(OUTAGE);
+    void parsesItsOwnSerializedForm() {
+        assertThat(MeasuredOutage.parse("r1", OUTAGE.serialize())).contains(OUTAGE);
     }
 
-    /** The disk was full, or another version wrote it: the journal is read instead. */
+    /** If the disk was full or another version wrote the text, the journal is read instead. */
     @Test
-    void onlyAWholeTextOfThisFormatCounts() {
-        var text = OUTAGE.text();
+    void rejectsTruncatedTextAndUnknownPhases() {
+        var text = OUTAGE.serialize();
         for (int length = 0; length < text.length() - 1; length++) {
             assertThat(MeasuredOutage.parse("r1", text.substring(0, length)))
                     .as("%s characters", length)

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** From when on the API counts as away. */
+/** Tests when API downtime is considered to start and end. */
 class OutageTest {
     private static final Instant BEGIN = Instant.parse("2026-01-02T03:04:05Z");
     private static final String KUBELET = "kubelet.service";
@@ -30,86 +30,89 @@ class OutageTest {
 
     private static final Probe.HttpsOk READY = new Probe.HttpsOk("192.0.2.11", 6443, "/readyz", Optional.empty());
     private static final Action CHECK = new Await(new Probe.CanStart(List.of()), LIMIT, Direction.FORWARD);
-    private static final Action UNDONE =
+    private static final Action ROLLBACK_CHECK =
             new Await(new Probe.ContainerRunning("kube-apiserver"), LIMIT, Direction.BACKWARD);
     private static final Action MOVE = new FileAction.MovePath("/live.yaml", "/parked.yaml");
     private static final Action STOP = new ContainerAction.StopContainers(
             KUBELET, List.of("kube-apiserver"), Duration.ofSeconds(2), Direction.FORWARD);
 
     @Test
-    void theRuntimeTakesTheApiServerAway() {
-        var outage = stopping(CHECK, UNDONE, new ServiceAction.StopUnit(KUBELET), MOVE, STOP);
-        ended(outage, 1, 1);
-        ended(outage, 2, 0);
-        ended(outage, 3, 2);
-        assertThat(outage.awaySince()).isEmpty();
-        ended(outage, 4, 3);
-        ended(outage, 7, 4);
-        assertThat(outage.awaySince()).isEqualTo(second(4));
+    void startsDowntimeWhenRuntimeStopsApiServer() {
+        var outage = beginStopStep(CHECK, ROLLBACK_CHECK, new ServiceAction.StopUnit(KUBELET), MOVE, STOP);
+        completeAction(outage, 1, 1);
+        completeAction(outage, 2, 0);
+        completeAction(outage, 3, 2);
+        assertThat(outage.unavailableSince()).isEmpty();
+        completeAction(outage, 4, 3);
+        completeAction(outage, 7, 4);
+        assertThat(outage.unavailableSince()).isEqualTo(atSecond(4));
     }
 
     @Test
-    void aKubeletThatStaysTakesItAwayWithTheManifest() {
-        var outage = stopping(CHECK, UNDONE, MOVE);
-        ended(outage, 1, 1);
-        assertThat(outage.awaySince()).isEmpty();
-        ended(outage, 2, 0);
-        assertThat(outage.awaySince()).isEqualTo(second(2));
+    void startsDowntimeAtManifestMoveWhenKubeletKeepsRunning() {
+        var outage = beginStopStep(CHECK, ROLLBACK_CHECK, MOVE);
+        completeAction(outage, 1, 1);
+        assertThat(outage.unavailableSince()).isEmpty();
+        completeAction(outage, 2, 0);
+        assertThat(outage.unavailableSince()).isEqualTo(atSecond(2));
     }
 
     @Test
-    void aUnitIsAwayWhenItIsToldToStop() {
-        assertThat(stopping(new ServiceAction.StopUnit("kube-apiserver.service"))
-                        .awaySince())
-                .isEqualTo(second(0));
+    void startsDowntimeWhenUnitStopIsRequested() {
+        assertThat(beginStopStep(new ServiceAction.StopUnit("kube-apiserver.service"))
+                        .unavailableSince())
+                .isEqualTo(atSecond(0));
     }
 
-    /** The controller died before it had the result, and the next one learns it from the node. */
+    /** The controller died before it received the result, so the next controller reads the result from the node. */
     @Test
-    void anOutageOfAnEarlierControllerDoesNotBeginWithTheResume() {
-        var outage = stopping(CHECK, STOP);
+    void keepsOriginalDowntimeStartAfterResume() {
+        var outage = beginStopStep(CHECK, STOP);
         outage.accept(new RunEvent.InDoubtResolved(
                 BEGIN.plusSeconds(600), 3, "cp1", 1, RunState.ActionStatus.DONE, "the journal of cp1"));
-        ended(outage, 601, 0);
-        assertThat(outage.awaySince()).isEqualTo(second(0));
+        completeAction(outage, 601, 0);
+        assertThat(outage.unavailableSince()).isEqualTo(atSecond(0));
     }
 
     @Test
-    void anUnknownWayCountsFromTheBeginOfTheStep() {
-        var outage = stopping(CHECK);
-        ended(outage, 1, 0);
-        assertThat(outage.awaySince()).isEmpty();
+    void countsFromStepStartWhenStopMethodIsUnknown() {
+        var outage = beginStopStep(CHECK);
+        completeAction(outage, 1, 0);
+        assertThat(outage.unavailableSince()).isEmpty();
         outage.accept(new RunEvent.StepEnded(BEGIN.plusSeconds(2), 3));
-        assertThat(outage.awaySince()).isEqualTo(second(0));
+        assertThat(outage.unavailableSince()).isEqualTo(atSecond(0));
     }
 
     @Test
-    void aRollbackEndsItWithTheSame() {
-        var outage = stopping(new Await(READY, LIMIT, Direction.BACKWARD), STOP);
-        List<Action> asked = List.of(new Await(READY, LIMIT, Direction.FORWARD));
-        var start =
-                new RunPlan.Step(4, "Start", "start-apiserver", Map.of("cp1", asked), false, true, Optional.empty());
+    void endsDowntimeWhenRollbackPassesReadinessProbe() {
+        var outage = beginStopStep(new Await(READY, LIMIT, Direction.BACKWARD), STOP);
+        List<Action> readinessChecks = List.of(new Await(READY, LIMIT, Direction.FORWARD));
+        var start = new RunPlan.Step(
+                4, "Start", "start-apiserver", Map.of("cp1", readinessChecks), false, true, Optional.empty());
         outage.accept(new RunEvent.RunPlanned(BEGIN, new RunPlan(List.of(start))));
         outage.accept(new RunEvent.RollbackBegan(BEGIN.plusSeconds(2), new RunEvent.Cause.Requested("me")));
-        assertThat(outage.awaySince()).isEqualTo(second(0));
+        assertThat(outage.unavailableSince()).isEqualTo(atSecond(0));
         outage.accept(new RunEvent.UndoEnded(BEGIN.plusSeconds(3), 3, "cp1", 0, new ActionResult.Done(Duration.ZERO)));
-        assertThat(outage.awaySince()).isEmpty();
+        assertThat(outage.unavailableSince()).isEmpty();
     }
 
     @Test
-    void itEndsWithTheFirstRequestThatSucceedsOrWithReadyz() {
+    void endsDowntimeAtFirstSuccessfulRequestOrReadyz() {
         var serves = new Probe.ApiServes(READY, new EtcdAccess.Identity("/c.crt", "/c.key"));
-        assertThat(started("", serves, READY))
+        assertThat(describeDowntimeAfterStart("", serves, READY))
                 .isEqualTo("4 s: The outage ended when the last API server served a request with rights.");
-        assertThat(started("403", serves, READY))
+        assertThat(describeDowntimeAfterStart("403", serves, READY))
                 .isEqualTo("4 s: The outage ended when /readyz of the last API server answered 200.");
-        assertThat(started("", READY))
+        assertThat(describeDowntimeAfterStart("", READY))
                 .isEqualTo("4 s: The outage ended when /readyz of the last API server answered 200.");
     }
 
-    /** All answers come a second after each other; the first has a note. */
-    private static String started(String note, Probe... probes) {
-        var outage = stopping(STOP);
+    /**
+     * Completes the probes one second apart, with the given note in the results, and returns a description of the
+     * downtime.
+     */
+    private static String describeDowntimeAfterStart(String note, Probe... probes) {
+        var outage = beginStopStep(STOP);
         outage.accept(new RunEvent.StepEnded(BEGIN, 3));
         var waits = Stream.of(probes)
                 .<Action>map(probe -> new Await(probe, LIMIT, Direction.FORWARD))
@@ -121,21 +124,21 @@ class OutageTest {
                     BEGIN.plusSeconds(4 + index), 4, "cp1", index, new ActionResult.Done(Duration.ZERO, found)));
         }
         return outage.length().orElseThrow().toSeconds() + " s: "
-                + outage.until().orElseThrow();
+                + outage.endDescription().orElseThrow();
     }
 
-    private static Outage stopping(Action... actions) {
+    private static Outage beginStopStep(Action... actions) {
         var outage = new Outage();
         outage.accept(new RunEvent.StepIntended(BEGIN, 3, "Stop", "stop-apiserver", Map.of("cp1", List.of(actions))));
         return outage;
     }
 
-    private static void ended(Outage outage, int second, int index) {
+    private static void completeAction(Outage outage, int second, int index) {
         outage.accept(new RunEvent.ActionEnded(
                 BEGIN.plusSeconds(second), 3, "cp1", index, new ActionResult.Done(Duration.ZERO)));
     }
 
-    private static Optional<Instant> second(int second) {
+    private static Optional<Instant> atSecond(int second) {
         return Optional.of(BEGIN.plusSeconds(second));
     }
 }

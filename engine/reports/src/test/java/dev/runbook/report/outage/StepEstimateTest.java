@@ -15,20 +15,20 @@ import org.junit.jupiter.api.Test;
 
 class StepEstimateTest {
     @Test
-    void membersReadTheirDataAtOnce() {
-        assertThat(twoGigabytesOnThreeHosts(true))
+    void assumesMembersReadTheirDataInParallel() {
+        assertThat(estimateTwoGigabytesOnThreeHosts(true))
                 .containsEntry(OutagePhase.START_MEMBERS, Duration.ofSeconds(20))
                 .containsEntry(OutagePhase.VERIFY, Duration.ofSeconds(8));
     }
 
     @Test
-    void membersOfABackupThatWasNotReadAreHashedInTurn() {
-        assertThat(twoGigabytesOnThreeHosts(false))
+    void assumesSequentialHashingWhenBackupWasNotDownloaded() {
+        assertThat(estimateTwoGigabytesOnThreeHosts(false))
                 .containsEntry(OutagePhase.START_MEMBERS, Duration.ofSeconds(20))
                 .containsEntry(OutagePhase.VERIFY, Duration.ofSeconds(24));
     }
 
-    private static Map<OutagePhase, Duration> twoGigabytesOnThreeHosts(boolean downloaded) {
+    private static Map<OutagePhase, Duration> estimateTwoGigabytesOnThreeHosts(boolean downloaded) {
         List<Action> send = List.of(new TransferAction.SendFile(
                 Path.of("/backup.db"),
                 "/var/lib/etcd/snapshot.db",
@@ -37,6 +37,7 @@ class StepEstimateTest {
                 Attributes.PRIVATE_FILE,
                 Optional.of(new StoredFile("s3://backups", "a.db.zst", Optional.of(downloaded))),
                 Optional.empty()));
-        return StepEstimate.reading(List.of(new OutageStep("restore", Map.of("cp1", send, "cp2", send, "cp3", send))));
+        return StepEstimate.estimateDatabaseReads(
+                List.of(new OutageStep("restore", Map.of("cp1", send, "cp2", send, "cp3", send))));
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
-/** What hosts say is text on a page, never markup, and what looks like a secret is masked. */
+/** Tests that output from hosts is escaped on a page and that secrets are masked. */
 class PageSafetyTest {
     private static final Instant AT = Instant.parse("2026-01-02T03:04:05Z");
     private static final String MARKUP = "<script>alert('\"&\u001B[31m')</script>";
@@ -27,14 +27,14 @@ class PageSafetyTest {
             OptionalInt.of(1),
             "password: hunter2");
 
-    private static String page() {
+    private static String renderPage() {
         var action = new ServiceAction.StopUnit("etcd.service");
-        var call = new RunEvent.Call(
+        var call = new RunEvent.Invocation(
                 "restore.yml", List.of("inventory.yml"), Map.of("from", "https://root:hunter2@store/"), "/artifacts");
-        var diff = UnifiedDiff.of(new FileDiff("/etc/etcd", "", "ETCD_PASSWORD=hunter2\n" + MARKUP + "\n"));
+        var diff = UnifiedDiff.render(new FileDiff("/etc/etcd", "", "ETCD_PASSWORD=hunter2\n" + MARKUP + "\n"));
         var plan = new RunPlan(List.of(new RunPlan.Step(
                 0, "Stop " + MARKUP, "stop-etcd", Map.of("etcd1", List.of(action)), false, true, Optional.empty())));
-        return RunPage.of(
+        return RunPage.render(
                 List.of(
                         new RunEvent.RunBegan(AT, "20260102-030405-abcd", MARKUP, List.of("etcd1"), 1, call),
                         new RunEvent.RunPlanned(
@@ -53,14 +53,14 @@ class PageSafetyTest {
     }
 
     @Test
-    void textIsNeverMarkup() {
-        assertThat(page())
+    void escapesMarkupInText() {
+        assertThat(renderPage())
                 .contains("&lt;script&gt;alert(&#39;&quot;&amp;\uFFFD[31m")
                 .doesNotContain("<script", "\u001B");
     }
 
     @Test
-    void secretsAreMasked() {
-        assertThat(page()).doesNotContain("hunter2").contains("root:********@etcd1", "ETCD_PASSWORD=********");
+    void masksSecrets() {
+        assertThat(renderPage()).doesNotContain("hunter2").contains("root:********@etcd1", "ETCD_PASSWORD=********");
     }
 }

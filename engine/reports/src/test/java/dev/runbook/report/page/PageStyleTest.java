@@ -11,21 +11,24 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The style sheet needs nothing else, and its colours have the contrast that WCAG 2.2 asks for (AA), light and dark. */
+/**
+ * Tests that the style sheet is self-contained and that its light and dark colors meet the WCAG 2.2 AA contrast
+ * requirements.
+ */
 class PageStyleTest {
     private static final Pattern SCHEME = Pattern.compile(":root \\{([^}]*--paper[^}]*)}");
     private static final Pattern COLOUR = Pattern.compile("--([\\w-]+): #(\\w{6});");
     private static final double TEXT = 4.5;
     private static final double GRAPHICS = 3;
 
-    private static String style() throws IOException {
-        try (var resource = Document.class.getResourceAsStream("page.css")) {
+    private static String readStyleSheet() throws IOException {
+        try (var resource = HtmlDocument.class.getResourceAsStream("page.css")) {
             return new String(Objects.requireNonNull(resource).readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    private static List<Map<String, Integer>> schemes() throws IOException {
-        return SCHEME.matcher(style())
+    private static List<Map<String, Integer>> parseColorSchemes() throws IOException {
+        return SCHEME.matcher(readStyleSheet())
                 .results()
                 .map(scheme -> {
                     var colours = new TreeMap<String, Integer>();
@@ -38,8 +41,8 @@ class PageStyleTest {
     }
 
     @Test
-    void textAndBarsStandOut() throws IOException {
-        assertThat(schemes()).hasSize(2).allSatisfy(colours -> {
+    void hasSufficientContrastForTextAndBars() throws IOException {
+        assertThat(parseColorSchemes()).hasSize(2).allSatisfy(colours -> {
             for (var text : List.of("ink", "soft", "link", "good", "warning", "bad", "neutral", "added", "removed")) {
                 assertContrast(colours, text, "paper", TEXT);
             }
@@ -60,23 +63,26 @@ class PageStyleTest {
     }
 
     @Test
-    void noOtherFileIsNeeded() throws IOException {
-        assertThat(style()).doesNotContain("url(", "@import", "@font-face", "http");
+    void referencesNoExternalResources() throws IOException {
+        assertThat(readStyleSheet()).doesNotContain("url(", "@import", "@font-face", "http");
     }
 
-    private static void assertContrast(Map<String, Integer> colours, String text, String ground, double least) {
+    private static void assertContrast(
+            Map<String, Integer> colours, String text, String background, double minimumRatio) {
         double one = luminance(Objects.requireNonNull(colours.get(text)));
-        double other = luminance(Objects.requireNonNull(colours.get(ground)));
+        double other = luminance(Objects.requireNonNull(colours.get(background)));
         assertThat((Math.max(one, other) + 0.05) / (Math.min(one, other) + 0.05))
-                .as("%s on %s in %s", text, ground, colours)
-                .isGreaterThanOrEqualTo(least);
+                .as("%s on %s in %s", text, background, colours)
+                .isGreaterThanOrEqualTo(minimumRatio);
     }
 
     private static double luminance(int colour) {
-        return 0.2126 * linear(colour >> 16 & 255) + 0.7152 * linear(colour >> 8 & 255) + 0.0722 * linear(colour & 255);
+        return 0.2126 * toLinearChannel(colour >> 16 & 255)
+                + 0.7152 * toLinearChannel(colour >> 8 & 255)
+                + 0.0722 * toLinearChannel(colour & 255);
     }
 
-    private static double linear(int channel) {
+    private static double toLinearChannel(int channel) {
         double share = channel / 255.0;
         return share <= 0.04045 ? share / 12.92 : Math.pow((share + 0.055) / 1.055, 2.4);
     }

@@ -1,4 +1,4 @@
-/** The style and the safety of HTML pages. */
+/** Tests for the style and security of HTML pages. */
 @NullMarked
 package dev.runbook.report.page;
 

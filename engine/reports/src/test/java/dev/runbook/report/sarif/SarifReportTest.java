@@ -2,7 +2,7 @@ package dev.runbook.report.sarif;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.Golden;
+import dev.runbook.GoldenFiles;
 import dev.runbook.model.Position;
 import dev.runbook.model.Problem;
 import java.io.IOException;
@@ -18,7 +18,7 @@ class SarifReportTest {
     private static final Pattern CODE = Pattern.compile("(?:error|warning)\\[([a-z0-9-]+)]");
 
     @Test
-    void problemsWithTheirRules() throws IOException {
+    void rendersProblemsWithTheirRules() throws IOException {
         var problems = List.of(
                 Problem.at(
                         new Position("re store.yml", 3, 5, 10, "    stopp-etcd:"),
@@ -27,13 +27,13 @@ class SarifReportTest {
                         "did you mean stop-etcd?"),
                 Problem.at(new Position("/etc/hosts.yml", 1, 1, 1, "x"), "RB001", "a member is left out", "")
                         .asWarning(),
-                Problem.ofCall("unknown-tag", "no step has the tag \"x\"", ""));
+                Problem.onCommandLine("unknown-tag", "no step has the tag \"x\"", ""));
         RuleLookup lint = code -> code.equals("RB001")
                 ? Optional.of(new RuleLookup.Rule("A member is left out", "It keeps serving the old data."))
                 : Optional.empty();
-        Golden.assertMatches(
+        GoldenFiles.assertMatches(
                 "report/sarif.json",
-                SarifReport.of(
+                SarifReport.render(
                         "0.1.0",
                         Path.of("/w/repo"),
                         Path.of("/w/repo/ops"),
@@ -43,15 +43,16 @@ class SarifReportTest {
     }
 
     @Test
-    void noProblemIsADocumentToo() throws IOException {
-        Golden.assertMatches(
+    void rendersValidDocumentWithoutProblems() throws IOException {
+        GoldenFiles.assertMatches(
                 "report/sarif-empty.json",
-                SarifReport.of("0.1.0", Path.of("/w"), Path.of("/w"), "restore.yml", List.of(), new ProblemCodes()));
+                SarifReport.render(
+                        "0.1.0", Path.of("/w"), Path.of("/w"), "restore.yml", List.of(), new ProblemCodes()));
     }
 
-    /** Every code in the expected texts of the loader has an explanation. */
+    /** Every error code in the loader's expected test output must have a description. */
     @Test
-    void codesOfTextsAreExplained() throws IOException {
+    void describesEveryLoaderErrorCode() throws IOException {
         var shown = new TreeSet<String>();
         try (var files = Files.walk(Path.of("../core/src/test/resources/load/cases"))) {
             for (var file : files.filter(path -> path.endsWith("expected.txt")).toList()) {

@@ -1,33 +1,36 @@
 package dev.runbook.node.sim;
 
-/** How an injected fault shows. */
+/** The types of fault that can be injected into a simulated action. */
 public enum Fault {
-    /** The action says no, and did nothing. */
+    /** The action is rejected and has no effect. */
     REFUSED,
-    /** It failed before any effect. */
+    /** The action fails before it has any effect. */
     FAILED_BEFORE,
-    /** It failed with that of its effect there which can be there alone. */
+    /** The action fails after a partial effect. */
     FAILED_HALFWAY,
-    /** It failed with its effect there. */
+    /** The action takes full effect but reports a failure. */
     FAILED_AFTER,
-    /** The link is lost before any effect; the next batch makes a new one. */
+    /** The connection is lost before the action takes effect. The next batch reconnects. */
     LOST_BEFORE,
-    /** The link is lost, and the effect is there. */
+    /** The connection is lost after the action takes effect. */
     LOST_AFTER,
-    /** The connection is lost without an answer, and the node performs all that it was sent. */
+    /** The connection is lost without a response, but the node executes all actions that it has received. */
     LOST_GOES_ON,
-    /** The effect is there, and from then on the node cannot be reached. */
+    /** The action takes effect, and the node is unreachable from then on. */
     DIES,
-    /** It fails halfway for want of space, and so does from then on whatever needs some. */
+    /** The action fails halfway because the disk is full. All later actions that need disk space also fail. */
     DISK_FULL,
-    /** It reaches the node twice. */
+    /** The action is delivered to the node twice. */
     REPEATED,
-    /** It says that it is done, and restored data are not what they should be. */
+    /** The action reports success, but the restored data is wrong. */
     DECEIVES,
-    /** It succeeds, and then the kubelet is restarted, by whomever, also one that was stopped. */
+    /** The action succeeds, and then an external actor restarts the kubelet, even if the kubelet was stopped. */
     KUBELET_RESTARTED,
-    /** It succeeds, and then another member leads. */
+    /** The action succeeds, and then another member becomes the leader. */
     LEADER_CHANGES,
-    /** It succeeds, and the member that runs on the host from then on serves neither peers nor clients, until it is stopped. */
+    /**
+     * The action succeeds, and then the member on the host stops responding to peers and clients until the member is
+     * stopped.
+     */
     MEMBER_HANGS
 }

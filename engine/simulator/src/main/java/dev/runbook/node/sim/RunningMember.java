@@ -1,16 +1,16 @@
 package dev.runbook.node.sim;
 
-/** A running member: its own ID and its cluster's, and whether it has what it should have. */
-public record RunningMember(String memberId, String clusterId, boolean sound) {
+/** A running simulated member, with its member ID, its cluster ID and whether its data is intact. */
+public record RunningMember(String memberId, String clusterId, boolean intact) {
     static final String DAMAGED = "!";
 
     static RunningMember of(String text) {
         int at = text.indexOf('@');
-        boolean sound = !text.endsWith(DAMAGED);
+        boolean intact = !text.endsWith(DAMAGED);
         return new RunningMember(
                 text.substring(text.indexOf(':') + 1, at),
-                text.substring(at + 1, text.length() - (sound ? 0 : DAMAGED.length())),
-                sound);
+                text.substring(at + 1, text.length() - (intact ? 0 : DAMAGED.length())),
+                intact);
     }
 
     String id() {

@@ -15,12 +15,12 @@ import dev.runbook.model.action.RunProgram;
 import dev.runbook.model.action.ScratchAction;
 import dev.runbook.model.action.ServiceAction;
 import dev.runbook.model.action.TransferAction;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.sim.member.MemberLists;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What actions do to a simulated node, family by family. */
+/** Applies actions to a simulated node by dispatching on the action type. */
 final class SimActions {
     private final SimNode node;
     private final SimFileActions files;
@@ -35,25 +35,28 @@ final class SimActions {
     }
 
     /**
-     * Performs an action.
+     * Applies an action to the node.
      *
-     * @param half only that part of its effect which can be there alone
+     * @param partial whether to apply only the partial effect that an interrupted action could leave behind
      */
-    ActionResult apply(Action action, long number, boolean half) {
+    ActionResult apply(Action action, long number, boolean partial) {
         return switch (action) {
-            case FileAction file -> files.apply(file, half);
-            case TransferAction transfer -> transfers.apply(transfer, half);
+            case FileAction file -> files.apply(file, partial);
+            case TransferAction transfer -> transfers.apply(transfer, partial);
             case BackupAction backup -> backUp(backup);
-            case EtcdDataAction data -> etcdData.apply(data, node.run() + "/" + number, half);
+            case EtcdDataAction data -> etcdData.apply(data, node.currentRunId() + "/" + number, partial);
             case MembershipAction change -> changeMembers(change);
-            case MaintenanceAction care -> maintain(care);
-            case ScratchAction scratch -> node.cluster().scratch().apply(node, scratch, half);
-            case ServiceAction service -> node.services.apply(service, node::passes);
-            case ContainerAction.StopContainers stop -> node.services.kubelet().stop(stop, half, node::passes);
-            case ContainerAction.EndContainers end -> node.services.kubelet().end(end, half, node::passes);
+            case MaintenanceAction maintenance -> maintain(maintenance);
+            case ScratchAction scratch -> node.cluster().scratch().apply(node, scratch, partial);
+            case ServiceAction service -> node.services.apply(service, node::advanceTime);
+            case ContainerAction.StopContainers stop ->
+                node.services.kubelet().stopContainers(stop, partial, node::advanceTime);
+            case ContainerAction.EndContainers end ->
+                node.services.kubelet().terminateContainers(end, partial, node::advanceTime);
             // A simulated member has no raft log.
             case AdvanceRaftLog _ -> SimTree.done();
-            case RunProgram program -> node.programs().run(program, node.run() + "/" + number, this::restartUnit);
+            case RunProgram program ->
+                node.programs().run(program, node.currentRunId() + "/" + number, this::restartUnit);
             case ReplaceKubeadmConfig replace -> node.cluster().kubeadmConfig().replace(node, replace);
             case Await _ -> throw new IllegalArgumentException("a node waits itself");
         };
@@ -62,28 +65,28 @@ final class SimActions {
     private boolean restartUnit(String unit) {
         return node.services.units().containsKey(unit)
                 && node.services
-                        .apply(new ServiceAction.RestartUnit(unit), node::passes)
+                        .apply(new ServiceAction.RestartUnit(unit), node::advanceTime)
                         .succeeded();
     }
 
     private ActionResult changeMembers(MembershipAction change) {
-        var why = "";
+        var reason = "";
         for (var access : change.through().members()) {
             try {
-                var status = node.reader(access).status();
+                var status = node.createReader(access).status();
                 if (change instanceof MembershipAction.MoveLeader move
                         && status.leaderId().filter(move.from()::equals).isEmpty()) {
-                    return SimTree.already();
+                    return SimTree.alreadyDone();
                 }
                 if (status.leaderId().isPresent()) {
                     return changeMembers(change, status.clusterId());
                 }
-                why = "etcdserver: no leader";
-            } catch (MemberUnreachable e) {
-                why = String.valueOf(e.getMessage());
+                reason = "etcdserver: no leader";
+            } catch (MemberUnreachableException e) {
+                reason = String.valueOf(e.getMessage());
             }
         }
-        return SimTree.failed(why);
+        return SimTree.failed(reason);
     }
 
     private ActionResult changeMembers(MembershipAction change, String clusterId) {
@@ -92,24 +95,24 @@ final class SimActions {
                 .filter(member -> member.clusterId().equals(clusterId))
                 .collect(Collectors.toMap(RunningMember::memberId, cluster::store));
         var known = cluster.membersOf(clusterId, running.values().iterator().next());
-        var result = cluster.lists()
+        var result = cluster.memberLists()
                 .apply(
                         change,
-                        new MemberLists.Asked(
+                        new MemberLists.ClusterState(
                                 clusterId,
                                 known,
                                 running.keySet(),
                                 cluster.time().instant()));
         if (change instanceof MembershipAction.MoveLeader move && result.succeeded()) {
-            cluster.leads(clusterId, move.to());
+            cluster.setLeader(clusterId, move.to());
         }
-        cluster.endRemovedMembers();
+        cluster.stopRemovedMembers();
         return result;
     }
 
     private ActionResult maintain(MaintenanceAction action) {
         var cluster = node.cluster();
-        try (var member = node.reader(action.through().members().getFirst())) {
+        try (var member = node.createReader(action.through().members().getFirst())) {
             var alarms = member.alarms();
             var id = member.status().clusterId();
             return switch (action) {
@@ -117,13 +120,13 @@ final class SimActions {
                     cluster.versions().enableDowngrade(id, enable.version());
                 case MaintenanceAction.CancelDowngrade _ ->
                     cluster.versions().cancelDowngrade(id, cluster.members().keySet());
-                // A simulated store has no pages.
+                // A simulated store has no database pages to compact or defragment.
                 case MaintenanceAction.Compact _, MaintenanceAction.Defragment _ -> SimTree.done();
                 case MaintenanceAction.DisarmNoSpace _ -> disarm(alarms);
                 case MaintenanceAction.TryWrite _ ->
                     alarms.isEmpty() ? SimTree.done() : SimTree.failed("the write is refused: " + alarms.getFirst());
             };
-        } catch (MemberUnreachable e) {
+        } catch (MemberUnreachableException e) {
             return SimTree.failed(String.valueOf(e.getMessage()));
         }
     }
@@ -133,19 +136,19 @@ final class SimActions {
             return SimTree.refused("the alarm CORRUPT is raised, and would be disarmed too");
         }
         node.cluster().setAlarms(List.of());
-        return alarms.isEmpty() ? SimTree.already() : SimTree.done();
+        return alarms.isEmpty() ? SimTree.alreadyDone() : SimTree.done();
     }
 
-    /** A backup of simulated data would be one that no one can use, so none is written to a real store. */
+    /** Simulates a backup without writing to a real store, because a backup of simulated data would be unusable. */
     private ActionResult backUp(BackupAction action) {
         if (action instanceof BackupAction.BackUpSnapshot snapshot) {
             try {
                 node.storeAt(snapshot.access());
-            } catch (MemberUnreachable e) {
+            } catch (MemberUnreachableException e) {
                 return SimTree.failed("no snapshot of " + snapshot.access().url() + ": " + e.getMessage());
             }
         }
-        node.programs().assume(action.target() + " is not written, because these nodes are simulated");
+        node.programs().recordAssumption(action.target() + " is not written, because these nodes are simulated");
         return SimTree.done();
     }
 }

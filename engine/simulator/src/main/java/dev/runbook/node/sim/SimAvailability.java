@@ -9,20 +9,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Records every stop that costs the simulated cluster its quorum or its last API server. A service that has been started
- * counts only from the virtual time at which it is ready, so a run that does not wait for it is noticed.
+ * Records every stop that costs the simulated cluster its quorum or its last API server. A service that has been
+ * started counts only from the virtual time at which it is ready, so a run that does not wait for it is noticed.
  */
 public final class SimAvailability {
-    /** What the cluster lost. */
+    /** The kind of availability that the cluster lost. */
     public enum Kind {
         QUORUM,
         API
     }
 
     /**
-     * A loss of something that the cluster had when the step began.
+     * A loss of quorum or API availability that the cluster had when the step began.
      *
-     * @param step the index of the step that was being performed or undone
+     * @param step the index of the step that was being executed or undone
      */
     public record Loss(Kind kind, int step, String description) {}
 
@@ -32,7 +32,7 @@ public final class SimAvailability {
 
     private final SimCluster cluster;
     private final List<Loss> losses = new ArrayList<>();
-    private final Map<Integer, Sample> atBeginOfStep = new HashMap<>();
+    private final Map<Integer, Sample> samplesAtStepStart = new HashMap<>();
 
     /** Hosts whose API server cannot serve without the member on the same host. */
     private final Set<String> usingLocalMember = new TreeSet<>();
@@ -47,23 +47,23 @@ public final class SimAvailability {
         return List.copyOf(losses);
     }
 
-    void usesOnlyLocalMember(String host) {
+    void markAsUsingOnlyLocalMember(String host) {
         usingLocalMember.add(host);
     }
 
     /** Returns false if the host's API server uses only a member that is stopped or hangs. */
-    boolean reachesEtcd(String host) {
+    boolean canReachEtcd(String host) {
         return !usingLocalMember.contains(host) || (cluster.members().containsKey(host) && !cluster.isHanging(host));
     }
 
-    /** Notes the action that a host performs next. */
-    void actionBegins(String host, long number) {
+    /** Records the action that a host is about to execute. */
+    void onActionStart(String host, long number) {
         currentAction.put(host, number);
-        atBeginOfStep.computeIfAbsent(SimNode.step(number), _ -> sample(EVENTUALLY));
+        samplesAtStepStart.computeIfAbsent(SimNode.stepIndex(number), _ -> sample(EVENTUALLY));
     }
 
     /**
-     * Performs a stop and records what it costs.
+     * Stops a service and records any resulting loss of availability.
      *
      * @param service a noun for the description, such as "member"
      */
@@ -75,14 +75,14 @@ public final class SimAvailability {
             return;
         }
         var after = sample(now);
-        var atBegin = atBeginOfStep.getOrDefault(SimNode.step(number), before);
+        var atStepStart = samplesAtStepStart.getOrDefault(SimNode.stepIndex(number), before);
         var action = host + " stops its " + service + (SimNode.isUndo(number) ? " during the rollback" : "");
         // Without an API server, clients cannot notice that etcd has no quorum.
-        boolean hasClients = atBegin.hasApi() || !cluster.hasApiServers();
-        if (atBegin.hasQuorum() && hasClients && before.hasQuorum() && !after.hasQuorum()) {
-            losses.add(new Loss(Kind.QUORUM, SimNode.step(number), "etcd loses its quorum when " + action));
-        } else if (atBegin.hasApi() && before.hasApi() && !after.hasApi()) {
-            losses.add(new Loss(Kind.API, SimNode.step(number), "no API server is ready when " + action));
+        boolean hasClients = atStepStart.hasApi() || !cluster.hasApiServers();
+        if (atStepStart.hasQuorum() && hasClients && before.hasQuorum() && !after.hasQuorum()) {
+            losses.add(new Loss(Kind.QUORUM, SimNode.stepIndex(number), "etcd loses its quorum when " + action));
+        } else if (atStepStart.hasApi() && before.hasApi() && !after.hasApi()) {
+            losses.add(new Loss(Kind.API, SimNode.stepIndex(number), "no API server is ready when " + action));
         }
     }
 
@@ -99,6 +99,6 @@ public final class SimAvailability {
     }
 
     private boolean isReady(String host, String service, Duration now) {
-        return cluster.time().settled(host + "/" + service).compareTo(now) <= 0;
+        return cluster.time().milestoneTime(host + "/" + service).compareTo(now) <= 0;
     }
 }

@@ -11,21 +11,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A healthy cluster to be made in memory, set up as kubeadm and Debian's etcd set up theirs.
+ * A specification of a healthy in-memory cluster, laid out as kubeadm or Debian's etcd package would install it.
  *
- * @param etcdVersion of all members, such as {@code 3.5.16}
+ * @param etcdVersion the etcd version of all members, such as {@code 3.5.16}
  */
 public record SimBlueprint(List<SimHost> hosts, String etcdVersion) {
-    /** Of members and tools by default. */
-    public static final String USUAL_VERSION = "3.5.16";
+    /** The default etcd version of members and tools. */
+    public static final String DEFAULT_VERSION = "3.5.16";
 
-    /** No run can make the same, since every run's token is fresh. */
+    /** The initial cluster token. It cannot collide with a run's token, because every run generates a new one. */
     private static final String TOKEN = "simulated-before-the-run";
 
-    private static final Attributes PUBLIC_FOLDER = new Attributes("0755", 0, 0);
+    private static final Attributes PUBLIC_DIRECTORY = new Attributes("0755", 0, 0);
     private static final Attributes PUBLIC_FILE = new Attributes("0644", 0, 0);
 
-    /** etcd's user as Debian's package makes it. */
+    /** The UID of the etcd user that Debian's package creates. */
     private static final int ETCD_USER = 104;
 
     public SimBlueprint {
@@ -36,51 +36,52 @@ public record SimBlueprint(List<SimHost> hosts, String etcdVersion) {
     }
 
     /**
-     * Makes the nodes, with everything running.
+     * Creates the nodes with all services running.
      *
-     * @param begin the time that it is there
+     * @param begin the initial time of the simulation
      */
     public SimFleet build(Instant begin) {
         var members = hosts.stream().filter(SimHost::member).toList();
-        var identity = members.isEmpty() ? Optional.<Membership>empty() : Optional.of(identity(members));
+        var identity = members.isEmpty() ? Optional.<Membership>empty() : Optional.of(computeMembership(members));
         var clusterId = identity.map(known -> known.clusterId().toString()).orElse("none");
-        var cluster =
-                new SimCluster(clusterId, members.size(), hosts.size(), new SimTime(begin), SimSnapshots.written());
+        var cluster = new SimCluster(
+                clusterId, members.size(), hosts.size(), new SimTime(begin), SimSnapshots.withFileOutput());
         var nodes = new LinkedHashMap<String, SimNode>();
         for (var host : hosts) {
-            cluster.address(host.address(), host.name());
-            cluster.address(host.name(), host.name());
-            var node = new SimNode(host.name(), cluster, SimPrograms.seed(host, etcdVersion));
+            cluster.registerAddress(host.address(), host.name());
+            cluster.registerAddress(host.name(), host.name());
+            var node = new SimNode(host.name(), cluster, SimCommands.createSeed(host, etcdVersion));
             nodes.put(host.name(), node);
-            SimFleet.FOLDERS.forEach(folder -> node.tree.setUp(folder, SimTree.FOLDER, PUBLIC_FOLDER));
+            SimFleet.STANDARD_DIRECTORIES.forEach(
+                    directory -> node.tree.setUp(directory, SimTree.DIRECTORY, PUBLIC_DIRECTORY));
             if (host.member()) {
-                member(node, host, identity.orElseThrow());
+                setUpMember(node, host, identity.orElseThrow());
             }
             if (host.controlPlane()) {
-                controlPlane(node, host);
+                setUpControlPlane(node, host);
             }
         }
-        identity.ifPresent(known -> keep(cluster, known));
+        identity.ifPresent(known -> seedStores(cluster, known));
         nodes.values().forEach(node -> {
             var units = new TreeMap<String, Boolean>();
-            node.seeded().units().keySet().forEach(unit -> units.put(unit, true));
+            node.seed().units().keySet().forEach(unit -> units.put(unit, true));
             node.services.boot(units);
         });
         return new SimFleet(cluster, nodes);
     }
 
-    private static Membership identity(List<SimHost> members) {
-        return initial(members).membership(TOKEN);
+    private static Membership computeMembership(List<SimHost> members) {
+        return initialCluster(members).membership(TOKEN);
     }
 
-    private static InitialCluster initial(List<SimHost> members) {
+    private static InitialCluster initialCluster(List<SimHost> members) {
         var urls = new TreeMap<String, String>();
         members.forEach(host -> urls.put(host.name(), host.peerUrl()));
         return InitialCluster.of(urls);
     }
 
-    /** The API servers' own keys, and one object. */
-    private void keep(SimCluster cluster, Membership identity) {
+    /** Seeds each member's store with the API server leases and one Kubernetes object. */
+    private void seedStores(SimCluster cluster, Membership identity) {
         var members = hosts.stream()
                 .filter(SimHost::member)
                 .map(host -> new MemberReader.Member(
@@ -90,7 +91,7 @@ public record SimBlueprint(List<SimHost> hosts, String etcdVersion) {
                         List.of(host.clientUrl()),
                         false))
                 .toList();
-        var store = new SimStore(etcdVersion, members, List.of(), new SimStore.Origin.Nothing(1), List.of())
+        var store = new SimStore(etcdVersion, members, List.of(), new SimStore.Origin.Empty(1), List.of())
                 .put("/registry/namespaces/default", "{}");
         for (var host : hosts) {
             if (host.controlPlane()) {
@@ -98,31 +99,33 @@ public record SimBlueprint(List<SimHost> hosts, String etcdVersion) {
             }
         }
         for (var member : members) {
-            cluster.keep(member.id() + "@" + identity.clusterId(), store);
+            cluster.putStore(member.id() + "@" + identity.clusterId(), store);
         }
     }
 
-    private void member(SimNode node, SimHost host, Membership identity) {
-        var who = SimTree.FOLDER + ":" + identity.member(host.name()) + "@" + identity.clusterId();
-        var data = host.stacked() ? "/var/lib/etcd" : "/var/lib/etcd/default";
-        int owner = host.stacked() ? 0 : ETCD_USER;
+    private void setUpMember(SimNode node, SimHost host, Membership identity) {
+        var memberMarker = SimTree.DIRECTORY + ":" + identity.member(host.name()) + "@" + identity.clusterId();
+        var data = host.isStacked() ? "/var/lib/etcd" : "/var/lib/etcd/default";
+        int owner = host.isStacked() ? 0 : ETCD_USER;
         var attributes = new Attributes("0700", owner, owner);
-        node.tree.setUp(data, SimTree.FOLDER, attributes);
-        node.tree.setUp(data + "/member", who, attributes);
-        node.services.memberOn(data, Optional.empty());
-        if (host.stacked()) {
+        node.tree.setUp(data, SimTree.DIRECTORY, attributes);
+        node.tree.setUp(data + "/member", memberMarker, attributes);
+        node.services.setMemberDirectories(data, Optional.empty());
+        if (host.isStacked()) {
             node.tree.setUp(
-                    SimServices.MANIFESTS + "/etcd.yaml", SimFiles.etcd(host, etcdVersion), Attributes.PRIVATE_FILE);
-            certificates(node, "/etc/kubernetes/pki/etcd/", "ca", "server", "peer", "healthcheck-client");
+                    SimServices.MANIFESTS + "/etcd.yaml",
+                    SimFiles.etcdManifest(host, etcdVersion),
+                    Attributes.PRIVATE_FILE);
+            setUpCertificates(node, "/etc/kubernetes/pki/etcd/", "ca", "server", "peer", "healthcheck-client");
         } else {
-            var founders = initial(hosts.stream().filter(SimHost::member).toList());
-            node.tree.setUp("/etc/default/etcd", SimFiles.environment(host, founders.toString()), PUBLIC_FILE);
-            certificates(node, "/etc/etcd/pki/", "ca", "server", "peer");
+            var founders = initialCluster(hosts.stream().filter(SimHost::member).toList());
+            node.tree.setUp("/etc/default/etcd", SimFiles.environmentFile(host, founders.toString()), PUBLIC_FILE);
+            setUpCertificates(node, "/etc/etcd/pki/", "ca", "server", "peer");
         }
     }
 
-    private void controlPlane(SimNode node, SimHost host) {
-        var etcd = host.stacked()
+    private void setUpControlPlane(SimNode node, SimHost host) {
+        var etcd = host.isStacked()
                 ? "https://127.0.0.1:2379"
                 : String.join(
                         ",",
@@ -130,18 +133,18 @@ public record SimBlueprint(List<SimHost> hosts, String etcdVersion) {
                                 .filter(SimHost::member)
                                 .map(SimHost::clientUrl)
                                 .toList());
-        SimFiles.controlPlane(host, etcd)
+        SimFiles.controlPlaneManifests(host, etcd)
                 .forEach((pod, text) ->
                         node.tree.setUp(SimServices.MANIFESTS + "/" + pod + ".yaml", text, Attributes.PRIVATE_FILE));
         node.tree.setUp("/var/lib/kubelet/config.yaml", "staticPodPath: " + SimServices.MANIFESTS + "\n", PUBLIC_FILE);
-        certificates(
+        setUpCertificates(
                 node, "/etc/kubernetes/pki/", "ca", "apiserver", "apiserver-etcd-client", "apiserver-kubelet-client");
     }
 
-    /** Certificates of no real subject; no simulated node has a key. */
-    private static void certificates(SimNode node, String folder, String... names) {
+    /** Creates placeholder certificates. Simulated nodes have no private keys. */
+    private static void setUpCertificates(SimNode node, String directory, String... names) {
         for (var name : names) {
-            node.tree.setUp(folder + name + ".crt", SimFiles.certificate(name + ".crt"), PUBLIC_FILE);
+            node.tree.setUp(directory + name + ".crt", SimFiles.certificate(name + ".crt"), PUBLIC_FILE);
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.runbook.node.sim;
 
-import dev.runbook.etcd.config.start.EtcdRelease;
+import dev.runbook.etcd.config.start.EtcdServerVersion;
 import dev.runbook.facts.LiveMember;
 import dev.runbook.node.MemberReader;
 import dev.runbook.node.sim.member.ClusterVersions;
@@ -18,12 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the simulated nodes have in common, and the one monitor of them all: which member runs where, in which order
- * members and API servers came and went, and what must never be.
+ * The state shared by all simulated nodes, which also serves as their common monitor lock. Tracks where members run,
+ * the order in which members and API servers start and stop, and invariant violations.
  */
 public final class SimCluster {
-    /** In place of the ID of a member that runs and does not answer. */
-    static final String SILENT = "silent";
+    /** The placeholder ID of a member that is running but unreachable. */
+    static final String UNREACHABLE_MEMBER_ID = "silent";
 
     private final String oldCluster;
     private final int size;
@@ -31,19 +31,19 @@ public final class SimCluster {
     private final Set<String> apiServers = new TreeSet<>();
     private boolean hasApiServers;
     private final Set<String> unstoppable = new TreeSet<>();
-    private final Set<String> recorded = new TreeSet<>();
-    private final List<String> sequence = new ArrayList<>();
+    private final Set<String> committedHosts = new TreeSet<>();
+    private final List<String> eventSequence = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private final Map<String, SimStore> stores = new TreeMap<>();
     private final Map<String, String> addresses = new TreeMap<>();
-    private final Map<String, LiveMember.Silent> silences = new TreeMap<>();
+    private final Map<String, LiveMember.Silent> unreachableReasons = new TreeMap<>();
     private final int hosts;
     private long progress;
     private final Set<String> hanging = new TreeSet<>();
     private final Leadership leadership = new Leadership();
-    private final MemberLists lists = new MemberLists();
+    private final MemberLists memberLists = new MemberLists();
     private final ClusterVersions versions = new ClusterVersions();
-    /** Hosts whose API server runs on while their member restarts. */
+    /** The hosts whose API server keeps running while the local member restarts. */
     private final Set<String> restarting = new TreeSet<>();
 
     private final SimTime time;
@@ -60,11 +60,12 @@ public final class SimCluster {
         this.hosts = hosts;
     }
 
-    /** How many members on other hosts run at an instant and do not serve their peers yet. */
-    long starting(String host, Duration now) {
+    /** Counts the members on other hosts that are running at the given time but do not serve their peers yet. */
+    long countStartingMembers(String host, Duration now) {
         return members.keySet().stream()
                 .filter(other -> !other.equals(host))
-                .filter(other -> time.settled(other + "/" + SimServices.PEERS).compareTo(now) > 0)
+                .filter(other ->
+                        time.milestoneTime(other + "/" + SimServices.PEERS).compareTo(now) > 0)
                 .count();
     }
 
@@ -72,16 +73,16 @@ public final class SimCluster {
         return Map.copyOf(members);
     }
 
-    /** Why a host's member gave no answer when facts of it were taken. */
-    void silent(String host, LiveMember.Silent why) {
-        silences.put(host, why);
+    /** Records why a host's member was unreachable during fact gathering. */
+    void markUnreachable(String host, LiveMember.Silent reason) {
+        unreachableReasons.put(host, reason);
     }
 
-    Optional<LiveMember.Silent> silence(String host) {
-        return Optional.ofNullable(silences.get(host));
+    Optional<LiveMember.Silent> unreachableReason(String host) {
+        return Optional.ofNullable(unreachableReasons.get(host));
     }
 
-    /** The one clock of all nodes. */
+    /** Returns the virtual clock that all nodes share. */
     public SimTime time() {
         return time;
     }
@@ -98,11 +99,11 @@ public final class SimCluster {
     boolean isQuorum(List<String> hosts) {
         return hosts.stream()
                 .map(members::get)
-                .filter(member -> running(member.clusterId()).contains(member.memberId()))
+                .filter(member -> runningVoterIds(member.clusterId()).contains(member.memberId()))
                 .collect(Collectors.groupingBy(RunningMember::clusterId, Collectors.counting()))
                 .entrySet()
                 .stream()
-                .anyMatch(count -> 2 * count.getValue() > votersOf(count.getKey()));
+                .anyMatch(count -> 2 * count.getValue() > countVoters(count.getKey()));
     }
 
     boolean hasMembers() {
@@ -126,8 +127,8 @@ public final class SimCluster {
         return snapshots;
     }
 
-    /** Lets a host be found under a name or an address. */
-    void address(String address, String host) {
+    /** Registers a host name or address at which a host can be reached. */
+    void registerAddress(String address, String host) {
         addresses.put(address, host);
     }
 
@@ -135,90 +136,91 @@ public final class SimCluster {
         return Optional.ofNullable(addresses.get(address));
     }
 
-    /** The data of some member, running or not. */
+    /** Returns the store of an arbitrary member, whether or not that member is running. */
     Optional<SimStore> anyStore() {
         return stores.values().stream().findFirst();
     }
 
-    void keep(String who, SimStore store) {
-        stores.put(who, store);
+    void putStore(String memberKey, SimStore store) {
+        stores.put(memberKey, store);
     }
 
-    /** What a running member has; one that started on an empty folder has nothing. */
+    /** Returns the store of a running member. A member that started on an empty directory has an empty store. */
     SimStore store(RunningMember member) {
         return stores.computeIfAbsent(
-                member.id(),
-                _ -> new SimStore("3.5.0", List.of(), List.of(), new SimStore.Origin.Nothing(1), List.of()));
+                member.id(), _ -> new SimStore("3.5.0", List.of(), List.of(), new SimStore.Origin.Empty(1), List.of()));
     }
 
     /** Replaces the alarms of the running members, each written as {@code NOSPACE 8e9e05c52164694d}. */
     public void setAlarms(List<String> alarms) {
         synchronized (this) {
-            members.values().forEach(member -> keep(member.id(), store(member).withAlarms(alarms)));
+            members.values()
+                    .forEach(member -> putStore(member.id(), store(member).withAlarms(alarms)));
         }
     }
 
-    /** Writes a key through the members that run, as a client would; false when they have no quorum. */
+    /** Writes a key through the running members, as a client would. Returns false if the members have no quorum. */
     public boolean put(String key, String value) {
         synchronized (this) {
             var ready = members.values().stream()
                     .filter(member -> hasQuorum(member.clusterId()))
                     .toList();
-            ready.forEach(member -> keep(member.id(), store(member).put(key, value)));
+            ready.forEach(member -> putStore(member.id(), store(member).put(key, value)));
             return !ready.isEmpty();
         }
     }
 
-    public MemberLists lists() {
-        return lists;
+    public MemberLists memberLists() {
+        return memberLists;
     }
 
-    /** The member list of a cluster, as the member knows it that has this store. */
+    /** Returns the current member list of a cluster, falling back to the list in the given store. */
     List<MemberReader.Member> membersOf(String clusterId, SimStore store) {
-        return lists.of(clusterId).orElse(store.members());
+        return memberLists.findMembers(clusterId).orElse(store.members());
     }
 
-    /** Members that were removed from the list while they run end. */
-    void endRemovedMembers() {
-        members.values().removeIf(member -> lists.isRemoved(member.clusterId(), member.memberId()));
+    /** Stops the running members that have been removed from the member list. */
+    void stopRemovedMembers() {
+        members.values().removeIf(member -> memberLists.isRemoved(member.clusterId(), member.memberId()));
     }
 
-    /** Without a quorum there is no leader. */
+    /** Returns the ID of the leader, or empty if the cluster has no quorum. */
     Optional<String> leader(String clusterId) {
-        return hasQuorum(clusterId) ? leadership.of(clusterId, running(clusterId)) : Optional.empty();
+        return hasQuorum(clusterId) ? leadership.findLeader(clusterId, runningVoterIds(clusterId)) : Optional.empty();
     }
 
-    private List<String> running(String clusterId) {
+    private List<String> runningVoterIds(String clusterId) {
         return members.entrySet().stream()
                 .filter(entry -> entry.getValue().clusterId().equals(clusterId) && !isHanging(entry.getKey()))
                 .map(entry -> entry.getValue().memberId())
-                .filter(id -> lists.voters(clusterId)
+                .filter(id -> memberLists
+                        .voters(clusterId)
                         .filter(voters -> !voters.contains(id))
                         .isEmpty())
                 .toList();
     }
 
-    /** A member leads from now on, while it runs. */
-    void leads(String clusterId, String memberId) {
-        leadership.leads(clusterId, memberId);
+    /** Makes a member the leader for as long as that member is running. */
+    void setLeader(String clusterId, String memberId) {
+        leadership.setLeader(clusterId, memberId);
     }
 
-    /** Every start and stop, in order, as {@code cp1 starts a1@c1}. */
-    public List<String> sequence() {
-        return List.copyOf(sequence);
+    /** Returns all starts and stops in order, in the form {@code cp1 starts a1@c1}. */
+    public List<String> eventSequence() {
+        return List.copyOf(eventSequence);
     }
 
-    /** What happened although it must not. */
+    /** Returns the invariant violations recorded so far. */
     public List<String> violations() {
         return List.copyOf(violations);
     }
 
-    void violation(String what) {
-        violations.add(what);
+    void recordViolation(String description) {
+        violations.add(description);
     }
 
-    /** A node has done an action; who waits for it looks again. */
-    void progressed() {
+    /** Signals that a node has completed an action, so that waiting nodes check their conditions again. */
+    void signalProgress() {
         progress++;
         notifyAll();
     }
@@ -231,33 +233,34 @@ public final class SimCluster {
         return versions;
     }
 
-    void memberStarts(String host, RunningMember member, Optional<EtcdRelease> release) {
+    void startMember(String host, RunningMember member, Optional<EtcdServerVersion> version) {
         restarting.remove(host);
-        sequence.add(host + " starts " + member.id());
+        eventSequence.add(host + " starts " + member.id());
         members.forEach((other, running) -> {
-            // What cannot be stopped, on a host that is gone or that refuses, has no leader alone and answers nothing.
+            // A member that cannot be stopped, because its host is down or rejects the request, is harmless without
+            // quorum, because it serves no requests.
             boolean harmless = unstoppable.contains(other) && !hasQuorum(running.clusterId());
             if (!running.clusterId().equals(member.clusterId()) && !harmless) {
-                violation(host + " starts a member of " + member.clusterId() + " while " + other + " runs one of "
+                recordViolation(host + " starts a member of " + member.clusterId() + " while " + other + " runs one of "
                         + running.clusterId());
             }
         });
         if (!member.clusterId().equals(oldCluster) && !apiServers.isEmpty()) {
-            violation(host + " starts a new member while API servers run on " + apiServers);
+            recordViolation(host + " starts a new member while API servers run on " + apiServers);
         }
         members.put(host, member);
-        versions.starts(host, release);
-        release.filter(known -> known.patch() >= 0)
-                .ifPresent(known -> keep(member.id(), store(member).runBy(known.toString())));
+        versions.recordStart(host, version);
+        version.filter(known -> known.patch() >= 0)
+                .ifPresent(known -> putStore(member.id(), store(member).withVersion(known.toString())));
         hanging.remove(host);
-        leadership.starts(host);
-        if (running(member.clusterId()).size() >= votersOf(member.clusterId())) {
-            versions.complete(member.clusterId(), members.keySet());
+        leadership.recordStart(host);
+        if (runningVoterIds(member.clusterId()).size() >= countVoters(member.clusterId())) {
+            versions.updateClusterVersion(member.clusterId(), members.keySet());
         }
     }
 
-    /** The member that runs on a host does nothing any more, until it is stopped. */
-    void hangs(String host) {
+    /** Makes the member on a host unresponsive until the member is stopped. */
+    void hangMember(String host) {
         if (members.containsKey(host)) {
             hanging.add(host);
         }
@@ -267,49 +270,51 @@ public final class SimCluster {
         return hanging.contains(host);
     }
 
-    /** Another member of the running cluster leads from now on, as after an election. */
-    void leaderChanges() {
+    /** Moves leadership to another running member, as an election would. */
+    void changeLeader() {
         members.values().stream()
                 .map(RunningMember::clusterId)
                 .distinct()
                 .toList()
                 .forEach(clusterId -> {
-                    var ids = running(clusterId).stream().sorted().toList();
-                    leader(clusterId).ifPresent(now -> leads(clusterId, ids.get((ids.indexOf(now) + 1) % ids.size())));
+                    var ids = runningVoterIds(clusterId).stream().sorted().toList();
+                    leader(clusterId)
+                            .ifPresent(now -> setLeader(clusterId, ids.get((ids.indexOf(now) + 1) % ids.size())));
                 });
     }
 
     /**
-     * A member is told to stop.
+     * Stops the member on a host.
      *
-     * @param from in virtual time
-     * @param grace how long one that hangs lives
-     * @return how long it takes
+     * @param from the virtual time of the stop request
+     * @param grace how long a hung member keeps running before it is killed
+     * @return the time that the stop takes
      */
-    Duration memberStops(String host, Duration from, Duration grace) {
+    Duration stopMember(String host, Duration from, Duration grace) {
         var stopping = members.get(host);
         if (stopping == null) {
             return Duration.ZERO;
         }
-        sequence.add(host + " stops its member");
-        // As long as the others have a quorum, only the API server beside the member loses it; one that joined had
-        // none.
-        boolean joined = lists.added().contains(stopping.memberId());
-        var left = running(stopping.clusterId()).stream()
+        eventSequence.add(host + " stops its member");
+        // While the other members have quorum, only the local API server is affected. A newly joined member has no API
+        // server that depends on it.
+        boolean joined = memberLists.added().contains(stopping.memberId());
+        var left = runningVoterIds(stopping.clusterId()).stream()
                 .filter(id -> !id.equals(stopping.memberId()))
                 .count();
-        boolean quorumStays = 2 * left > votersOf(stopping.clusterId());
-        var asking = apiServers.stream()
+        boolean quorumStays = 2 * left > countVoters(stopping.clusterId());
+        var affectedApiServers = apiServers.stream()
                 .filter(server -> (server.equals(host) && !joined) || !quorumStays)
-                .filter(server ->
-                        asks(server).anyMatch(member -> member.clusterId().equals(stopping.clusterId())))
+                .filter(server -> membersUsedBy(server)
+                        .anyMatch(member -> member.clusterId().equals(stopping.clusterId())))
                 .toList();
-        if (quorumStays && asking.equals(List.of(host))) {
-            // For as long as a restart: the API servers beside the others serve.
+        if (quorumStays && affectedApiServers.equals(List.of(host))) {
+            // This is acceptable during a restart, because the API servers on the other hosts keep serving.
             restarting.add(host);
-        } else if (!asking.isEmpty() && votersOf(stopping.clusterId()) > 2) {
-            // A smaller cluster cannot restart a member in any other way. SimAvailability records its downtime.
-            violation(host + " stops its member while API servers run on " + asking);
+        } else if (!affectedApiServers.isEmpty() && countVoters(stopping.clusterId()) > 2) {
+            // A cluster with fewer than three voters cannot restart a member without downtime, which SimAvailability
+            // records.
+            recordViolation(host + " stops its member while API servers run on " + affectedApiServers);
         }
         availability.stop(host, "member", from, () -> members.remove(host));
         if (hanging.remove(host)) {
@@ -317,79 +322,90 @@ public final class SimCluster {
         }
         var running = new TreeMap<String, String>();
         members.forEach((other, member) -> running.put(other, member.id()));
-        var stop = leadership.stops(host, stopping.id(), from, running, size);
-        stop.prolonged().forEach((other, end) -> {
-            time.settles(other + "/" + SimServices.STOPPED, end);
-            time.settles(other + "/etcd", end);
-            time.reaches(end);
+        var stop = leadership.recordStop(host, stopping.id(), from, running, size);
+        stop.delayedStops().forEach((other, end) -> {
+            time.setMilestone(other + "/" + SimServices.STOPPED, end);
+            time.setMilestone(other + "/etcd", end);
+            time.advanceTo(end);
         });
-        return stop.takes();
+        return stop.duration();
     }
 
-    void apiServerStarts(String host) {
-        sequence.add(host + " starts its API server");
+    void startApiServer(String host) {
+        eventSequence.add(host + " starts its API server");
         apiServers.add(host);
         hasApiServers = true;
-        if (!committed() && asks(host).anyMatch(member -> !member.clusterId().equals(oldCluster))) {
-            violation(host + " starts its API server on restored data before the commit");
+        if (!isCommitted()
+                && membersUsedBy(host).anyMatch(member -> !member.clusterId().equals(oldCluster))) {
+            recordViolation(host + " starts its API server on restored data before the commit");
         }
-        if (asks(host).anyMatch(member -> !member.sound())) {
-            violation(host + " starts its API server on damaged data that was not proven");
+        if (membersUsedBy(host).anyMatch(member -> !member.intact())) {
+            recordViolation(host + " starts its API server on damaged data that was not proven");
         }
     }
 
-    /** Members that an API server asks: the one beside it, or where there is none, all that can answer. */
-    private Stream<RunningMember> asks(String host) {
+    /**
+     * Returns the members that a host's API server uses: the local member if there is one, otherwise all members with
+     * quorum.
+     */
+    private Stream<RunningMember> membersUsedBy(String host) {
         var own = members.get(host);
         return own == null ? members.values().stream().filter(member -> hasQuorum(member.clusterId())) : Stream.of(own);
     }
 
-    /** Whether what runs on a host can be stopped: not while it is gone or refuses to take something back. */
-    void stoppable(String host, boolean can) {
-        if (can) {
+    /**
+     * Sets whether the services on a host can be stopped. They cannot be stopped while the host is down or after an
+     * undo has failed on the host.
+     */
+    void setStoppable(String host, boolean canStop) {
+        if (canStop) {
             unstoppable.remove(host);
         } else {
             unstoppable.add(host);
         }
     }
 
-    void apiServerStops(String host, Duration now) {
+    void stopApiServer(String host, Duration now) {
         if (apiServers.contains(host)) {
             availability.stop(host, "API server", now, () -> apiServers.remove(host));
-            sequence.add(host + " stops its API server");
+            eventSequence.add(host + " stops its API server");
         }
         if (restarting.remove(host)) {
-            violation(host + " stopped its member before its API server");
+            recordViolation(host + " stopped its member before its API server");
         }
     }
 
-    void records(String host, String line) {
+    void onJournalNote(String host, String line) {
         if (line.equals("commit")) {
-            recorded.add(host);
+            committedHosts.add(host);
         }
     }
 
-    public boolean committed() {
-        return recorded.size() == hosts;
+    public boolean isCommitted() {
+        return committedHosts.size() == hosts;
     }
 
-    /** Whether enough members of this one's cluster run for a leader. */
+    /** Returns whether enough members of the cluster are running to elect a leader. */
     public boolean hasQuorum(String clusterId) {
-        return 2 * running(clusterId).size() > votersOf(clusterId);
+        return 2 * runningVoterIds(clusterId).size() > countVoters(clusterId);
     }
 
-    private int votersOf(String clusterId) {
-        return lists.voters(clusterId).map(List::size).orElse(size);
+    private int countVoters(String clusterId) {
+        return memberLists.voters(clusterId).map(List::size).orElse(size);
     }
 
-    /** Whether any API server answers; where the cluster has none, its kubelets ask none. */
-    boolean apiServerAnswers() {
-        return !hasApiServers || apiServers.stream().anyMatch(this::serves);
+    /**
+     * Returns whether any API server is serving. Also returns true if the cluster has no API servers, because its
+     * kubelets then need none.
+     */
+    boolean isApiAvailable() {
+        return !hasApiServers || apiServers.stream().anyMatch(this::isEtcdAvailableTo);
     }
 
-    /** Whether etcd answers the API server of this host. */
-    boolean serves(String host) {
-        // A run on the hosts of the API servers alone knows nothing about an external etcd.
-        return !hasMembers() || asks(host).anyMatch(member -> hasQuorum(member.clusterId()));
+    /** Returns whether etcd is available to the API server on the given host. */
+    boolean isEtcdAvailableTo(String host) {
+        // A run that covers only the API server hosts has no information about an external etcd, so assume that it is
+        // available.
+        return !hasMembers() || membersUsedBy(host).anyMatch(member -> hasQuorum(member.clusterId()));
     }
 }

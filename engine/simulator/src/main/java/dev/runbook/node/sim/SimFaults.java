@@ -9,12 +9,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Faults that are injected into a simulated node, by the number of the action at which each shows. */
+/** The faults to inject into a simulated node, indexed by the number of the action that triggers each fault. */
 public final class SimFaults {
-    /** Performs an action, in full or only that part of its effect which can be there alone. */
+    /** Executes an action, either completely or with only a partial effect. */
     @FunctionalInterface
-    interface Performer {
-        ActionResult perform(boolean half);
+    interface ActionRunner {
+        ActionResult execute(boolean partial);
     }
 
     private final SimNode node;
@@ -28,17 +28,17 @@ public final class SimFaults {
         this.node = node;
     }
 
-    /** Injects a fault into the action with this number, counted from 0 over all batches of the way forward. */
-    public void failAt(int number, Fault how) {
-        forward.put(number, how);
+    /** Injects a fault into a forward action. Actions are numbered from 0 across all forward batches. */
+    public void failAt(int number, Fault fault) {
+        forward.put(number, fault);
     }
 
-    /** Injects a fault into the undo with this number. */
-    public void failUndoAt(int number, Fault how) {
-        backward.put(number, how);
+    /** Injects a fault into the undo action with the given number. */
+    public void failUndoAt(int number, Fault fault) {
+        backward.put(number, fault);
     }
 
-    /** Makes the action with this number, forward, take a while, or until it is cancelled. */
+    /** Makes the forward action with the given number stall for a while, or until it is cancelled. */
     public void stallAt(int number) {
         stallAt = number;
     }
@@ -47,87 +47,87 @@ public final class SimFaults {
         return number == stallAt;
     }
 
-    /** Removes every fault, and makes the node reachable. */
+    /** Removes all faults and makes the node reachable. */
     public void clear() {
-        node.reachable(true);
+        node.setReachable(true);
         forward.clear();
         backward.clear();
         diskFull = false;
     }
 
-    Optional<Fault> at(boolean undo, int number) {
+    Optional<Fault> findFault(boolean undo, int number) {
         return Optional.ofNullable((undo ? backward : forward).get(number));
     }
 
-    /** Whether the node performs the rest of what it was sent, although the link is lost. */
+    /** Returns whether the node executes the rest of its batch even though the connection is lost. */
     boolean continuesAfterDisconnect() {
         return continuesAfterDisconnect;
     }
 
-    void continueAfterDisconnect(boolean does) {
-        continuesAfterDisconnect = does;
+    void setContinuesAfterDisconnect(boolean enabled) {
+        continuesAfterDisconnect = enabled;
     }
 
-    boolean stops(Action action) {
+    boolean isBlockedByFullDisk(Action action) {
         return diskFull && action.needsSpace();
     }
 
-    static ActionResult noSpace() {
+    static ActionResult noSpaceFailure() {
         return new ActionResult.Failed(Failure.of("no space left on device"), Duration.ZERO);
     }
 
-    /** The effect and the result of an action that meets a fault. */
-    ActionResult perform(Action action, Fault fault, Performer performer) {
+    /** Executes an action with an injected fault and returns the result. */
+    ActionResult execute(Action action, Fault fault, ActionRunner runner) {
         switch (fault) {
             case REFUSED, FAILED_BEFORE, LOST_BEFORE -> {}
             case DISK_FULL -> {
                 diskFull = true;
                 if (!action.needsSpace()) {
-                    return performer.perform(false);
+                    return runner.execute(false);
                 }
-                performer.perform(true);
+                runner.execute(true);
             }
             case REPEATED -> {
-                return repeated(action, performer);
+                return executeTwice(action, runner);
             }
             case DECEIVES -> {
-                var result = performer.perform(false);
+                var result = runner.execute(false);
                 if (action instanceof EtcdDataAction.RestoreData restore) {
-                    node.tree.damage(restore.dataDir() + "/member");
+                    node.tree.tamperWithData(restore.dataDir() + "/member");
                 }
                 return result;
             }
             case KUBELET_RESTARTED -> {
-                var result = performer.perform(false);
+                var result = runner.execute(false);
                 node.services.restartKubelet();
                 return result;
             }
             case LEADER_CHANGES -> {
-                var result = performer.perform(false);
-                node.cluster().leaderChanges();
+                var result = runner.execute(false);
+                node.cluster().changeLeader();
                 return result;
             }
             case MEMBER_HANGS -> {
-                var result = performer.perform(false);
+                var result = runner.execute(false);
                 node.services.sync();
-                node.cluster().hangs(node.name());
+                node.cluster().hangMember(node.name());
                 return result;
             }
-            case FAILED_AFTER, LOST_AFTER -> performer.perform(false);
+            case FAILED_AFTER, LOST_AFTER -> runner.execute(false);
             case LOST_GOES_ON -> {
-                performer.perform(false);
+                runner.execute(false);
                 continuesAfterDisconnect = true;
             }
-            case FAILED_HALFWAY -> performer.perform(true);
+            case FAILED_HALFWAY -> runner.execute(true);
             case DIES -> {
-                performer.perform(false);
-                node.reachable(false);
+                runner.execute(false);
+                node.setReachable(false);
             }
         }
-        return result(fault);
+        return resultFor(fault);
     }
 
-    private static ActionResult result(Fault fault) {
+    private static ActionResult resultFor(Fault fault) {
         var failure = Failure.of("injected");
         return switch (fault) {
             case REFUSED -> new ActionResult.Refused(failure, Duration.ZERO);
@@ -144,16 +144,16 @@ public final class SimFaults {
         };
     }
 
-    /** The same action twice, as after a link that was lost on the way: the second time changes nothing. */
-    private ActionResult repeated(Action action, Performer performer) {
-        var first = performer.perform(false);
+    /** Executes the action twice, as after a lost connection, and checks that the second execution changes nothing. */
+    private ActionResult executeTwice(Action action, ActionRunner runner) {
+        var first = runner.execute(false);
         if (first.succeeded() && action.mutates()) {
-            var before = node.tree.all();
-            var second = performer.perform(false);
-            if (!second.succeeded() || !node.tree.all().equals(before)) {
+            var before = node.tree.copyEntries();
+            var second = runner.execute(false);
+            if (!second.succeeded() || !node.tree.copyEntries().equals(before)) {
                 node.cluster()
-                        .violation(node.name() + ": a second time, '" + action.describe() + "' is not done already: "
-                                + second);
+                        .recordViolation(node.name() + ": a second time, '" + action.describe()
+                                + "' is not done already: " + second);
             }
         }
         return first;

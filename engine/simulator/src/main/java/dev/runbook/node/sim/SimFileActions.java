@@ -6,7 +6,7 @@ import dev.runbook.model.action.ChangedPaths;
 import dev.runbook.model.action.FileAction;
 import java.util.List;
 
-/** What file actions do to a simulated node. */
+/** Applies file actions to a simulated node. */
 final class SimFileActions {
     private final SimNode node;
     private final SimTree tree;
@@ -16,43 +16,44 @@ final class SimFileActions {
         this.tree = node.tree;
     }
 
-    ActionResult apply(FileAction action, boolean half) {
+    ActionResult apply(FileAction action, boolean partial) {
         for (var path : ChangedPaths.of(action)) {
-            var fixed = node.seeded().fixed(path).or(() -> node.seeded().fixed(SimTree.parent(path)));
+            var fixed =
+                    node.seed().findReadOnlyReason(path).or(() -> node.seed().findReadOnlyReason(SimTree.parent(path)));
             if (fixed.isPresent()) {
                 return SimTree.failed(path + " cannot be changed: " + fixed.get());
             }
         }
         return switch (action) {
-            case FileAction.MakeFolder make -> tree.makeFolder(make);
-            case FileAction.RemoveEmptyFolder remove -> tree.removeEmptyFolder(remove.path());
+            case FileAction.MakeFolder make -> tree.createDirectory(make);
+            case FileAction.RemoveEmptyFolder remove -> tree.removeEmptyDirectory(remove.path());
             case FileAction.RemoveSent remove -> removeSent(remove.path());
             case FileAction.MovePath move -> move(move);
             case FileAction.CreateFile create -> tree.createFile(create);
-            case FileAction.ReplaceFile replace -> tree.replaceFile(replace, half);
+            case FileAction.ReplaceFile replace -> tree.replaceFile(replace, partial);
             case FileAction.UndoReplaceFile undo -> tree.undoReplaceFile(undo);
             case FileAction.CopyReplacing copy -> copy(copy);
             case FileAction.PlaceFile place -> tree.placeFile(place);
             case FileAction.ReplaceExpiredCertificate(var place) -> tree.placeFile(place);
             case FileAction.UndoPlaceFile undo -> tree.undoPlaceFile(undo);
             case FileAction.MatchAttributes match -> tree.matchAttributes(match);
-            case FileAction.UnpackFolder unpack -> unpackFolder(unpack);
+            case FileAction.UnpackFolder unpack -> unpackDirectory(unpack);
             case FileAction.UnpackFiles unpack -> unpackFiles(unpack);
         };
     }
 
     private ActionResult move(FileAction.MovePath move) {
-        if (node.services.disturbs(move.from()) || node.services.disturbs(move.to())) {
-            node.cluster().violation(node.name() + " moves " + move.from() + " below a running member");
+        if (node.services.affectsRunningMember(move.from()) || node.services.affectsRunningMember(move.to())) {
+            node.cluster().recordViolation(node.name() + " moves " + move.from() + " below a running member");
         }
         return tree.move(move.from(), move.to());
     }
 
     private ActionResult copy(FileAction.CopyReplacing copy) {
-        if (tree.there(copy.copy())) {
-            return SimTree.already();
+        if (tree.exists(copy.copy())) {
+            return SimTree.alreadyDone();
         }
-        var file = tree.thing(copy.path()).filter(found -> found.content().contains(copy.part()));
+        var file = tree.findEntry(copy.path()).filter(found -> found.content().contains(copy.part()));
         file.ifPresent(found ->
                 tree.setUp(copy.copy(), found.content().replace(copy.part(), copy.replacement()), found.attributes()));
         return file.isPresent()
@@ -66,23 +67,23 @@ final class SimFileActions {
                 : SimTree.refused(path + " is in no folder of the run");
     }
 
-    /** The content of an archive is unknown here: its folders are made as private ones. */
-    private ActionResult unpackFolder(FileAction.UnpackFolder unpack) {
-        return tree.there(unpack.archive())
-                ? tree.makeFolder(new FileAction.MakeFolder(unpack.path(), Attributes.PRIVATE_FOLDER))
+    /** Creates the directory with private permissions, because the simulation does not know the archive's content. */
+    private ActionResult unpackDirectory(FileAction.UnpackFolder unpack) {
+        return tree.exists(unpack.archive())
+                ? tree.createDirectory(new FileAction.MakeFolder(unpack.path(), Attributes.PRIVATE_DIRECTORY))
                 : SimTree.refused(unpack.archive() + " is not there");
     }
 
-    /** A file's content is the archive's hash with its path. */
+    /** Creates placeholder files whose content is the archive's hash followed by the file's path. */
     private ActionResult unpackFiles(FileAction.UnpackFiles unpack) {
-        if (tree.there(unpack.into())) {
-            return SimTree.already();
+        if (tree.exists(unpack.into())) {
+            return SimTree.alreadyDone();
         }
         var archive = tree.content(unpack.archive());
-        if (archive.isEmpty() || !tree.there(SimTree.parent(unpack.into()))) {
+        if (archive.isEmpty() || !tree.exists(SimTree.parent(unpack.into()))) {
             return SimTree.refused(unpack.archive() + " or the folder for " + unpack.into() + " is not there");
         }
-        tree.setUp(unpack.into(), SimTree.FOLDER, Attributes.PRIVATE_FOLDER);
+        tree.setUp(unpack.into(), SimTree.DIRECTORY, Attributes.PRIVATE_DIRECTORY);
         for (var path : unpack.paths()) {
             var name = path.substring(path.lastIndexOf('/'));
             tree.setUp(unpack.into() + name, archive.get() + path, Attributes.PRIVATE_FILE);

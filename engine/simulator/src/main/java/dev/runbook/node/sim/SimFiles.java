@@ -8,18 +8,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Files of a simulated node, in the shape that kubeadm 1.31 and Debian's etcd-server give them. */
+/** Generates the files of a simulated node, modeled on kubeadm 1.31 and Debian's etcd-server package. */
 final class SimFiles {
-    private static final String IMAGES = "registry.k8s.io/";
-    private static final String KUBERNETES = "v1.31.4";
+    private static final String IMAGE_REGISTRY = "registry.k8s.io/";
+    private static final String KUBERNETES_VERSION = "v1.31.4";
 
     private static final String CERTIFICATE = readCertificate("certificate.pem");
-    private static final String AUTHORITY = readCertificate("authority.pem");
+    private static final String CA_CERTIFICATE = readCertificate("authority.pem");
 
     private SimFiles() {}
 
-    /** kubeadm names only the node itself on the first one; here on all. */
-    static String etcd(SimHost host, String version) {
+    /**
+     * Returns the etcd static pod manifest. The initial cluster lists only the local member on every node, whereas
+     * kubeadm does so only on the first node.
+     */
+    static String etcdManifest(SimHost host, String version) {
         return """
             apiVersion: v1
             kind: Pod
@@ -76,15 +79,15 @@ final class SimFiles {
             """.formatted(
                         host.name(),
                         host.peerUrl(),
-                        IMAGES,
+                        IMAGE_REGISTRY,
                         version,
                         host.listenClientUrls(),
                         host.listenPeerUrls(),
                         host.clientUrl());
     }
 
-    /** Variables for etcd.service. */
-    static String environment(SimHost host, String initialCluster) {
+    /** Returns the environment file for etcd.service. */
+    static String environmentFile(SimHost host, String initialCluster) {
         return """
             ETCD_NAME=%1$s
             ETCD_DATA_DIR=/var/lib/etcd/default
@@ -111,8 +114,8 @@ final class SimFiles {
                         host.clientUrl());
     }
 
-    /** What systemctl show prints of etcd.service. */
-    static Map<String, String> etcdUnit() {
+    /** Returns the properties of etcd.service as {@code systemctl show} prints them. */
+    static Map<String, String> etcdUnitProperties() {
         return Map.of(
                 "FragmentPath", "/lib/systemd/system/etcd.service",
                 "ExecStart",
@@ -122,10 +125,10 @@ final class SimFiles {
                 "User", "etcd");
     }
 
-    /** Manifests by pod. */
-    static Map<String, String> controlPlane(SimHost host, String etcdServers) {
+    /** Returns the control plane manifests by pod name. */
+    static Map<String, String> controlPlaneManifests(SimHost host, String etcdServers) {
         var manifests = new LinkedHashMap<String, String>();
-        manifests.put("kube-apiserver", pod("kube-apiserver", """
+        manifests.put("kube-apiserver", podManifest("kube-apiserver", """
             - --advertise-address=%1$s
             - --client-ca-file=/etc/kubernetes/pki/ca.crt
             - --etcd-servers=%2$s
@@ -133,12 +136,12 @@ final class SimFiles {
             - --kubelet-client-key=/etc/kubernetes/pki/apiserver-kubelet-client.key
             - --secure-port=6443
             """.formatted(host.address(), etcdServers)));
-        manifests.put("kube-controller-manager", pod("kube-controller-manager", "- --leader-elect=true\n"));
-        manifests.put("kube-scheduler", pod("kube-scheduler", "- --leader-elect=true\n"));
+        manifests.put("kube-controller-manager", podManifest("kube-controller-manager", "- --leader-elect=true\n"));
+        manifests.put("kube-scheduler", podManifest("kube-scheduler", "- --leader-elect=true\n"));
         return manifests;
     }
 
-    private static String pod(String name, String flags) {
+    private static String podManifest(String name, String flags) {
         return """
             apiVersion: v1
             kind: Pod
@@ -156,12 +159,12 @@ final class SimFiles {
                 name: %1$s
               hostNetwork: true
               priorityClassName: system-node-critical
-            """.formatted(name, flags.indent(4), IMAGES, KUBERNETES);
+            """.formatted(name, flags.indent(4), IMAGE_REGISTRY, KUBERNETES_VERSION);
     }
 
-    /** Self-signed, of no real subject, valid for a hundred years. */
+    /** Returns a self-signed placeholder certificate that is valid for 100 years. */
     static String certificate(String path) {
-        return path.matches(".*ca\\.\\w+") ? AUTHORITY : CERTIFICATE;
+        return path.matches(".*ca\\.\\w+") ? CA_CERTIFICATE : CERTIFICATE;
     }
 
     private static String readCertificate(String name) {

@@ -5,15 +5,15 @@ import dev.runbook.facts.ClusterFacts;
 import dev.runbook.facts.DataFacts;
 import dev.runbook.facts.HostFacts;
 import dev.runbook.facts.LiveMember;
-import dev.runbook.facts.ManifestFolder;
+import dev.runbook.facts.ManifestDirectory;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.facts.UnitFacts;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.EtcdAccess;
-import dev.runbook.model.Need;
+import dev.runbook.model.StartupRequirement;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,39 +27,43 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Simulated nodes that look as facts say, with all running that the facts say runs. */
+/** A set of simulated nodes whose files and running services match the gathered facts. */
 public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) {
-    /** Where API servers tell of themselves in etcd. */
+    /** The etcd key prefix under which API servers register their leases. */
     static final String API_SERVER_LEASES = "/registry/masterleases/";
 
-    /** Folders that every host has. */
-    static final List<String> FOLDERS =
+    /** The directories that exist on every host. */
+    static final List<String> STANDARD_DIRECTORIES =
             List.of("/etc/systemd/system", "/etc/default", "/var/lib", "/etc/kubernetes", "/usr/local/bin");
 
     private static final Attributes PUBLIC_FILE = new Attributes("0644", 0, 0);
 
-    private static final String UNKNOWN = "c1";
+    private static final String UNKNOWN_CLUSTER_ID = "c1";
 
-    /** The nodes that these facts tell of. */
+    /** Creates simulated nodes from the given facts. */
     public static SimFleet of(ClusterFacts facts) {
-        return of(facts, SimSnapshots.unwritten());
+        return of(facts, SimSnapshots.withoutFileOutput());
     }
 
     /**
-     * The nodes that these facts tell of.
+     * Creates simulated nodes from the given facts.
      *
-     * @param snapshots shared with other fleets, so that a file that is sent in each of them is read once
+     * @param snapshots a cache shared with other fleets, so that a snapshot used by several fleets is read only once
      */
     public static SimFleet of(ClusterFacts facts, SimSnapshots snapshots) {
         var begin = facts.hosts().values().stream()
                 .map(host -> host.identity().clock())
                 .findFirst()
                 .orElse(Instant.EPOCH);
-        var old = facts.answers().map(LiveMember.Answers::clusterId).findFirst().orElse(UNKNOWN);
+        var old = facts.memberStatuses()
+                .map(LiveMember.Answers::clusterId)
+                .findFirst()
+                .orElse(UNKNOWN_CLUSTER_ID);
         var cluster = new SimCluster(old, facts.members().size(), facts.hosts().size(), new SimTime(begin), snapshots);
         var nodes = new LinkedHashMap<String, SimNode>();
         facts.hosts().forEach((name, host) -> nodes.put(name, node(cluster, name, host)));
-        facts.answers().forEach(live -> live.leaderId().ifPresent(leader -> cluster.leads(live.clusterId(), leader)));
+        facts.memberStatuses()
+                .forEach(live -> live.leaderId().ifPresent(leader -> cluster.setLeader(live.clusterId(), leader)));
         var fleet = new SimFleet(cluster, nodes);
         facts.forSteps()
                 .certificates()
@@ -68,49 +72,52 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
     }
 
     private static SimNode node(SimCluster cluster, String name, HostFacts facts) {
-        var node = new SimNode(name, cluster, seed(facts));
-        for (var folder : FOLDERS) {
-            node.tree.setUp(folder, SimTree.FOLDER, new Attributes("0755", 0, 0));
+        var node = new SimNode(name, cluster, createSeed(facts));
+        for (var directory : STANDARD_DIRECTORIES) {
+            node.tree.setUp(directory, SimTree.DIRECTORY, new Attributes("0755", 0, 0));
         }
         facts.paths().stream()
                 .flatMap(List::stream)
                 .filter(found -> !found.place().equals(found.path()))
                 .forEach(found -> node.tree.links.add(found.path(), found.place()));
-        facts.manifests().ifPresent(folder -> setUp(node, folder));
-        // Expiry is all that a survey reads of them, and what expires is refused before a run, not in it.
+        facts.manifests().ifPresent(directory -> setUp(node, directory));
+        // Placeholders are sufficient. Fact gathering reads only the expiry dates, and expiring certificates are
+        // rejected before a run starts.
         facts.certificates()
                 .forEach(found -> node.tree.setUp(found.path(), SimFiles.certificate(found.path()), PUBLIC_FILE));
         facts.units().values().stream()
                 .filter(UnitFacts::dropInFolderExists)
-                .forEach(unit -> node.tree.setUp(unit.dropInFolder(), SimTree.FOLDER, new Attributes("0755", 0, 0)));
+                .forEach(unit ->
+                        node.tree.setUp(unit.dropInDirectory(), SimTree.DIRECTORY, new Attributes("0755", 0, 0)));
         facts.member().ifPresent(member -> setUp(node, member));
         var units = new TreeMap<String, Boolean>();
-        facts.units().forEach((unit, found) -> units.put(unit, found.active()));
-        // A static pod whose container was not running does not run here either: it is restarted, and ends again.
-        if (facts.member().filter(member -> !facts.runs(member)).isPresent()) {
-            node.services.memberCannotStart();
+        facts.units().forEach((unit, found) -> units.put(unit, found.isActive()));
+        // A static pod whose container was not running also fails in the simulation, where it exits after every
+        // restart.
+        if (facts.member().filter(member -> !facts.isMemberRunning(member)).isPresent()) {
+            node.services.preventMemberStart();
         }
         ApiServerFacts.of(facts)
                 .flatMap(server -> server.flag("etcd-servers"))
                 .filter(urls -> facts.member().isPresent() && !urls.contains(","))
-                .ifPresent(_ -> cluster.availability().usesOnlyLocalMember(name));
+                .ifPresent(_ -> cluster.availability().markAsUsingOnlyLocalMember(name));
         node.services.boot(units);
         return node;
     }
 
-    private static void setUp(SimNode node, ManifestFolder folder) {
-        node.tree.setUp(folder.path(), SimTree.FOLDER, new Attributes("0755", 0, 0));
-        folder.manifests().forEach(file -> node.tree.setUp(file.path(), file.text(), file.attributes()));
-        folder.strangers().forEach(name -> {
-            node.tree.setUp(folder.path() + "/" + name, "", PUBLIC_FILE);
-            // Facts of an earlier version have no text of manifests with other names than kubeadm's.
-            node.services.manifestAt(name.replaceFirst("\\..*", ""), folder.path() + "/" + name);
+    private static void setUp(SimNode node, ManifestDirectory directory) {
+        node.tree.setUp(directory.path(), SimTree.DIRECTORY, new Attributes("0755", 0, 0));
+        directory.manifests().forEach(file -> node.tree.setUp(file.path(), file.text(), file.attributes()));
+        directory.strangers().forEach(name -> {
+            node.tree.setUp(directory.path() + "/" + name, "", PUBLIC_FILE);
+            // Facts from earlier versions omit the content of manifests whose names differ from kubeadm's.
+            node.services.setManifestPath(name.replaceFirst("\\..*", ""), directory.path() + "/" + name);
         });
-        folder.byComponent().forEach((component, file) -> node.services.manifestAt(component, file.path()));
-        node.tree.setUp("/var/lib/kubelet/config.yaml", "staticPodPath: " + folder.path() + "\n", PUBLIC_FILE);
+        directory.byComponent().forEach((component, file) -> node.services.setManifestPath(component, file.path()));
+        node.tree.setUp("/var/lib/kubelet/config.yaml", "staticPodPath: " + directory.path() + "\n", PUBLIC_FILE);
     }
 
-    private static SimSeed seed(HostFacts facts) {
+    private static SimSeed createSeed(HostFacts facts) {
         var units = new LinkedHashMap<String, Map<String, String>>();
         facts.units().forEach((unit, found) -> units.put(unit, found.properties()));
         var mounted = facts.member()
@@ -118,20 +125,20 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
                 .filter(DataFacts::mountPoint)
                 .map(data -> Set.of(data.path()))
                 .orElse(Set.of());
-        var lacks = new HashMap<Need, String>();
+        var missingPrerequisites = new HashMap<StartupRequirement, String>();
         facts.start()
-                .ifPresent(needs ->
-                        needs.forEach(found -> found.lacking().ifPresent(why -> lacks.put(found.need(), why))));
+                .ifPresent(needs -> needs.forEach(
+                        found -> found.lacking().ifPresent(reason -> missingPrerequisites.put(found.need(), reason))));
         return new SimSeed(
                 facts.tools(),
                 units,
                 mounted,
-                lacks,
+                missingPrerequisites,
                 facts.surviving().orElse(List.of()),
                 facts.paths().orElse(List.of()));
     }
 
-    private static SimStore store(LiveMember.Answers live) {
+    private static SimStore createStore(LiveMember.Answers live) {
         var members = live.members().stream()
                 .map(peer ->
                         new MemberReader.Member(peer.id(), peer.name(), peer.peerUrls(), List.of(), peer.learner()))
@@ -140,7 +147,7 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
                 live.version(),
                 members,
                 live.alarms(),
-                new SimStore.Origin.Nothing(
+                new SimStore.Origin.Empty(
                         Math.max(0, live.revision() - live.apiServers().size())),
                 List.of());
         for (var address : live.apiServers()) {
@@ -150,39 +157,39 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
     }
 
     private static void setUp(SimNode node, MemberFacts member) {
-        var who = SimTree.FOLDER + ":" + identity(node.cluster(), member.live());
+        var memberMarker = SimTree.DIRECTORY + ":" + registerMember(node.cluster(), member.live());
         if (member.live() instanceof LiveMember.Silent silent) {
-            node.cluster().silent(node.name(), silent);
+            node.cluster().markUnreachable(node.name(), silent);
         }
         member.clientUrls().stream()
-                .flatMap(url -> EtcdAccess.at(url, Optional.empty()).stream())
-                .forEach(address -> node.cluster().address(address.host(), node.name()));
-        setUp(node, member.data(), SimTree.FOLDER);
+                .flatMap(url -> EtcdAccess.fromUrl(url, Optional.empty()).stream())
+                .forEach(address -> node.cluster().registerAddress(address.host(), node.name()));
+        setUp(node, member.data(), SimTree.DIRECTORY);
         if (member.data().memberPresent()) {
-            // An etcd that could not join leaves an empty database behind, and no log.
+            // An etcd member that failed to join leaves an empty database and no WAL.
             boolean begun = member.walDir().isPresent() || member.data().walBytes() > 0;
             node.tree.setUp(
                     member.data().path() + "/member",
-                    begun ? who : SimTree.FOLDER,
+                    begun ? memberMarker : SimTree.DIRECTORY,
                     member.data().attributes());
         }
-        member.walDir().ifPresent(wal -> setUp(node, wal, who));
-        node.services.memberOn(member.data().path(), member.walDir().map(DataFacts::path));
+        member.walDir().ifPresent(wal -> setUp(node, wal, memberMarker));
+        node.services.setMemberDirectories(member.data().path(), member.walDir().map(DataFacts::path));
         if (member.source() instanceof MemberSource.Unit unit) {
-            node.services.etcdRunsIn(unit.unit());
+            node.services.setEtcdUnit(unit.unit());
             unit.environmentFiles().forEach(file -> node.tree.setUp(file.path(), file.text(), file.attributes()));
             unit.configFile().ifPresent(file -> node.tree.setUp(file.path(), file.text(), file.attributes()));
         }
     }
 
-    private static String identity(SimCluster cluster, LiveMember live) {
+    private static String registerMember(SimCluster cluster, LiveMember live) {
         return switch (live) {
             case LiveMember.Answers answers -> {
                 var self = answers.memberId() + "@" + answers.clusterId();
-                cluster.keep(self, store(answers));
+                cluster.putStore(self, createStore(answers));
                 yield self;
             }
-            case LiveMember.Silent _ -> SimCluster.SILENT + "@" + UNKNOWN;
+            case LiveMember.Silent _ -> SimCluster.UNREACHABLE_MEMBER_ID + "@" + UNKNOWN_CLUSTER_ID;
         };
     }
 
@@ -190,15 +197,15 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
         if (data.present()) {
             node.tree.setUp(data.path(), content, data.attributes());
         } else {
-            node.tree.setUp(SimTree.parent(data.path()), SimTree.FOLDER, new Attributes("0755", 0, 0));
+            node.tree.setUp(SimTree.parent(data.path()), SimTree.DIRECTORY, new Attributes("0755", 0, 0));
         }
     }
 
     /**
-     * Writes a snapshot of the data that some member has, whether it runs or not.
+     * Writes a snapshot of an arbitrary member's data, whether or not that member is running.
      *
-     * @return whether there is such a member
-     * @throws IOException when the file cannot be written
+     * @return whether a member with known data exists
+     * @throws IOException if the file cannot be written
      */
     public boolean writeSnapshot(Path target) throws IOException {
         var store = cluster.anyStore();
@@ -208,12 +215,12 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
         try {
             SimSnapshotFile.write(target, store.get());
             return true;
-        } catch (MemberUnreachable unknownData) {
+        } catch (MemberUnreachableException unknownData) {
             return false;
         }
     }
 
-    /** Seen as nodes. */
+    /** Returns the simulated nodes as generic nodes, by host name. */
     public SequencedMap<String, Node> asNodes() {
         return new LinkedHashMap<>(nodes);
     }
@@ -222,15 +229,15 @@ public record SimFleet(SimCluster cluster, SequencedMap<String, SimNode> nodes) 
         return Optional.ofNullable(nodes.get(host)).orElseThrow();
     }
 
-    /** How everything stands on every node, but for what the run keeps in folders of its own. */
-    public Map<String, SimView> view(String run) {
-        var looks = new LinkedHashMap<String, SimView>();
-        nodes.forEach((name, node) -> looks.put(name, node.view(run)));
-        return looks;
+    /** Returns the state of every node, excluding the run's own directories. */
+    public Map<String, SimNodeState> view(String run) {
+        var views = new LinkedHashMap<String, SimNodeState>();
+        nodes.forEach((name, node) -> views.put(name, node.view(run)));
+        return views;
     }
 
-    /** Whether any run holds a lock. */
-    public boolean locked() {
+    /** Returns whether any node is locked by a run. */
+    public boolean isLocked() {
         return nodes.values().stream().anyMatch(SimNode::isLocked);
     }
 }

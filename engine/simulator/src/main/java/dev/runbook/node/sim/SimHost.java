@@ -3,28 +3,31 @@ package dev.runbook.node.sim;
 import dev.runbook.model.UrlHost;
 
 /**
- * A host of a {@link SimBlueprint}.
+ * A host in a {@link SimBlueprint}.
  *
- * @param address at which others reach it
- * @param member whether it runs an etcd member
- * @param controlPlane whether it runs an API server, a controller-manager and a scheduler; with a member beside them that
- *     one is a static pod, without them it is a systemd unit
+ * @param address the address at which other hosts reach this host
+ * @param member whether the host runs an etcd member
+ * @param controlPlane whether the host runs an API server, a controller manager and a scheduler. A member runs as a
+ *     static pod on a control-plane host, and as a systemd unit on any other host.
  */
 public record SimHost(String name, String address, boolean member, boolean controlPlane) {
-    boolean stacked() {
+    boolean isStacked() {
         return member && controlPlane;
     }
 
-    /** For the flag that takes client URLs to listen at: addresses, because etcd does not start with names. */
+    /**
+     * Returns the value of {@code --listen-client-urls}. The URLs use IP addresses, because etcd does not start with
+     * host names.
+     */
     String listenClientUrls() {
-        return isName() ? "https://0.0.0.0:2379" : "https://127.0.0.1:2379," + clientUrl();
+        return isHostName() ? "https://0.0.0.0:2379" : "https://127.0.0.1:2379," + clientUrl();
     }
 
     String listenPeerUrls() {
-        return isName() ? "https://0.0.0.0:2380" : peerUrl();
+        return isHostName() ? "https://0.0.0.0:2380" : peerUrl();
     }
 
-    private boolean isName() {
+    private boolean isHostName() {
         return !address.matches("[0-9.]+|.*:.*");
     }
 

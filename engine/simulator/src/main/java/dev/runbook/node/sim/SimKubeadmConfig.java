@@ -1,11 +1,14 @@
 package dev.runbook.node.sim;
 
 import dev.runbook.model.ActionResult;
-import dev.runbook.model.Answer;
+import dev.runbook.model.QueryResult;
 import dev.runbook.model.action.ReplaceKubeadmConfig;
 import java.util.Optional;
 
-/** The ClusterConfiguration in the ConfigMap {@code kubeadm-config} of a simulated cluster. A new cluster has no such ConfigMap. */
+/**
+ * The ClusterConfiguration in the ConfigMap {@code kubeadm-config} of a simulated cluster. A new cluster has no such
+ * ConfigMap.
+ */
 public final class SimKubeadmConfig {
     private static final String API_DOWN = "the connection to the API server was refused";
 
@@ -19,11 +22,11 @@ public final class SimKubeadmConfig {
         text = Optional.of(configuration);
     }
 
-    Answer read(SimNode node) {
+    QueryResult read(SimNode node) {
         if (text.isEmpty()) {
-            return new Answer.Missing();
+            return new QueryResult.Missing();
         }
-        return hasApiServer(node) ? new Answer.Text(text.get()) : new Answer.Refused(API_DOWN);
+        return hasApiServer(node) ? new QueryResult.Text(text.get()) : new QueryResult.Refused(API_DOWN);
     }
 
     ActionResult replace(SimNode node, ReplaceKubeadmConfig replace) {
@@ -32,11 +35,11 @@ public final class SimKubeadmConfig {
         }
         if (text.isEmpty()) {
             // Recorded facts do not include the ConfigMap.
-            node.programs().assume("the update of kubeadm-config is assumed to succeed");
+            node.programs().recordAssumption("the update of kubeadm-config is assumed to succeed");
             return SimTree.done();
         }
         if (text.get().equals(replace.after())) {
-            return SimTree.already();
+            return SimTree.alreadyDone();
         }
         if (!text.get().equals(replace.before())) {
             return SimTree.refused("the ConfigMap kube-system/kubeadm-config was edited after the plan was made");

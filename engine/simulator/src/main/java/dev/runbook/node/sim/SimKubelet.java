@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The kubelet and the container runtime of a simulated node. Pods follow their manifests only while the kubelet runs, and
- * containers outlive it. A kubelet starts what it finds when it starts, and what appears later at its next scan; it removes
- * no pod before the API server that it asks has answered since its start.
+ * Simulates the kubelet and the container runtime of a node. Pods track their manifests only while the kubelet runs,
+ * and containers outlive the kubelet. The kubelet starts existing pods at startup and new pods at its next directory
+ * scan. After a start, it removes no pod until it has reached its API server.
  */
 final class SimKubelet {
     private static final String ETCD = "etcd";
@@ -25,14 +25,14 @@ final class SimKubelet {
     private final SimTree tree;
     private final SimCluster cluster;
     private final SimServices services;
-    /** Whether it asks an API server on this node; else any that the cluster has. */
-    private boolean asksOwnApiServer;
-    /** Whether an API server has answered it since its start. */
+    /** Whether the kubelet uses the API server on this node rather than any API server in the cluster. */
+    private boolean usesLocalApiServer;
+    /** Whether the kubelet has reached an API server since it started. */
     private boolean sourcesReady;
 
     private Duration started = Duration.ZERO;
-    /** When its next scan finds a manifest. */
-    private final Map<String, Duration> found = new HashMap<>();
+    /** The virtual time at which the kubelet's directory scan discovers each manifest. */
+    private final Map<String, Duration> discoveredAt = new HashMap<>();
 
     /** The manifest from which each container was started. The kubelet restarts a pod whose manifest has changed. */
     private final Map<String, Optional<String>> startedFrom = new HashMap<>();
@@ -45,30 +45,31 @@ final class SimKubelet {
     }
 
     void boot() {
-        asksOwnApiServer = tree.there(manifest(API_SERVER));
+        usesLocalApiServer = tree.exists(manifestPath(API_SERVER));
     }
 
-    private String manifest(String pod) {
-        return services.manifest(pod);
+    private String manifestPath(String pod) {
+        return services.manifestPath(pod);
     }
 
-    void starts() {
+    void onStart() {
         started = services.now();
-        // What the next scan would have found it finds now.
-        found.forEach((pod, when) -> {
+        // On startup, the kubelet immediately discovers the manifests that the next scan would have found.
+        discoveredAt.forEach((pod, when) -> {
             var sooner = when.minus(started);
             if (services.containers.contains(pod) && sooner.isPositive()) {
-                settledBy(pod).forEach(what -> {
-                    var key = host + "/" + what;
-                    cluster.time().settles(key, cluster.time().settled(key).minus(sooner));
+                startupMilestones(pod).forEach(milestone -> {
+                    var key = host + "/" + milestone;
+                    cluster.time()
+                            .setMilestone(key, cluster.time().milestoneTime(key).minus(sooner));
                 });
             }
         });
-        found.clear();
-        look(Duration.ZERO);
+        discoveredAt.clear();
+        scanManifests(Duration.ZERO);
     }
 
-    private static List<String> settledBy(String pod) {
+    private static List<String> startupMilestones(String pod) {
         return switch (pod) {
             case ETCD -> List.of(pod, SimServices.PEERS, SimServices.MEMBER);
             case API_SERVER -> List.of(pod, SimServices.SERVES, SimServices.READY);
@@ -76,145 +77,152 @@ final class SimKubelet {
         };
     }
 
-    void stops() {
+    void onStop() {
         sourcesReady = false;
     }
 
-    /** What it does in the time after its start. */
+    /** Reconciles the pods with their manifests, as the kubelet does at its next periodic scan. */
     void sync() {
         var age = services.now().minus(started).toMillis();
         var period = DELAYS.kubeletScan().toMillis();
-        look(Duration.ofMillis(period - age % period));
+        scanManifests(Duration.ofMillis(period - age % period));
     }
 
-    /** Looks at its folder, and finds what is new there only after a while. */
-    private void look(Duration after) {
-        if (!services.runs(SimServices.KUBELET) || services.isRuntimeStopped()) {
+    /** Scans the manifest directory and reconciles the pods. New manifests take effect after the given delay. */
+    private void scanManifests(Duration after) {
+        if (!services.isRunning(SimServices.KUBELET) || services.isRuntimeStopped()) {
             return;
         }
-        sourcesReady |= asksOwnApiServer
-                ? services.containers.contains(API_SERVER) && cluster.serves(host)
-                : cluster.apiServerAnswers();
+        sourcesReady |= usesLocalApiServer
+                ? services.containers.contains(API_SERVER) && cluster.isEtcdAvailableTo(host)
+                : cluster.isApiAvailable();
         for (var pod : PODS) {
-            boolean wanted = tree.there(manifest(pod)) && !(pod.equals(ETCD) && services.podDies());
-            if (wanted && services.containers.contains(pod) && isOutdated(pod)) {
-                containerStops(pod, DELAYS.kubeletActs(), DELAYS.podGrace());
+            boolean shouldRun = tree.exists(manifestPath(pod)) && !(pod.equals(ETCD) && services.isPodCrashLooping());
+            if (shouldRun && services.containers.contains(pod) && isOutdated(pod)) {
+                stopContainer(pod, DELAYS.kubeletReaction(), DELAYS.podGrace());
             }
-            if (wanted && services.containers.add(pod)) {
-                podStarts(pod, after);
-            } else if (!wanted && sourcesReady && services.containers.contains(pod)) {
-                containerStops(pod, DELAYS.kubeletActs(), DELAYS.podGrace());
+            if (shouldRun && services.containers.add(pod)) {
+                startPod(pod, after);
+            } else if (!shouldRun && sourcesReady && services.containers.contains(pod)) {
+                stopContainer(pod, DELAYS.kubeletReaction(), DELAYS.podGrace());
             }
         }
     }
 
     private boolean isOutdated(String pod) {
-        return !tree.content(manifest(pod)).equals(startedFrom.get(pod));
+        return !tree.content(manifestPath(pod)).equals(startedFrom.get(pod));
     }
 
-    /** Stops every container, as the stop of a container runtime does at worst. */
-    void runtimeStops() {
+    /** Stops every container, which is the worst case when a container runtime stops. */
+    void onRuntimeStop() {
         stopThroughRuntime(PODS.reversed(), Duration.ZERO);
     }
 
-    private void podStarts(String pod, Duration after) {
-        startedFrom.put(pod, tree.content(manifest(pod)));
-        found.put(pod, services.now().plus(after));
-        services.settles(pod, after.plus(DELAYS.containerRuns()));
+    private void startPod(String pod, Duration after) {
+        startedFrom.put(pod, tree.content(manifestPath(pod)));
+        discoveredAt.put(pod, services.now().plus(after));
+        services.scheduleMilestone(pod, after.plus(DELAYS.containerStartup()));
         if (pod.equals(ETCD)) {
-            services.podStartsEtcd(after);
+            services.startEtcdFromPod(after);
         } else if (pod.equals(API_SERVER)) {
-            services.settles(SimServices.SERVES, after.plus(DELAYS.apiServerServes()));
-            services.settles(SimServices.READY, after.plus(DELAYS.apiServerReady()));
-            cluster.apiServerStarts(host);
+            services.scheduleMilestone(SimServices.SERVES, after.plus(DELAYS.apiServerStartup()));
+            services.scheduleMilestone(SimServices.READY, after.plus(DELAYS.apiServerReady()));
+            cluster.startApiServer(host);
         }
     }
 
-    /** A container is told to stop, and ends by itself or by a kill after its grace; how long that takes from now. */
-    private Duration containerStops(String pod, Duration after, Duration grace) {
+    /**
+     * Stops a container, killing it if the grace period expires, and returns the time from now until the container
+     * exits.
+     */
+    private Duration stopContainer(String pod, Duration after, Duration grace) {
         services.containers.remove(pod);
-        Duration takes;
+        Duration duration;
         if (pod.equals(ETCD)) {
-            takes = services.memberStops(after, grace);
+            duration = services.stopMember(after, grace);
         } else {
-            takes = after.plus(DELAYS.stopOf(pod, grace));
+            duration = after.plus(DELAYS.shutdownDuration(pod, grace));
             if (pod.equals(API_SERVER)) {
-                cluster.apiServerStops(host, services.now());
+                cluster.stopApiServer(host, services.now());
             }
         }
-        services.settles(pod, takes);
-        return takes;
+        services.scheduleMilestone(pod, duration);
+        return duration;
     }
 
-    /** All at the same moment; how long the last one takes. */
+    /** Stops the containers in parallel and returns the time until the last container exits. */
     private Duration stopThroughRuntime(List<String> pods, Duration grace) {
         return pods.stream()
                 .map(pod -> services.containers.contains(pod)
-                        ? containerStops(pod, DELAYS.runtimeStops(), grace)
-                        : cutShort(pod, DELAYS.runtimeStops().plus(grace)))
+                        ? stopContainer(pod, DELAYS.runtimeStopOverhead(), grace)
+                        : limitShutdownTime(pod, DELAYS.runtimeStopOverhead().plus(grace)))
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);
     }
 
-    /** What was told to stop before has the rest of that time, and this grace at most. */
-    private Duration cutShort(String pod, Duration most) {
-        var left = left(pod);
-        if (left.compareTo(most) <= 0) {
-            return left;
+    /** Limits the remaining shutdown time of a container that is already stopping, and returns that time. */
+    private Duration limitShutdownTime(String pod, Duration limit) {
+        var remaining = remainingShutdownTime(pod);
+        if (remaining.compareTo(limit) <= 0) {
+            return remaining;
         }
-        services.settles(pod, most);
-        return most;
+        services.scheduleMilestone(pod, limit);
+        return limit;
     }
 
-    /** How long a container still runs that was told to stop. */
-    private Duration left(String pod) {
-        var left = cluster.time().settled(host + "/" + pod).minus(services.now());
-        return left.isNegative() || services.containers.contains(pod) ? Duration.ZERO : left;
-    }
-
-    /**
-     * The kubelet stops, and then the runtime stops the containers.
-     *
-     * @param half the kubelet is stopped, and nothing else happens
-     */
-    ActionResult stop(ContainerAction.StopContainers stop, boolean half, Consumer<Duration> passes) {
-        boolean ran = !(services.stop(stop.kubelet(), passes) instanceof ActionResult.AlreadyDone);
-        var takes = half ? Duration.ZERO : stopThroughRuntime(stop.containers(), stop.grace());
-        passes.accept(takes);
-        services.at(services.now().plus(takes));
-        return ran || takes.isPositive() ? SimTree.done() : SimTree.already();
+    /** Returns how long a stopping container will keep running. */
+    private Duration remainingShutdownTime(String pod) {
+        var remaining = cluster.time().milestoneTime(host + "/" + pod).minus(services.now());
+        return remaining.isNegative() || services.containers.contains(pod) ? Duration.ZERO : remaining;
     }
 
     /**
-     * What the kubelet has not ended once its patience is over, the runtime does.
+     * Stops the kubelet and then stops the containers through the runtime.
      *
-     * @param half the kubelet is stopped, and nothing else happens
+     * @param partial whether to stop only the kubelet, simulating a partial effect
      */
-    ActionResult end(ContainerAction.EndContainers action, boolean half, Consumer<Duration> passes) {
+    ActionResult stopContainers(ContainerAction.StopContainers stop, boolean partial, Consumer<Duration> advanceTime) {
+        boolean ran = !(services.stop(stop.kubelet(), advanceTime) instanceof ActionResult.AlreadyDone);
+        var duration = partial ? Duration.ZERO : stopThroughRuntime(stop.containers(), stop.grace());
+        advanceTime.accept(duration);
+        services.setTime(services.now().plus(duration));
+        return ran || duration.isPositive() ? SimTree.done() : SimTree.alreadyDone();
+    }
+
+    /**
+     * Waits for the kubelet to stop the containers, and stops any that remain after the timeout through the runtime.
+     *
+     * @param partial whether to stop only the kubelet, simulating a partial effect
+     */
+    ActionResult terminateContainers(
+            ContainerAction.EndContainers action, boolean partial, Consumer<Duration> advanceTime) {
         sync();
         var names = action.containers().stream()
-                .map(ContainerAction.EndContainers.Patience::container)
+                .map(ContainerAction.EndContainers.TerminationTimeout::container)
                 .toList();
         if (names.stream().noneMatch(services.containers::contains)) {
-            var left = names.stream().map(this::left).max(Duration::compareTo).orElse(Duration.ZERO);
-            passes.accept(left);
-            services.at(services.now().plus(left));
-            return services.start(action.kubelet()) instanceof ActionResult.AlreadyDone && left.isZero()
-                    ? SimTree.already()
+            var remaining = names.stream()
+                    .map(this::remainingShutdownTime)
+                    .max(Duration::compareTo)
+                    .orElse(Duration.ZERO);
+            advanceTime.accept(remaining);
+            services.setTime(services.now().plus(remaining));
+            return services.start(action.kubelet()) instanceof ActionResult.AlreadyDone && remaining.isZero()
+                    ? SimTree.alreadyDone()
                     : SimTree.done();
         }
-        var patience = action.containers().stream()
+        var timeout = action.containers().stream()
                 .filter(each -> services.containers.contains(each.container()))
-                .map(ContainerAction.EndContainers.Patience::patience)
+                .map(ContainerAction.EndContainers.TerminationTimeout::patience)
                 .min(Duration::compareTo)
                 .orElse(Duration.ZERO);
-        passes.accept(patience);
-        services.at(services.now().plus(patience));
-        services.stop(action.kubelet(), passes);
-        if (!half) {
-            var takes = stopThroughRuntime(names, action.grace());
-            passes.accept(takes);
-            services.at(services.now().plus(takes));
+        advanceTime.accept(timeout);
+        services.setTime(services.now().plus(timeout));
+        services.stop(action.kubelet(), advanceTime);
+        if (!partial) {
+            var duration = stopThroughRuntime(names, action.grace());
+            advanceTime.accept(duration);
+            services.setTime(services.now().plus(duration));
             services.start(action.kubelet());
         }
         return SimTree.done();

@@ -3,16 +3,16 @@ package dev.runbook.node.sim;
 import dev.runbook.model.ActionResult;
 import dev.runbook.node.Claim;
 import dev.runbook.node.ClaimResult;
-import dev.runbook.node.LockLost;
+import dev.runbook.node.LockLostException;
 import dev.runbook.node.NodeJournal;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The lock of a simulated node, and the journals and texts that runs keep there. */
+/** The lock of a simulated node, together with the journals and files that runs store on the node. */
 final class SimLock {
     private final String node;
-    private final SimNodeJournal.Book journals = new SimNodeJournal.Book();
+    private final SimNodeJournal.JournalRegistry journals = new SimNodeJournal.JournalRegistry();
 
     @Nullable
     private Claim holder;
@@ -21,8 +21,8 @@ final class SimLock {
         this.node = node;
     }
 
-    /** The run that holds it; empty text where none does. */
-    String run() {
+    /** Returns the ID of the run that holds the lock, or an empty string if the lock is free. */
+    String holderRunId() {
         return holder == null ? "" : holder.run();
     }
 
@@ -30,33 +30,35 @@ final class SimLock {
         return holder != null;
     }
 
-    ClaimResult claim(Claim claim, Optional<Claim.Kept> text) {
+    ClaimResult claim(Claim claim, Optional<Claim.RunFile> text) {
         var held = holder;
-        if (held != null && !mayTakeOver(held, claim)) {
+        if (held != null && !canTakeOver(held, claim)) {
             return new ClaimResult.HeldBy(held);
         }
         holder = claim;
-        journals.claimed(claim.run());
-        text.ifPresent(kept -> journal(claim.run()).kept.put(kept.name(), kept.text()));
+        journals.registerRun(claim.run());
+        text.ifPresent(kept -> journal(claim.run()).runFiles.put(kept.name(), kept.text()));
         return new ClaimResult.Granted();
     }
 
-    private static boolean mayTakeOver(Claim held, Claim claim) {
+    private static boolean canTakeOver(Claim held, Claim claim) {
         return held.run().equals(claim.run())
                 && (held.epoch() < claim.epoch()
                         || (held.epoch() == claim.epoch() && held.owner().equals(claim.owner())));
     }
 
-    /** What becomes of an action that may not change the node; empty when it may. */
-    Optional<ActionResult> bars(String run, long epoch) {
+    /**
+     * Returns the rejection for an action whose run and epoch do not hold the lock, or empty if the action may proceed.
+     */
+    Optional<ActionResult> checkAccess(String run, long epoch) {
         var held = holder;
         if (held != null && held.run().equals(run) && held.epoch() < epoch) {
             return Optional.of(SimTree.barred("this node was not claimed by epoch " + epoch + " of run " + run));
         }
-        return fences(run, epoch).map(SimTree::fenced);
+        return findFencingReason(run, epoch).map(SimTree::fenced);
     }
 
-    private Optional<String> fences(String run, long epoch) {
+    private Optional<String> findFencingReason(String run, long epoch) {
         var held = holder;
         if (held == null || !held.run().equals(run)) {
             return Optional.of("the lock of this node is not held by run " + run);
@@ -66,10 +68,12 @@ final class SimLock {
                 : Optional.of("taken over by " + held.owner() + " (epoch " + held.epoch() + ") at " + held.since());
     }
 
-    void require(Claim claim) throws LockLost {
+    void requireHeldBy(Claim claim) throws LockLostException {
         if (!claim.equals(holder)) {
-            throw new LockLost(
-                    node + ": " + fences(claim.run(), claim.epoch()).orElse("the lock is held by " + claim.owner()),
+            throw new LockLostException(
+                    node + ": "
+                            + findFencingReason(claim.run(), claim.epoch())
+                                    .orElse("the lock is held by " + claim.owner()),
                     "see the controller that has the run now");
         }
     }
@@ -84,11 +88,11 @@ final class SimLock {
         return journals.of(run);
     }
 
-    NodeJournal read(String run) {
+    NodeJournal readJournal(String run) {
         return journals.of(run).read(Optional.ofNullable(holder));
     }
 
-    List<String> runs() {
-        return journals.runs();
+    List<String> listRuns() {
+        return journals.listRuns();
     }
 }

@@ -2,10 +2,10 @@ package dev.runbook.node.sim;
 
 import dev.runbook.etcd.client.KeyEntry;
 import dev.runbook.etcd.objects.ObjectKey;
-import dev.runbook.facts.Silence;
+import dev.runbook.facts.UnreachableReason;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -13,121 +13,129 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Reads the member that runs on a simulated node, as it is at each call. */
+/** Reads from the member on a simulated node. Each call sees the member's current state. */
 final class SimMemberReader implements MemberReader {
     private final SimCluster cluster;
     private final String host;
     private final EtcdAccess access;
-    private final String asker;
+    private final String viaNode;
 
-    /** @param asker the node that it is asked through */
-    SimMemberReader(SimCluster cluster, String host, EtcdAccess access, String asker) {
+    /**
+     * Creates a reader for the member on a host.
+     *
+     * @param viaNode the node through which the member is queried
+     */
+    SimMemberReader(SimCluster cluster, String host, EtcdAccess access, String viaNode) {
         this.cluster = cluster;
         this.host = host;
         this.access = access;
-        this.asker = asker;
+        this.viaNode = viaNode;
     }
 
-    private RunningMember running() throws MemberUnreachable {
-        var way = cluster.silence(asker).filter(silent -> silent.kind() == Silence.FORWARDING_REFUSED);
-        if (way.isPresent()) {
-            throw new MemberUnreachable(way.get().why(), way.get().kind());
+    private RunningMember requireRunningMember() throws MemberUnreachableException {
+        var forwardingFailure = cluster.unreachableReason(viaNode)
+                .filter(silent -> silent.kind() == UnreachableReason.FORWARDING_REFUSED);
+        if (forwardingFailure.isPresent()) {
+            throw new MemberUnreachableException(
+                    forwardingFailure.get().why(), forwardingFailure.get().kind());
         }
-        var scratch = cluster.scratch().at(asker + ":" + access.port());
+        var scratch = cluster.scratch().findMember(viaNode + ":" + access.port());
         if (scratch.isPresent()) {
             return scratch.get();
         }
         var running = Optional.ofNullable(cluster.members().get(host));
         if (running.isEmpty()) {
-            throw new MemberUnreachable(access.url() + ": connection refused");
+            throw new MemberUnreachableException(access.url() + ": connection refused");
         }
         if (cluster.isHanging(host)) {
-            throw new MemberUnreachable(access.url() + ": it did not respond within 5 s", Silence.TIMED_OUT);
+            throw new MemberUnreachableException(
+                    access.url() + ": it did not respond within 5 s", UnreachableReason.TIMED_OUT);
         }
-        var silence = cluster.silence(host);
-        boolean silent = running.get().memberId().equals(SimCluster.SILENT);
-        // What certificates or users forbid now they forbid after a restart, too.
-        if (silent || (silence.isPresent() && silence.get().kind().outlastsRestore())) {
-            throw silence.map(known -> new MemberUnreachable(known.why(), known.kind()))
-                    .orElseGet(() -> new MemberUnreachable(access.url() + ": connection refused"));
+        var silence = cluster.unreachableReason(host);
+        boolean silent = running.get().memberId().equals(SimCluster.UNREACHABLE_MEMBER_ID);
+        // Certificate and authorization errors persist after a restart.
+        if (silent || (silence.isPresent() && silence.get().kind().persistsAfterRestore())) {
+            throw silence.map(known -> new MemberUnreachableException(known.why(), known.kind()))
+                    .orElseGet(() -> new MemberUnreachableException(access.url() + ": connection refused"));
         }
         return running.get();
     }
 
-    SimStore store() throws MemberUnreachable {
-        return cluster.store(running());
+    SimStore store() throws MemberUnreachableException {
+        return cluster.store(requireRunningMember());
     }
 
-    private Optional<String> leader() throws MemberUnreachable {
-        var clusterId = running().clusterId();
-        var scratch = cluster.scratch().leader(clusterId, store().members().size());
+    private Optional<String> findLeader() throws MemberUnreachableException {
+        var clusterId = requireRunningMember().clusterId();
+        var scratch = cluster.scratch().findLeader(clusterId, store().members().size());
         return scratch.isPresent() ? scratch : cluster.leader(clusterId);
     }
 
     @Override
-    public Status status() throws MemberUnreachable {
+    public Status status() throws MemberUnreachableException {
         synchronized (cluster) {
-            var self = running();
+            var self = requireRunningMember();
             var store = store();
             boolean learner = cluster.membersOf(self.clusterId(), store).stream()
                     .anyMatch(member -> member.id().equals(self.memberId()) && member.learner());
             return new Status(
                     self.memberId(),
                     self.clusterId(),
-                    leader(),
+                    findLeader(),
                     store.version(),
                     store.revision(),
                     2,
                     store.revision(),
-                    SimQueries.DATABASE,
-                    SimQueries.DATABASE,
+                    SimQueries.DATABASE_BYTES,
+                    SimQueries.DATABASE_BYTES,
                     learner);
         }
     }
 
     @Override
-    public List<Member> members() throws MemberUnreachable {
+    public List<Member> members() throws MemberUnreachableException {
         synchronized (cluster) {
-            return cluster.membersOf(running().clusterId(), store());
+            return cluster.membersOf(requireRunningMember().clusterId(), store());
         }
     }
 
     @Override
-    public Hash hashAt(long revision) throws MemberUnreachable {
+    public Hash hashAt(long revision) throws MemberUnreachableException {
         synchronized (cluster) {
             var hash = store().hashAt(revision);
-            // What is damaged has another hash, whichever.
-            return new Hash(running().sound() ? hash : hash ^ 1, -1, revision);
+            // Corrupt data just needs to produce a different hash, so flip one bit.
+            return new Hash(requireRunningMember().intact() ? hash : hash ^ 1, -1, revision);
         }
     }
 
     @Override
-    public List<String> alarms() throws MemberUnreachable {
+    public List<String> alarms() throws MemberUnreachableException {
         synchronized (cluster) {
-            if (leader().isEmpty()) {
-                throw new MemberUnreachable(access.url() + ": etcdserver: request timed out");
+            if (findLeader().isEmpty()) {
+                throw new MemberUnreachableException(access.url() + ": etcdserver: request timed out");
             }
             return store().alarms();
         }
     }
 
     @Override
-    public void probeWrite() throws MemberUnreachable {
+    public void probeWrite() throws MemberUnreachableException {
         var alarms = alarms();
         if (!alarms.isEmpty()) {
-            throw new MemberUnreachable(access.url() + ": the write is rejected under alarm " + alarms.getFirst());
+            throw new MemberUnreachableException(
+                    access.url() + ": the write is rejected under alarm " + alarms.getFirst());
         }
     }
 
     @Override
-    public List<String> keys(String prefix, int limit) throws MemberUnreachable {
+    public List<String> keys(String prefix, int limit) throws MemberUnreachableException {
         synchronized (cluster) {
             return store().keys(prefix).keySet().stream().limit(limit).toList();
         }
     }
 
     @Override
-    public List<String> apiServers() throws MemberUnreachable {
+    public List<String> apiServers() throws MemberUnreachableException {
         synchronized (cluster) {
             return store().keys("/").keySet().stream()
                     .filter(key -> key.matches("(/[^/]+){1,2}/masterleases/[^/]+"))
@@ -138,19 +146,19 @@ final class SimMemberReader implements MemberReader {
     }
 
     @Override
-    public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachable {
-        throw new MemberUnreachable(access.url() + ": a simulated member keeps no revisions of single keys");
+    public long visitKeys(long revision, String prefix, Consumer<KeyEntry> visitor) throws MemberUnreachableException {
+        throw new MemberUnreachableException(access.url() + ": a simulated member keeps no revisions of single keys");
     }
 
     @Override
-    public long countKeys(long revision) throws MemberUnreachable {
+    public long countKeys(long revision) throws MemberUnreachableException {
         synchronized (cluster) {
             return store().countKeys();
         }
     }
 
     @Override
-    public SortedMap<String, Long> countObjects(long revision) throws MemberUnreachable {
+    public SortedMap<String, Long> countObjects(long revision) throws MemberUnreachableException {
         synchronized (cluster) {
             return store().keys("/registry/").keySet().stream()
                     .collect(Collectors.groupingBy(
@@ -159,17 +167,17 @@ final class SimMemberReader implements MemberReader {
     }
 
     @Override
-    public Optional<byte[]> value(String key) throws MemberUnreachable {
+    public Optional<byte[]> value(String key) throws MemberUnreachableException {
         synchronized (cluster) {
             return Optional.ofNullable(store().keys(key).get(key));
         }
     }
 
-    /** Those of a healthy member. */
+    /** Returns the metrics of a healthy member. */
     @Override
-    public String metrics() throws MemberUnreachable {
+    public String metrics() throws MemberUnreachableException {
         synchronized (cluster) {
-            running();
+            requireRunningMember();
             return """
                 etcd_mvcc_db_total_size_in_bytes %1$d
                 etcd_mvcc_db_total_size_in_use_in_bytes %1$d
@@ -185,15 +193,15 @@ final class SimMemberReader implements MemberReader {
                 etcd_server_proposals_pending 0
                 etcd_cluster_version{cluster_version="%2$s"} 1
                 """.formatted(
-                            SimQueries.DATABASE,
-                            clusterVersion(),
-                            leader().equals(Optional.of(running().memberId())) ? 1 : 0,
-                            cluster.members().size() - 1);
+                    SimQueries.DATABASE_BYTES,
+                    clusterVersion(),
+                    findLeader().equals(Optional.of(requireRunningMember().memberId())) ? 1 : 0,
+                    cluster.members().size() - 1);
         }
     }
 
-    private String clusterVersion() throws MemberUnreachable {
-        var known = cluster.versions().of(running().clusterId());
+    private String clusterVersion() throws MemberUnreachableException {
+        var known = cluster.versions().findClusterVersion(requireRunningMember().clusterId());
         return known.isPresent() ? known.get() : store().version().replaceFirst("^(\\d+\\.\\d+).*", "$1");
     }
 

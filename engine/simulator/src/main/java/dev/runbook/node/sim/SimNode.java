@@ -1,10 +1,10 @@
 package dev.runbook.node.sim;
 
 import dev.runbook.model.ActionResult;
-import dev.runbook.model.Answer;
 import dev.runbook.model.EtcdAccess;
 import dev.runbook.model.Probe;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import dev.runbook.model.action.Action;
 import dev.runbook.model.action.Await;
 import dev.runbook.node.ActionListener;
@@ -13,10 +13,10 @@ import dev.runbook.node.BatchResult;
 import dev.runbook.node.Claim;
 import dev.runbook.node.ClaimResult;
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import dev.runbook.node.Node;
 import dev.runbook.node.NodeJournal;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.ProbeResult;
 import dev.runbook.node.sim.member.SimDelays;
 import java.time.Duration;
@@ -26,24 +26,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A simulated node. It keeps the contract of a real one, and a fault can be injected into any action. */
+/** A simulated node that satisfies the same contract as a real node. A fault can be injected into any action. */
 public final class SimNode implements Node {
-    /** Undo batches number their actions from here. */
+    /** The first action number used by undo batches. */
     private static final long FIRST_UNDO = 1_000_000;
 
     private static final long ACTIONS_PER_STEP = 1000;
 
-    /** An action that a later controller repeats has its number raised by a multiple of this. */
+    /** When a later controller repeats an action, the action's number is increased by a multiple of this value. */
     private static final long NUMBERS_PER_EPOCH = 10_000_000;
 
     private final String name;
     private final SimCluster cluster;
     final SimTree tree = new SimTree();
     final SimServices services;
-    private final List<String> performed = new ArrayList<>();
-    private final List<String> undone = new ArrayList<>();
+    private final List<String> executedActions = new ArrayList<>();
+    private final List<String> undoActions = new ArrayList<>();
     private final SimSeed seed;
-    private final SimPrograms programs;
+    private final SimCommands programs;
     private final SimQueries queries;
     private final SimActions actions;
     private final SimFaults faults;
@@ -59,7 +59,7 @@ public final class SimNode implements Node {
         this.cluster = cluster;
         this.seed = seed;
         this.services = new SimServices(name, seed, tree, cluster);
-        this.programs = new SimPrograms(tree, seed);
+        this.programs = new SimCommands(tree, seed);
         this.queries = new SimQueries(this);
         this.actions = new SimActions(this);
         this.faults = new SimFaults(this);
@@ -72,7 +72,7 @@ public final class SimNode implements Node {
     }
 
     /** Returns the index of the step that an action or an undo belongs to. */
-    static int step(long number) {
+    static int stepIndex(long number) {
         return (int) (number % FIRST_UNDO / ACTIONS_PER_STEP);
     }
 
@@ -80,16 +80,16 @@ public final class SimNode implements Node {
         return cluster;
     }
 
-    SimSeed seeded() {
+    SimSeed seed() {
         return seed;
     }
 
-    /** The run that holds the lock now. */
-    String run() {
-        return lock.run();
+    /** Returns the ID of the run that currently holds the lock. */
+    String currentRunId() {
+        return lock.holderRunId();
     }
 
-    SimPrograms programs() {
+    SimCommands programs() {
         return programs;
     }
 
@@ -97,20 +97,20 @@ public final class SimNode implements Node {
         return cancelled;
     }
 
-    /** Virtual time since the simulation began. */
+    /** Returns the virtual time since the start of the simulation. */
     Duration now() {
         return now;
     }
 
-    /** Lets virtual time pass. */
-    void passes(Duration time) {
+    /** Advances this node's virtual time. */
+    void advanceTime(Duration time) {
         now = now.plus(time);
     }
 
-    /** What this node could not run and took for done, a sentence each. */
-    public List<String> assumed() {
+    /** Returns one sentence for each operation that this node could not simulate and assumed to succeed. */
+    public List<String> assumptions() {
         synchronized (cluster) {
-            return programs.assumed();
+            return programs.assumptions();
         }
     }
 
@@ -118,41 +118,41 @@ public final class SimNode implements Node {
         return faults;
     }
 
-    /** The actions that it was sent, in order, forward. */
-    public List<String> performed() {
-        return Collections.unmodifiableList(performed);
+    /** Returns descriptions of the forward actions that the node received, in order. */
+    public List<String> executedActions() {
+        return Collections.unmodifiableList(executedActions);
     }
 
-    /** The undos that it was sent, in order. */
-    public List<String> undone() {
-        return Collections.unmodifiableList(undone);
+    /** Returns descriptions of the undo actions that the node received, in order. */
+    public List<String> undoActions() {
+        return Collections.unmodifiableList(undoActions);
     }
 
-    /** Its files, to be changed from outside of a run. */
+    /** Returns the node's file tree, so that callers can modify files outside a run. */
     public SimTree tree() {
         return tree;
     }
 
-    /** What runs on it. */
+    /** Returns the services that run on the node. */
     public SimServices services() {
         return services;
     }
 
-    /** Whether a run holds this node's lock. */
+    /** Returns whether a run holds this node's lock. */
     public boolean isLocked() {
         return lock.isHeld();
     }
 
-    /** Cuts every connection to it, or lets them through again. */
-    public void reachable(boolean reached) {
-        reachable = reached;
-        cluster.stoppable(name, reached);
+    /** Disconnects the node or makes it reachable again. */
+    public void setReachable(boolean isReachable) {
+        reachable = isReachable;
+        cluster.setStoppable(name, isReachable);
     }
 
-    /** Its state, without the run's own folders. */
-    public SimView view(String run) {
+    /** Returns the node's state, excluding the run's own directories. */
+    public SimNodeState view(String run) {
         synchronized (cluster) {
-            return SimView.of(this, run);
+            return SimNodeState.of(this, run);
         }
     }
 
@@ -162,34 +162,36 @@ public final class SimNode implements Node {
     }
 
     @Override
-    public BatchResult perform(Batch batch, ActionListener listener) {
+    public BatchResult execute(Batch batch, ActionListener listener) {
         if (!reachable && !batch.actions().isEmpty()) {
-            // As a real node does when it finds no connection: nothing was sent, so nothing was done.
+            // Behave like a real node without a connection: nothing is sent, so nothing is executed.
             var refused = SimTree.barred(name + " cannot be reached");
-            listener.ended(0, refused);
+            listener.onFinished(0, refused);
             return new BatchResult(List.of(refused));
         }
         synchronized (cluster) {
             working = true;
             cancelled = false;
             now = cluster.time()
-                    .begins(batch.run() + "/" + batch.epoch() + "/"
+                    .beginBatch(batch.run() + "/" + batch.epoch() + "/"
                             + batch.numbers().getFirst());
         }
         try {
             return perform(batch, listener, new ArrayList<>());
         } finally {
-            cluster.time().rests();
+            cluster.time().endBatch();
         }
     }
 
     private BatchResult perform(Batch batch, ActionListener listener, List<ActionResult> results) {
         for (var action : batch.actions()) {
             int index = results.size();
-            var result = one(batch, action, batch.numbers().get(index), found -> listener.waits(index, found));
+            var result =
+                    executeAction(batch, action, batch.numbers().get(index), found -> listener.onWaiting(index, found));
             results.add(result);
-            // Whoever listens may die of it, and then the last action has no end in the journal.
-            listener.ended(results.size() - 1, result);
+            // The listener may simulate a controller crash here, which leaves the last action without a result in the
+            // journal.
+            listener.onFinished(results.size() - 1, result);
             if (!result.succeeded()) {
                 break;
             }
@@ -202,27 +204,27 @@ public final class SimNode implements Node {
         return new BatchResult(results);
     }
 
-    /** Performs the rest of what the node was sent when the connection is lost without an answer. */
+    /** Executes the rest of the batch if the connection was lost without a response. */
     private void continueAfterDisconnect(Batch batch, int done) {
         int sent = batch.actions().size();
         for (int index = done; faults.continuesAfterDisconnect() && index < sent; index++) {
-            faults.continueAfterDisconnect(
-                    one(batch, batch.actions().get(index), batch.numbers().get(index), _ -> {})
-                            .succeeded());
+            faults.setContinuesAfterDisconnect(executeAction(
+                            batch, batch.actions().get(index), batch.numbers().get(index), _ -> {})
+                    .succeeded());
         }
-        faults.continueAfterDisconnect(false);
+        faults.setContinuesAfterDisconnect(false);
     }
 
-    private ActionResult one(Batch batch, Action action, long number, Consumer<String> seen) {
+    private ActionResult executeAction(Batch batch, Action action, long number, Consumer<String> onStatus) {
         synchronized (cluster) {
             boolean undo = number >= FIRST_UNDO;
-            var past = undo ? undone : performed;
+            var past = undo ? undoActions : executedActions;
             int index = past.size();
             past.add(action.describe());
             if (cancelled) {
                 return SimTree.barred("cancelled before it began");
             }
-            var bar = action.mutates() ? lock.bars(batch.run(), batch.epoch()) : Optional.<ActionResult>empty();
+            var bar = action.mutates() ? lock.checkAccess(batch.run(), batch.epoch()) : Optional.<ActionResult>empty();
             if (bar.isPresent()) {
                 return bar.get();
             }
@@ -230,126 +232,127 @@ public final class SimNode implements Node {
                 return SimTree.failed("cancelled");
             }
             var begun = now;
-            services.at(begun);
-            cluster.availability().actionBegins(name, number);
-            var result = journalled(batch, action, number, faults.at(undo, index), seen);
+            services.setTime(begun);
+            cluster.availability().onActionStart(name, number);
+            var result = executeWithJournal(batch, action, number, faults.findFault(undo, index), onStatus);
             if (undo && !result.succeeded()) {
-                cluster.stoppable(name, false);
+                cluster.setStoppable(name, false);
             }
-            services.at(now);
+            services.setTime(now);
             services.sync();
-            cluster.time().works(now);
-            cluster.progressed();
+            cluster.time().updateHostTime(now);
+            cluster.signalProgress();
             return result.took(now.minus(begun));
         }
     }
 
-    private ActionResult journalled(
-            Batch batch, Action action, long number, Optional<Fault> fault, Consumer<String> seen) {
+    private ActionResult executeWithJournal(
+            Batch batch, Action action, long number, Optional<Fault> fault, Consumer<String> onStatus) {
         boolean arrives = action.mutates() && !fault.equals(Optional.of(Fault.LOST_BEFORE));
         if (arrives) {
-            lock.journal(batch.run()).started(batch.epoch(), number);
+            lock.journal(batch.run()).recordStart(batch.epoch(), number);
         }
-        var result = faults.stops(action)
-                ? SimFaults.noSpace()
-                : fault.map(how -> faults.perform(action, how, half -> apply(action, number, half, seen)))
-                        .orElseGet(() -> apply(action, number, false, seen));
+        var result = faults.isBlockedByFullDisk(action)
+                ? SimFaults.noSpaceFailure()
+                : fault.map(injected ->
+                                faults.execute(action, injected, partial -> apply(action, number, partial, onStatus)))
+                        .orElseGet(() -> apply(action, number, false, onStatus));
         if (arrives && !fault.equals(Optional.of(Fault.DIES))) {
-            lock.journal(batch.run()).ended(batch.epoch(), number, result);
+            lock.journal(batch.run()).recordResult(batch.epoch(), number, result);
         }
         return result;
     }
 
-    private ActionResult apply(Action action, long number, boolean half, Consumer<String> seen) {
-        passes(SimDelays.MEASURED.of(action));
-        return action instanceof Await await ? waits.await(await, seen) : actions.apply(action, number, half);
+    private ActionResult apply(Action action, long number, boolean partial, Consumer<String> onStatus) {
+        advanceTime(SimDelays.MEASURED.durationOf(action));
+        return action instanceof Await await ? waits.await(await, onStatus) : actions.apply(action, number, partial);
     }
 
-    private void reach() throws NodeUnreachable {
+    private void requireReachable() throws NodeUnreachableException {
         if (!reachable) {
-            throw new NodeUnreachable(name + " cannot be reached", "check that it is up");
+            throw new NodeUnreachableException(name + " cannot be reached", "check that it is up");
         }
     }
 
     @Override
-    public ClaimResult claim(Claim claim, int records, Optional<Claim.Kept> text) throws NodeUnreachable {
-        reach();
+    public ClaimResult claim(Claim claim, int records, Optional<Claim.RunFile> text) throws NodeUnreachableException {
+        requireReachable();
         return lock.claim(claim, text);
     }
 
     @Override
-    public void record(Claim claim, String line) throws NodeUnreachable {
-        reach();
-        lock.require(claim);
+    public void appendJournalNote(Claim claim, String line) throws NodeUnreachableException {
+        requireReachable();
+        lock.requireHeldBy(claim);
         synchronized (cluster) {
-            cluster.records(name, line);
-            lock.journal(claim.run()).note(claim.epoch(), line);
+            cluster.onJournalNote(name, line);
+            lock.journal(claim.run()).appendNote(claim.epoch(), line);
         }
     }
 
     @Override
-    public void keep(Claim claim, String keptName, String text) throws NodeUnreachable {
-        reach();
-        lock.require(claim);
-        lock.journal(claim.run()).kept.put(keptName, text);
+    public void writeRunFile(Claim claim, String fileName, String text) throws NodeUnreachableException {
+        requireReachable();
+        lock.requireHeldBy(claim);
+        lock.journal(claim.run()).runFiles.put(fileName, text);
     }
 
     @Override
-    public Optional<String> kept(String run, String keptName) throws NodeUnreachable {
-        reach();
-        return Optional.ofNullable(lock.journal(run).kept.get(keptName));
+    public Optional<String> readRunFile(String run, String fileName) throws NodeUnreachableException {
+        requireReachable();
+        return Optional.ofNullable(lock.journal(run).runFiles.get(fileName));
     }
 
     @Override
-    public NodeJournal readJournal(String run) throws NodeUnreachable {
-        reach();
+    public NodeJournal readJournal(String run) throws NodeUnreachableException {
+        requireReachable();
         synchronized (cluster) {
-            return lock.read(run);
+            return lock.readJournal(run);
         }
     }
 
     @Override
-    public List<String> runs() throws NodeUnreachable {
-        reach();
-        return lock.runs();
+    public List<String> runs() throws NodeUnreachableException {
+        requireReachable();
+        return lock.listRuns();
     }
 
     @Override
-    public void release(Claim claim) throws NodeUnreachable {
-        reach();
+    public void release(Claim claim) throws NodeUnreachableException {
+        requireReachable();
         lock.release(claim);
     }
 
     @Override
-    public ProbeResult check(Probe probe, Duration deadline) throws NodeUnreachable {
-        reach();
+    public ProbeResult check(Probe probe, Duration deadline) throws NodeUnreachableException {
+        requireReachable();
         synchronized (cluster) {
             return waits.probes().check(probe);
         }
     }
 
     @Override
-    public List<Answer> ask(List<Query> asked, Duration deadline) throws NodeUnreachable {
-        reach();
+    public List<QueryResult> ask(List<Query> requests, Duration deadline) throws NodeUnreachableException {
+        requireReachable();
         synchronized (cluster) {
-            return asked.stream().map(queries::to).toList();
+            return requests.stream().map(queries::execute).toList();
         }
     }
 
     @Override
-    public MemberReader openMember(EtcdAccess access) throws NodeUnreachable {
-        reach();
-        return reader(access);
+    public MemberReader openMember(EtcdAccess access) throws NodeUnreachableException {
+        requireReachable();
+        return createReader(access);
     }
 
-    SimMemberReader reader(EtcdAccess access) {
+    SimMemberReader createReader(EtcdAccess access) {
         boolean own = access.host().equals("127.0.0.1") || access.host().equals("localhost");
         var host = own ? name : cluster.hostAt(access.host()).orElse("no host at " + access.host());
         return new SimMemberReader(cluster, host, access, name);
     }
 
-    SimStore storeAt(EtcdAccess access) throws MemberUnreachable {
-        return reader(access).store();
+    SimStore storeAt(EtcdAccess access) throws MemberUnreachableException {
+        return createReader(access).store();
     }
 
     @Override

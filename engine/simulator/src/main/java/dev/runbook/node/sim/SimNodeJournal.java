@@ -13,14 +13,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The journal of one run on a simulated node. As run.sh does, it writes the end of an action with the start of the next one. */
+/**
+ * The journal of one run on a simulated node. Like run.sh, it writes the result of an action together with the start of
+ * the next action.
+ */
 final class SimNodeJournal {
     private final List<NodeRecord> records = new ArrayList<>();
     private final List<NodeRecord> pending = new ArrayList<>();
-    final Map<String, String> kept = new TreeMap<>();
+    final Map<String, String> runFiles = new TreeMap<>();
 
-    /** Those of all runs that a node has seen. */
-    static final class Book {
+    /** The journals of all runs that a node has seen. */
+    static final class JournalRegistry {
         private final Map<String, SimNodeJournal> journals = new TreeMap<>();
         private final Set<String> runs = new TreeSet<>();
 
@@ -28,24 +31,24 @@ final class SimNodeJournal {
             return journals.computeIfAbsent(run, _ -> new SimNodeJournal());
         }
 
-        /** From then on it has a folder for the run. */
-        void claimed(String run) {
+        /** Records that the node now has a directory for the run. */
+        void registerRun(String run) {
             runs.add(run);
         }
 
-        List<String> runs() {
+        List<String> listRuns() {
             return List.copyOf(runs);
         }
     }
 
-    void started(long epoch, long number) {
+    void recordStart(long epoch, long number) {
         endBatch();
         records.add(new NodeRecord(epoch, NodeRecord.Kind.STARTED, number, ""));
     }
 
-    void ended(long epoch, long number, ActionResult result) {
+    void recordResult(long epoch, long number, ActionResult result) {
         pending.clear();
-        pending.add(new NodeRecord(epoch, kind(result), number, ""));
+        pending.add(new NodeRecord(epoch, toRecordKind(result), number, ""));
     }
 
     void endBatch() {
@@ -53,24 +56,27 @@ final class SimNodeJournal {
         pending.clear();
     }
 
-    void note(long epoch, String text) {
+    void appendNote(long epoch, String text) {
         records.add(new NodeRecord(epoch, NodeRecord.Kind.NOTE, 0, text));
     }
 
-    /** A controller that asks comes after the last one was lost, and what that one's shell had not written with it. */
+    /**
+     * Reads the journal and discards pending records. A reader always follows a lost controller, whose shell took its
+     * unwritten records with it.
+     */
     NodeJournal read(Optional<Claim> holder) {
         pending.clear();
         return new NodeJournal(holder, false, false, records, OptionalLong.empty(), Map.of());
     }
 
-    private static NodeRecord.Kind kind(ActionResult result) {
+    private static NodeRecord.Kind toRecordKind(ActionResult result) {
         return switch (result) {
             case ActionResult.Done _ -> NodeRecord.Kind.DONE;
             case ActionResult.AlreadyDone _ -> NodeRecord.Kind.ALREADY;
             case ActionResult.Refused _, ActionResult.Barred _, ActionResult.Fenced _, ActionResult.NotBegun _ ->
                 NodeRecord.Kind.REFUSED;
             case ActionResult.Failed _ -> NodeRecord.Kind.FAILED;
-            // The link was lost, and the node went on.
+            // The connection was lost, but the node completed the action.
             case ActionResult.InDoubt _ -> NodeRecord.Kind.DONE;
         };
     }

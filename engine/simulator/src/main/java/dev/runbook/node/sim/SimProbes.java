@@ -1,16 +1,16 @@
 package dev.runbook.node.sim;
 
-import dev.runbook.model.Need;
 import dev.runbook.model.Probe;
+import dev.runbook.model.StartupRequirement;
 import dev.runbook.node.MemberProbes;
-import dev.runbook.node.MemberUnreachable;
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.MemberUnreachableException;
+import dev.runbook.node.NodeUnreachableException;
 import dev.runbook.node.ProbeResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Probes of a simulated node. */
+/** Evaluates probes on a simulated node. */
 final class SimProbes {
     private static final String API_SERVER = "kube-apiserver";
 
@@ -21,99 +21,101 @@ final class SimProbes {
     SimProbes(SimNode node) {
         this.node = node;
         this.services = node.services;
-        this.members = new MemberProbes(node::reader);
+        this.members = new MemberProbes(node::createReader);
     }
 
-    /** What is found, in the words of a real node. */
+    /** Evaluates a probe, using the same failure messages as a real node. */
     ProbeResult check(Probe probe) {
         return switch (probe) {
-            case Probe.OnNode onNode -> result(different(onNode));
-            case Probe.Tunnelled tunnelled -> tunnelled(tunnelled);
+            case Probe.OnNode onNode -> toResult(checkOnNode(onNode));
+            case Probe.Tunnelled tunnelled -> checkTunnelled(tunnelled);
         };
     }
 
-    /** What is there instead; empty when it holds. */
-    private Optional<String> different(Probe.OnNode probe) {
+    /** Returns empty if the probe's condition is met, and otherwise a description of the observed state. */
+    private Optional<String> checkOnNode(Probe.OnNode probe) {
         return switch (probe) {
-            case Probe.PathPresent(var path) -> unless(node.tree.there(path), "it is not there");
-            case Probe.PathAbsent(var path) -> unless(!node.tree.there(path), "it is there");
-            case Probe.LockFree _ -> unless(!services.etcdRuns(), "a process holds it");
-            case Probe.ContainerRunning(var name) -> unless(services.containers.contains(name), "none runs");
-            case Probe.ContainerGone(var name) -> unless(!services.containers.contains(name), "it runs");
-            case Probe.CanStart(var needs) -> lacking(needs);
-            // A member that does not serve never tells systemd that it is ready.
+            case Probe.PathPresent(var path) -> failUnless(node.tree.exists(path), "it is not there");
+            case Probe.PathAbsent(var path) -> failUnless(!node.tree.exists(path), "it is there");
+            case Probe.LockFree _ -> failUnless(!services.isEtcdRunning(), "a process holds it");
+            case Probe.ContainerRunning(var name) -> failUnless(services.containers.contains(name), "none runs");
+            case Probe.ContainerGone(var name) -> failUnless(!services.containers.contains(name), "it runs");
+            case Probe.CanStart(var needs) -> findMissingPrerequisite(needs);
+            // An unhealthy member never notifies systemd that it is ready.
             case Probe.UnitActive(var unit) ->
-                unless(
-                        services.runs(unit)
+                failUnless(
+                        services.isRunning(unit)
                                 && !(unit.equals(node.services.etcdUnit())
                                         && node.cluster().isHanging(node.name())),
                         "it is inactive");
-            case Probe.UnitInactive(var unit) -> unless(!services.runs(unit), "it is active");
+            case Probe.UnitInactive(var unit) -> failUnless(!services.isRunning(unit), "it is active");
             case Probe.UnitShows(var unit, var property, var text) ->
-                unless(
-                        shows(unit, property).contains(" " + text + " "),
+                failUnless(
+                        readUnitProperty(unit, property).contains(" " + text + " "),
                         property + " of " + unit + " is another one: a later drop-in overrides it");
             case Probe.RaftSnapshotSaved _, Probe.NoV2Keys _, Probe.NoV2Requests _ -> {
-                node.programs().assume("a simulated member has no log: it is assumed that " + probe.describe());
+                node.programs()
+                        .recordAssumption("a simulated member has no log: it is assumed that " + probe.describe());
                 yield Optional.empty();
             }
-            case Probe.ProgramSucceeds(var argv) -> node.programs().fails(argv);
-            case Probe.ProgramVersion(var path, var version) -> release(path, version);
+            case Probe.ProgramSucceeds(var argv) -> node.programs().checkCommand(argv);
+            case Probe.ProgramVersion(var path, var version) -> checkVersion(path, version);
         };
     }
 
-    private Optional<String> release(String path, String version) {
-        if (node.tree.content(path).flatMap(node.tree::sent).isPresent()) {
-            services.releases.sent(path, version);
+    private Optional<String> checkVersion(String path, String version) {
+        if (node.tree.content(path).flatMap(node.tree::findUpload).isPresent()) {
+            services.releases.recordUpload(path, version);
         }
-        return unless(
+        return failUnless(
                 services.releases
-                        .of(path)
+                        .findVersion(path)
                         .filter(known -> known.toString().equals(version))
                         .isPresent(),
                 "it is another release");
     }
 
-    private String shows(String unit, String property) {
+    private String readUnitProperty(String unit, String property) {
         var value = services.properties(unit)
                 .flatMap(properties -> Optional.ofNullable(properties.get(property)))
                 .orElse("");
         return " " + value.replace("\"", "").replace('\n', ' ') + " ";
     }
 
-    private ProbeResult tunnelled(Probe.Tunnelled probe) {
+    private ProbeResult checkTunnelled(Probe.Tunnelled probe) {
         try {
             return switch (probe) {
-                case Probe.MemberIs(var access, var expected) -> result(members.memberIs(access, expected));
-                case Probe.AcceptsWrites writes -> members.acceptsWrites(writes);
-                case Probe.MemberRuns runs -> result(members.memberRuns(runs));
-                case Probe.CanRollBack still -> members.canRollBack(still);
-                case Probe.MemberCanStop stop -> members.memberCanStop(stop);
+                case Probe.MemberIs(var access, var expected) -> toResult(members.checkMember(access, expected));
+                case Probe.AcceptsWrites writes -> members.checkAcceptsWrites(writes);
+                case Probe.MemberRuns runs -> toResult(members.checkMemberVersion(runs));
+                case Probe.CanRollBack rollBack -> members.checkCanRollBack(rollBack);
+                case Probe.MemberCanStop stop -> members.checkMemberCanStop(stop);
                 case Probe.ApiServerCanStop stop ->
-                    result(unless(
+                    toResult(failUnless(
                             stop.others().isEmpty()
                                     || !otherApiServers().isEmpty()
-                                    || apiServer().isPresent(),
+                                    || checkApiServer().isPresent(),
                             "no other API server is ready"));
-                case Probe.MembersAgree(var all) -> members.membersAgree(all);
-                case Probe.MembersCompared(var all) -> members.membersCompared(all);
-                case Probe.WithinLimits limits -> members.withinLimits(limits);
+                case Probe.MembersAgree(var all) -> members.checkMembersAgree(all);
+                case Probe.MembersCompared(var all) -> members.compareMembers(all);
+                case Probe.WithinLimits limits -> members.checkLimits(limits);
                 case Probe.KeyPresence(var access, var key, var present) ->
-                    result(members.keyPresence(access, key, present));
-                case Probe.HttpsOk _, Probe.ApiServes _ -> result(apiServer());
-                // Kubelets and controllers are not simulated: they do so as soon as an API server answers.
+                    toResult(members.checkKeyPresence(access, key, present));
+                case Probe.HttpsOk _, Probe.ApiServes _ -> toResult(checkApiServer());
+                // Kubelets and controllers are not simulated. Assume that they renew their leases as soon as an API
+                // server is available.
                 case Probe.LeasesRenewed _, Probe.KubeletsConnected _ ->
-                    result(unless(node.cluster().apiServerAnswers(), "no API server answers"));
-                case Probe.KeyCount count -> result(members.keyCount(count));
+                    toResult(failUnless(node.cluster().isApiAvailable(), "no API server answers"));
+                case Probe.KeyCount count -> toResult(members.checkKeyCount(count));
                 case Probe.PeerStopped peer ->
-                    result(unless(
+                    toResult(failUnless(
                             node.cluster()
                                     .hostAt(peer.host())
                                     .filter(node.cluster().members()::containsKey)
                                     .isEmpty(),
                             "its peer port is open"));
                 case Probe.PeerServes peer ->
-                    result(unless(
+                    toResult(failUnless(
                             node.cluster()
                                     .hostAt(peer.host())
                                     .filter(node.cluster().members()::containsKey)
@@ -121,56 +123,60 @@ final class SimProbes {
                                     .isPresent(),
                             "it does not serve"));
             };
-        } catch (MemberUnreachable | NodeUnreachable e) {
-            return new ProbeResult.DoesNotHold(String.valueOf(e.getMessage()));
+        } catch (MemberUnreachableException | NodeUnreachableException e) {
+            return new ProbeResult.NotSatisfied(String.valueOf(e.getMessage()));
         }
     }
 
-    private static ProbeResult result(Optional<String> different) {
-        return different.isEmpty() ? new ProbeResult.Holds() : new ProbeResult.DoesNotHold(different.get());
+    private static ProbeResult toResult(Optional<String> failure) {
+        return failure.isEmpty() ? new ProbeResult.Satisfied() : new ProbeResult.NotSatisfied(failure.get());
     }
 
-    /** /readyz asks etcd, too. */
-    private Optional<String> apiServer() {
-        if (!services.containers.contains(API_SERVER) && !services.runs(API_SERVER + ".service")) {
+    /** Checks the local API server as /readyz does, which includes checking etcd. */
+    private Optional<String> checkApiServer() {
+        if (!services.containers.contains(API_SERVER) && !services.isRunning(API_SERVER + ".service")) {
             return Optional.of("connection refused");
         }
-        return unless(node.cluster().serves(node.name()), "it answers 500: etcd is not ready");
+        return failUnless(node.cluster().isEtcdAvailableTo(node.name()), "it answers 500: etcd is not ready");
     }
 
     private List<String> otherApiServers() {
         var cluster = node.cluster();
         return cluster.apiServers().stream()
-                .filter(host -> !host.equals(node.name()) && cluster.serves(host))
-                .filter(cluster.availability()::reachesEtcd)
+                .filter(host -> !host.equals(node.name()) && cluster.isEtcdAvailableTo(host))
+                .filter(cluster.availability()::canReachEtcd)
                 .toList();
     }
 
-    private Optional<String> lacking(List<Need> needs) {
+    private Optional<String> findMissingPrerequisite(List<StartupRequirement> needs) {
         return needs.stream()
-                .flatMap(need -> node.seeded().lacking(need).map(why -> need.describe() + ": " + why).stream())
+                .flatMap(need ->
+                        node.seed().findMissingReason(need).map(reason -> need.describe() + ": " + reason).stream())
                 .findFirst();
     }
 
-    private static Optional<String> unless(boolean holds, String found) {
+    private static Optional<String> failUnless(boolean holds, String found) {
         return holds ? Optional.empty() : Optional.of(found);
     }
 
-    /** Whether what other nodes do can make it hold. */
-    static boolean hangsOnOthers(Probe probe) {
+    /** Returns whether actions on other nodes can affect the probe's result. */
+    static boolean dependsOnOtherNodes(Probe probe) {
         return probe instanceof Probe.Tunnelled;
     }
 
-    /** When, in virtual time, it begins to hold, now that what it asks for has been set off. */
-    Duration holdsFrom(Probe probe) {
+    /**
+     * Returns the virtual time at which the probe's condition becomes true, given that the corresponding change has
+     * been started.
+     */
+    Duration earliestSuccessTime(Probe probe) {
         var time = node.cluster().time();
         var host = node.name() + "/";
         return switch (probe) {
-            case Probe.ContainerGone(var name) -> time.settled(host + name);
-            case Probe.ContainerRunning(var name) -> time.settled(host + name);
+            case Probe.ContainerGone(var name) -> time.milestoneTime(host + name);
+            case Probe.ContainerRunning(var name) -> time.milestoneTime(host + name);
             case Probe.ApiServerCanStop _ ->
                 otherApiServers().stream()
-                        .map(other -> time.settled(other + "/" + SimServices.READY))
+                        .map(other -> time.milestoneTime(other + "/" + SimServices.READY))
                         .min(Duration::compareTo)
                         .orElse(Duration.ZERO);
             case Probe.MemberIs _,
@@ -178,18 +184,18 @@ final class SimProbes {
                     Probe.MemberRuns _,
                     Probe.KeyPresence _,
                     Probe.KeyCount _,
-                    Probe.WithinLimits _ -> time.settled(host + SimServices.MEMBER);
+                    Probe.WithinLimits _ -> time.milestoneTime(host + SimServices.MEMBER);
             case Probe.MembersAgree _, Probe.MembersCompared _, Probe.MemberCanStop _, Probe.CanRollBack _ ->
                 node.cluster().members().keySet().stream()
-                        .map(other -> time.settled(other + "/" + SimServices.MEMBER))
+                        .map(other -> time.milestoneTime(other + "/" + SimServices.MEMBER))
                         .max(Duration::compareTo)
                         .orElse(Duration.ZERO);
-            case Probe.ApiServes _ -> time.settled(host + SimServices.SERVES);
+            case Probe.ApiServes _ -> time.milestoneTime(host + SimServices.SERVES);
             case Probe.HttpsOk _, Probe.LeasesRenewed _, Probe.KubeletsConnected _ ->
-                time.settled(host + SimServices.READY);
-            case Probe.PeerServes peer -> settledAt(peer.host(), SimServices.PEERS);
-            case Probe.PeerStopped peer -> settledAt(peer.host(), SimServices.STOPPED);
-            case Probe.LockFree _ -> time.settled(host + SimServices.STOPPED);
+                time.milestoneTime(host + SimServices.READY);
+            case Probe.PeerServes peer -> milestoneTime(peer.host(), SimServices.PEERS);
+            case Probe.PeerStopped peer -> milestoneTime(peer.host(), SimServices.STOPPED);
+            case Probe.LockFree _ -> time.milestoneTime(host + SimServices.STOPPED);
             case Probe.PathPresent _,
                     Probe.PathAbsent _,
                     Probe.CanStart _,
@@ -204,10 +210,10 @@ final class SimProbes {
         };
     }
 
-    private Duration settledAt(String address, String what) {
+    private Duration milestoneTime(String address, String milestone) {
         return node.cluster()
                 .hostAt(address)
-                .map(other -> node.cluster().time().settled(other + "/" + what))
+                .map(other -> node.cluster().time().milestoneTime(other + "/" + milestone))
                 .orElse(Duration.ZERO);
     }
 }

@@ -1,9 +1,9 @@
 package dev.runbook.node.sim;
 
 import dev.runbook.facts.FileFacts;
-import dev.runbook.model.Answer;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.Query;
+import dev.runbook.model.QueryResult;
 import dev.runbook.node.sim.files.SimMemberFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What a simulated node says to queries. */
+/** Executes queries against a simulated node. */
 final class SimQueries {
-    /** Sizes that a small cluster has; a WAL segment is 64 MB from its first byte on (etcd: server/storage/wal). */
-    static final long DATABASE = 1 << 20;
+    /** The database size of a small cluster. A WAL segment is preallocated with 64 MB (etcd: server/storage/wal). */
+    static final long DATABASE_BYTES = 1 << 20;
 
-    private static final long WAL = 64 << 20;
-    private static final long FREE = 20L << 30;
+    private static final long WAL_BYTES = 64 << 20;
+    private static final long FREE_SPACE_BYTES = 20L << 30;
     private static final String DATABASE_FILE = "/member/snap/db";
-    private static final String WAL_FOLDER = "/member/wal";
+    private static final String WAL_DIRECTORY = "/member/wal";
     private static final Pattern IMAGE = Pattern.compile("(?m)^\\s*image: (\\S+)");
 
     private final SimNode node;
@@ -33,154 +33,162 @@ final class SimQueries {
         this.tree = node.tree;
     }
 
-    Answer to(Query query) {
-        return SimMemberFiles.to(query, node.seeded().surviving()).orElseGet(() -> ofTree(query));
+    QueryResult execute(Query query) {
+        return SimMemberFiles.respondTo(query, node.seed().surviving()).orElseGet(() -> queryNodeState(query));
     }
 
-    private Answer ofTree(Query query) {
+    private QueryResult queryNodeState(Query query) {
         return switch (query) {
             case Query.WhoAmI() ->
-                new Answer.Identity(
+                new QueryResult.Identity(
                         "root", 0, node.name(), node.cluster().time().instant());
             case Query.Stat(var path) -> stat(path);
-            case Query.Place(var path) -> place(path);
-            case Query.ReadText(var path, var maximum) -> text(path, maximum);
+            case Query.Place(var path) -> resolvePath(path);
+            case Query.ReadText(var path, var maximum) -> readText(path, maximum);
             case Query.ReadBlocks read ->
-                tree.thing(read.path())
-                        .filter(found -> !found.folder())
-                        .map(found -> SimMemberFiles.blocks(found.content().getBytes(StandardCharsets.UTF_8), read))
-                        .orElse(new Answer.Missing());
-            case Query.ProcessorWait _, Query.ServedCertificates _ -> new Answer.Missing();
+                tree.findEntry(read.path())
+                        .filter(found -> !found.isDirectory())
+                        .map(found -> SimMemberFiles.readBlocks(found.content().getBytes(StandardCharsets.UTF_8), read))
+                        .orElse(new QueryResult.Missing());
+            case Query.ProcessorWait _, Query.ServedCertificates _ -> new QueryResult.Missing();
             case Query.KubeadmConfig _ -> node.cluster().kubeadmConfig().read(node);
             case Query.StartersOf(var program) ->
-                new Answer.Names(node.seeded().units().entrySet().stream()
+                new QueryResult.Names(node.seed().units().entrySet().stream()
                         .filter(unit ->
                                 unit.getValue().getOrDefault("ExecStart", "").contains("/" + program + " ;"))
                         .map(java.util.Map.Entry::getKey)
                         .toList());
             case Query.ListFolder(var path) ->
-                tree.content(path).filter(SimTree::isFolder).isPresent()
-                        ? new Answer.Names(tree.names(path))
-                        : new Answer.Missing();
-            case Query.FreeSpace _ -> new Answer.Bytes(FREE);
-            case Query.TreeSize(var path) -> size(path);
+                tree.content(path).filter(SimTree::isDirectoryContent).isPresent()
+                        ? new QueryResult.Names(tree.listNames(path))
+                        : new QueryResult.Missing();
+            case Query.FreeSpace _ -> new QueryResult.Bytes(FREE_SPACE_BYTES);
+            case Query.TreeSize(var path) -> treeSize(path);
             case Query.Digest(var path) -> digest(path);
-            case Query.UnitProperties(var unit, var _) -> properties(unit);
+            case Query.UnitProperties(var unit, var _) -> unitProperties(unit);
             case Query.FindTool(var program, var _) ->
-                Optional.<Answer>ofNullable(node.seeded().tools().get(program)).orElse(new Answer.Missing());
-            case Query.LackOf(var need) -> new Answer.Lack(node.seeded().lacking(need));
-            case Query.RunningContainers() -> containers();
+                Optional.<QueryResult>ofNullable(node.seed().tools().get(program))
+                        .orElse(new QueryResult.Missing());
+            case Query.LackOf(var need) -> new QueryResult.Lack(node.seed().findMissingReason(need));
+            case Query.RunningContainers() -> listContainers();
         };
     }
 
-    private Answer place(String path) {
-        return tree.there(path)
-                ? new Answer.Place(tree.links.place(path), node.seeded().fixed(tree.links.place(path)))
-                : new Answer.Missing();
+    private QueryResult resolvePath(String path) {
+        return tree.exists(path)
+                ? new QueryResult.Place(
+                        tree.links.resolve(path), node.seed().findReadOnlyReason(tree.links.resolve(path)))
+                : new QueryResult.Missing();
     }
 
-    private Answer stat(String path) {
+    private QueryResult stat(String path) {
         if (tree.links.isLink(path)) {
-            return new Answer.PathInfo(
-                    Answer.Kind.LINK, new Attributes("0777", 0, 0), 0, Instant.EPOCH, false, 1, Optional.empty());
+            return new QueryResult.PathInfo(
+                    QueryResult.Kind.LINK, new Attributes("0777", 0, 0), 0, Instant.EPOCH, false, 1, Optional.empty());
         }
         if (path.endsWith(DATABASE_FILE) && hasMember(path, DATABASE_FILE)) {
-            return info(
-                    Answer.Kind.FILE, tree.thing(memberOf(path, DATABASE_FILE)).orElseThrow(), path, DATABASE);
+            return pathInfo(
+                    QueryResult.Kind.FILE,
+                    tree.findEntry(memberDirectory(path, DATABASE_FILE)).orElseThrow(),
+                    path,
+                    DATABASE_BYTES);
         }
-        return tree.thing(path)
-                .<Answer>map(thing -> thing.folder()
-                        ? info(Answer.Kind.FOLDER, thing, path, 4096)
-                        : info(Answer.Kind.FILE, thing, path, length(thing)))
-                .orElse(new Answer.Missing());
+        return tree.findEntry(path)
+                .<QueryResult>map(entry -> entry.isDirectory()
+                        ? pathInfo(QueryResult.Kind.FOLDER, entry, path, 4096)
+                        : pathInfo(QueryResult.Kind.FILE, entry, path, fileSize(entry)))
+                .orElse(new QueryResult.Missing());
     }
 
-    private Answer info(Answer.Kind kind, SimTree.Thing thing, String path, long size) {
-        boolean mounted = node.seeded().mountPoints().contains(path);
-        return new Answer.PathInfo(kind, thing.attributes(), size, Instant.EPOCH, mounted, 1, Optional.empty());
+    private QueryResult pathInfo(QueryResult.Kind kind, SimTree.FileEntry entry, String path, long size) {
+        boolean mounted = node.seed().mountPoints().contains(path);
+        return new QueryResult.PathInfo(kind, entry.attributes(), size, Instant.EPOCH, mounted, 1, Optional.empty());
     }
 
-    private boolean hasMember(String path, String inside) {
-        return tree.content(memberOf(path, inside))
+    private boolean hasMember(String path, String suffix) {
+        return tree.content(memberDirectory(path, suffix))
                 .filter(content -> content.contains("@"))
                 .isPresent();
     }
 
-    private static String memberOf(String path, String inside) {
-        return path.substring(0, path.length() - inside.length()) + "/member";
+    private static String memberDirectory(String path, String suffix) {
+        return path.substring(0, path.length() - suffix.length()) + "/member";
     }
 
-    private long length(SimTree.Thing thing) {
-        return tree.sent(thing.content()).map(SimTree.Sent::size).orElse((long)
-                thing.content().getBytes(StandardCharsets.UTF_8).length);
+    private long fileSize(SimTree.FileEntry entry) {
+        return tree.findUpload(entry.content()).map(SimTree.UploadedFile::size).orElse((long)
+                entry.content().getBytes(StandardCharsets.UTF_8).length);
     }
 
-    private Answer text(String path, int maximum) {
-        var thing = tree.thing(path);
-        if (thing.isEmpty()) {
-            return new Answer.Missing();
+    private QueryResult readText(String path, int maximum) {
+        var entry = tree.findEntry(path);
+        if (entry.isEmpty()) {
+            return new QueryResult.Missing();
         }
-        if (thing.get().folder()) {
-            return new Answer.Refused(path + " is a folder");
+        if (entry.get().isDirectory()) {
+            return new QueryResult.Refused(path + " is a folder");
         }
-        if (length(thing.get()) > maximum) {
-            return new Answer.Refused(path + " has more than " + maximum + " bytes");
+        if (fileSize(entry.get()) > maximum) {
+            return new QueryResult.Refused(path + " has more than " + maximum + " bytes");
         }
-        var sent = tree.sent(thing.get().content());
+        var sent = tree.findUpload(entry.get().content());
         try {
-            return new Answer.Text(
+            return new QueryResult.Text(
                     sent.isPresent()
                             ? Files.readString(sent.get().source())
-                            : thing.get().content());
+                            : entry.get().content());
         } catch (IOException e) {
-            return new Answer.Refused(path + " was sent from "
+            return new QueryResult.Refused(path + " was sent from "
                     + sent.orElseThrow().source() + ", which cannot be read any more: " + e.getMessage());
         }
     }
 
-    private Answer size(String path) {
-        if (path.endsWith(WAL_FOLDER) && hasMember(path, WAL_FOLDER)) {
-            return new Answer.Bytes(WAL);
+    private QueryResult treeSize(String path) {
+        if (path.endsWith(WAL_DIRECTORY) && hasMember(path, WAL_DIRECTORY)) {
+            return new QueryResult.Bytes(WAL_BYTES);
         }
         return tree.content(path)
-                .<Answer>map(content -> new Answer.Bytes(content.contains("@") ? WAL : content.length()))
-                .orElse(new Answer.Missing());
+                .<QueryResult>map(
+                        content -> new QueryResult.Bytes(content.contains("@") ? WAL_BYTES : content.length()))
+                .orElse(new QueryResult.Missing());
     }
 
-    private Answer digest(String path) {
-        return tree.thing(path)
-                .filter(thing -> !thing.folder())
-                .<Answer>map(thing -> new Answer.Text(
-                        tree.sent(thing.content()).isPresent() ? thing.content() : FileFacts.sha256(thing.content())))
-                .orElse(new Answer.Missing());
+    private QueryResult digest(String path) {
+        return tree.findEntry(path)
+                .filter(entry -> !entry.isDirectory())
+                .<QueryResult>map(entry -> new QueryResult.Text(
+                        tree.findUpload(entry.content()).isPresent()
+                                ? entry.content()
+                                : FileFacts.sha256(entry.content())))
+                .orElse(new QueryResult.Missing());
     }
 
-    private Answer properties(String unit) {
+    private QueryResult unitProperties(String unit) {
         var known = node.services.properties(unit);
         if (known.isEmpty()) {
-            return new Answer.Properties(Map.of("LoadState", "not-found", "ActiveState", "inactive"));
+            return new QueryResult.Properties(Map.of("LoadState", "not-found", "ActiveState", "inactive"));
         }
         var properties = new LinkedHashMap<>(known.get());
-        boolean runs = node.services.runs(unit);
+        boolean runs = node.services.isRunning(unit);
         properties.put("LoadState", "loaded");
-        // One that had failed when the facts were recorded has not been stopped since.
+        // A unit that was in the failed state when the facts were recorded remains in that state.
         boolean failed = "failed".equals(properties.get("ActiveState"));
         properties.put("ActiveState", runs ? "active" : failed ? "failed" : "inactive");
         properties.put("SubState", runs ? "running" : "dead");
-        return new Answer.Properties(properties);
+        return new QueryResult.Properties(properties);
     }
 
-    private Answer containers() {
-        if (!node.seeded().units().containsKey(SimServices.KUBELET)) {
-            return new Answer.Missing();
+    private QueryResult listContainers() {
+        if (!node.seed().units().containsKey(SimServices.KUBELET)) {
+            return new QueryResult.Missing();
         }
-        return new Answer.Containers(node.services.containers.stream()
-                .map(pod -> new Answer.Container(pod + "-id", pod, pod + "-" + node.name(), image(pod)))
+        return new QueryResult.Containers(node.services.containers.stream()
+                .map(pod -> new QueryResult.Container(pod + "-id", pod, pod + "-" + node.name(), findImage(pod)))
                 .toList());
     }
 
-    private String image(String pod) {
-        return tree.content(node.services.manifest(pod))
+    private String findImage(String pod) {
+        return tree.content(node.services.manifestPath(pod))
                 .map(IMAGE::matcher)
                 .filter(matcher -> matcher.find())
                 .map(matcher -> matcher.group(1))

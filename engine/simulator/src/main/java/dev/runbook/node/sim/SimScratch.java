@@ -9,20 +9,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Throw-away clusters on simulated nodes. Their members are no members of the cluster, and are asked as those are. */
+/** Simulates temporary clusters. Their members are separate from the main cluster, but are queried in the same way. */
 final class SimScratch {
-    /** Who runs, by node and port, as {@code cp1:20001}. */
+    /** The running members, keyed by node and port, such as {@code cp1:20001}. */
     private final Map<String, RunningMember> members = new TreeMap<>();
 
-    /** Folders that a run made, after the name of their node. */
-    private final Set<String> made = new HashSet<>();
+    /** The scratch directories that a run has created, each prefixed with the name of its node. */
+    private final Set<String> createdDirectories = new HashSet<>();
 
-    Optional<RunningMember> at(String place) {
-        return Optional.ofNullable(members.get(place));
+    Optional<RunningMember> findMember(String location) {
+        return Optional.ofNullable(members.get(location));
     }
 
-    /** The leader of a cluster that is one of these: its first member, once there is a majority. */
-    Optional<String> leader(String clusterId, int size) {
+    /** Returns the leader of a temporary cluster, which is the first member once a majority is running. */
+    Optional<String> findLeader(String clusterId, int size) {
         var running = members.values().stream()
                 .filter(member -> member.clusterId().equals(clusterId))
                 .map(RunningMember::memberId)
@@ -31,61 +31,63 @@ final class SimScratch {
         return 2 * running.size() > size ? Optional.of(running.getFirst()) : Optional.empty();
     }
 
-    ActionResult apply(SimNode node, ScratchAction action, boolean half) {
-        if (!action.scratch().run().equals(node.run())) {
-            return SimTree.refused(action.folder() + " is no scratch folder of run " + node.run());
+    ActionResult apply(SimNode node, ScratchAction action, boolean partial) {
+        if (!action.scratch().run().equals(node.currentRunId())) {
+            return SimTree.refused(action.directory() + " is no scratch folder of run " + node.currentRunId());
         }
-        var place = node.name() + action.folder();
-        if (node.tree.there(action.folder()) && !made.contains(place)) {
-            return SimTree.refused(action.folder() + " was not made by run " + node.run());
+        var location = node.name() + action.directory();
+        if (node.tree.exists(action.directory()) && !createdDirectories.contains(location)) {
+            return SimTree.refused(action.directory() + " was not made by run " + node.currentRunId());
         }
         return switch (action) {
             case ScratchAction.MakeScratch make -> {
-                if (made.add(place) || !node.tree.there(make.folder())) {
-                    node.tree.setUp(make.folder(), SimTree.FOLDER, Attributes.PRIVATE_FOLDER);
+                if (createdDirectories.add(location) || !node.tree.exists(make.directory())) {
+                    node.tree.setUp(make.directory(), SimTree.DIRECTORY, Attributes.PRIVATE_DIRECTORY);
                 }
                 yield SimTree.done();
             }
             case ScratchAction.CopyMember copy ->
-                copy(node, copy.files().folder(), copy.folder() + "/" + copy.name() + "/member");
+                copy(node, copy.files().folder(), copy.directory() + "/" + copy.name() + "/member");
             case ScratchAction.CopyDatabase copy -> copy(node, copy.files().folder(), copy.path());
             case ScratchAction.StartScratchMember start -> start(node, start);
             case ScratchAction.AwaitScratchMembers _ -> SimTree.done();
-            case ScratchAction.RemoveScratch remove -> remove(node, remove.folder(), half);
+            case ScratchAction.RemoveScratch remove -> remove(node, remove.directory(), partial);
         };
     }
 
-    /** The copy is the same member, with what that has. */
+    /** Copies a member's data. The copy has the same identity and content as the original. */
     private static ActionResult copy(SimNode node, String from, String to) {
-        var member = node.tree.thing(from + "/member").filter(SimTree.Thing::isMemberData);
+        var member = node.tree.findEntry(from + "/member").filter(SimTree.FileEntry::isMemberData);
         if (member.isEmpty()) {
             return SimTree.refused(from + " has no member's data");
         }
-        if (node.tree.there(to)) {
-            return SimTree.already();
+        if (node.tree.exists(to)) {
+            return SimTree.alreadyDone();
         }
-        node.tree.setUp(to, member.get().content(), Attributes.PRIVATE_FOLDER);
+        node.tree.setUp(to, member.get().content(), Attributes.PRIVATE_DIRECTORY);
         return SimTree.done();
     }
 
     private ActionResult start(SimNode node, ScratchAction.StartScratchMember start) {
-        var data = start.folder() + "/" + start.name();
-        var who = node.tree.content(data + "/member");
-        if (who.isEmpty()) {
+        var data = start.directory() + "/" + start.name();
+        var memberMarker = node.tree.content(data + "/member");
+        if (memberMarker.isEmpty()) {
             return SimTree.refused(data + " is not there");
         }
-        var place = node.name() + ":" + start.clientPort();
-        return members.put(place, RunningMember.of(who.get())) == null ? SimTree.done() : SimTree.already();
+        var location = node.name() + ":" + start.clientPort();
+        return members.put(location, RunningMember.of(memberMarker.get())) == null
+                ? SimTree.done()
+                : SimTree.alreadyDone();
     }
 
-    private ActionResult remove(SimNode node, String folder, boolean half) {
-        if (!node.tree.there(folder)) {
-            return SimTree.already();
+    private ActionResult remove(SimNode node, String directory, boolean partial) {
+        if (!node.tree.exists(directory)) {
+            return SimTree.alreadyDone();
         }
-        members.keySet().removeIf(place -> place.startsWith(node.name() + ":"));
-        if (!half) {
-            node.tree.all().keySet().stream()
-                    .filter(path -> path.equals(folder) || path.startsWith(folder + "/"))
+        members.keySet().removeIf(location -> location.startsWith(node.name() + ":"));
+        if (!partial) {
+            node.tree.copyEntries().keySet().stream()
+                    .filter(path -> path.equals(directory) || path.startsWith(directory + "/"))
                     .forEach(node.tree::remove);
         }
         return SimTree.done();

@@ -2,28 +2,29 @@ package dev.runbook.node.sim;
 
 import dev.runbook.facts.PathFacts;
 import dev.runbook.facts.SurvivingData;
-import dev.runbook.model.Answer;
-import dev.runbook.model.Need;
+import dev.runbook.model.QueryResult;
+import dev.runbook.model.StartupRequirement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * What of a simulated node never changes.
+ * The immutable properties of a simulated node.
  *
- * @param tools programs by name
- * @param units systemd's, each with the properties that do not follow from whether it runs
- * @param mountPoints folders that file systems are mounted on
- * @param surviving data of members without quorum
- * @param paths that are links, or cannot be changed
- * @param lacks what components need to start and would not find, with the reason; all else that they need is taken to be there
+ * @param tools the installed binaries by name
+ * @param units the systemd units, each with the properties that do not depend on whether the unit is running
+ * @param mountPoints the directories on which file systems are mounted
+ * @param surviving the data of members without quorum
+ * @param paths the paths that are symbolic links or cannot be modified
+ * @param missingPrerequisites the missing startup prerequisites, each with a reason. All other prerequisites are
+ *     assumed to be met.
  */
 record SimSeed(
-        Map<String, Answer.Tool> tools,
+        Map<String, QueryResult.Tool> tools,
         Map<String, Map<String, String>> units,
         Set<String> mountPoints,
-        Map<Need, String> lacks,
+        Map<StartupRequirement, String> missingPrerequisites,
         List<SurvivingData> surviving,
         List<PathFacts> paths) {
     static final SimSeed NONE = new SimSeed(Map.of(), Map.of(), Set.of(), Map.of(), List.of(), List.of());
@@ -32,20 +33,20 @@ record SimSeed(
         tools = Map.copyOf(tools);
         units = Map.copyOf(units);
         mountPoints = Set.copyOf(mountPoints);
-        lacks = Map.copyOf(lacks);
+        missingPrerequisites = Map.copyOf(missingPrerequisites);
         surviving = List.copyOf(surviving);
         paths = List.copyOf(paths);
     }
 
-    /** Why nothing can be changed at a path without links in it. */
-    Optional<Answer.Fixed> fixed(String place) {
+    /** Returns the reason why a resolved path cannot be modified, or empty if the path is writable. */
+    Optional<QueryResult.ReadOnlyReason> findReadOnlyReason(String resolvedPath) {
         return paths.stream()
-                .filter(found -> found.place().equals(place))
+                .filter(found -> found.place().equals(resolvedPath))
                 .findFirst()
                 .flatMap(PathFacts::fixed);
     }
 
-    Optional<String> lacking(Need need) {
-        return Optional.ofNullable(lacks.get(need));
+    Optional<String> findMissingReason(StartupRequirement need) {
+        return Optional.ofNullable(missingPrerequisites.get(need));
     }
 }

@@ -4,8 +4,8 @@ import dev.runbook.model.ActionResult;
 import dev.runbook.model.Attributes;
 import dev.runbook.model.action.ServiceAction;
 import dev.runbook.node.sim.member.SimDelays;
-import dev.runbook.node.sim.start.ConfiguredMember;
-import dev.runbook.node.sim.start.SimReleases;
+import dev.runbook.node.sim.start.MemberStartOutcome;
+import dev.runbook.node.sim.start.SimEtcdVersions;
 import dev.runbook.node.sim.start.SimUnits;
 import java.time.Duration;
 import java.util.Collections;
@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * systemd and etcd of a simulated node; for its pods see {@link SimKubelet}. A drop-in counts from the reload of unit files
- * on.
+ * Simulates systemd and etcd on a node. Pods are simulated by {@link SimKubelet}. A drop-in takes effect when the unit
+ * files are reloaded.
  */
 public final class SimServices {
     static final String KUBELET = "kubelet.service";
@@ -29,20 +29,20 @@ public final class SimServices {
     private static final String API_SERVER = "kube-apiserver.service";
     private static final List<String> RUNTIMES = List.of("containerd.service", "crio.service");
     static final String MANIFESTS = "/etc/kubernetes/manifests";
-    /** What settles when a member has started. */
+    /** The milestone at which a member has finished starting. */
     static final String MEMBER = "member";
-    /** What settles when a member serves its peers. */
+    /** The milestone at which a member serves its peers. */
     static final String PEERS = "peers";
-    /** What settles when the API server serves requests with rights. */
+    /** The milestone at which the API server accepts authenticated requests. */
     static final String SERVES = "serves";
-    /** What settles when the API server answers /readyz. */
+    /** The milestone at which the API server passes /readyz. */
     static final String READY = "ready";
-    /** What settles when a member that was told to stop has ended. */
+    /** The milestone at which a stopping member has exited. */
     static final String STOPPED = "stopped";
 
     private static final SimDelays DELAYS = SimDelays.MEASURED;
-    /** By manifest and host: thousands of scenarios start the same few pods. */
-    private static final Map<List<String>, ConfiguredMember> PODS = new ConcurrentHashMap<>();
+    /** Caches parsed pods by manifest and host, because thousands of scenarios start the same few pods. */
+    private static final Map<List<String>, MemberStartOutcome> PODS = new ConcurrentHashMap<>();
 
     private final String host;
     private final SimTree tree;
@@ -50,27 +50,27 @@ public final class SimServices {
     final TreeMap<String, Boolean> units = new TreeMap<>();
     final TreeSet<String> containers = new TreeSet<>();
     private final Map<String, String> manifests = new HashMap<>();
-    private final SimUnits read;
-    final SimReleases releases;
+    private final SimUnits unitFiles;
+    final SimEtcdVersions releases;
 
     private Duration now = Duration.ZERO;
     private final SimKubelet kubelet;
     private String etcdUnit = ETCD;
     private boolean booted;
-    private boolean dead;
-    private Optional<String> dataFolder = Optional.empty();
-    private Optional<String> walFolder = Optional.empty();
+    private boolean failsOnCurrentData;
+    private Optional<String> dataDirectory = Optional.empty();
+    private Optional<String> walDirectory = Optional.empty();
 
     SimServices(String host, SimSeed seed, SimTree tree, SimCluster cluster) {
-        this.read = new SimUnits(seed.units());
-        this.releases = new SimReleases(tree::content);
+        this.unitFiles = new SimUnits(seed.units());
+        this.releases = new SimEtcdVersions(tree::content);
         this.host = host;
         this.tree = tree;
         this.cluster = cluster;
         this.kubelet = new SimKubelet(host, tree, cluster, this);
     }
 
-    void etcdRunsIn(String unit) {
+    void setEtcdUnit(String unit) {
         etcdUnit = unit;
     }
 
@@ -78,38 +78,39 @@ public final class SimServices {
         return etcdUnit;
     }
 
-    /** Another path than the usual one for a component's manifest. */
-    void manifestAt(String component, String path) {
+    /** Sets a non-default path for a component's manifest. */
+    void setManifestPath(String component, String path) {
         manifests.put(component, path);
     }
 
-    String manifest(String component) {
+    String manifestPath(String component) {
         return manifests.getOrDefault(component, MANIFESTS + "/" + component + ".yaml");
     }
 
-    void memberOn(String data, Optional<String> wal) {
-        dataFolder = Optional.of(data);
-        walFolder = wal;
+    void setMemberDirectories(String data, Optional<String> wal) {
+        dataDirectory = Optional.of(data);
+        walDirectory = wal;
     }
 
-    /** On the data that it has; on another it starts. */
-    void memberCannotStart() {
-        dead = true;
+    /** Makes the member fail to start on its current data. The member can still start on different data. */
+    void preventMemberStart() {
+        failsOnCurrentData = true;
     }
 
-    private boolean dies(String data) {
+    private boolean failsToStartOn(String data) {
         var found = tree.content(data + "/member");
         boolean empty = found.filter(text -> text.contains("@")).isEmpty();
-        boolean silent =
-                found.filter(text -> text.contains(SimCluster.SILENT + "@")).isPresent();
-        return SimTree.isSpoiled(found)
-                || (dead && (silent || (empty && !cluster.lists().expect())));
+        boolean silent = found.filter(text -> text.contains(SimCluster.UNREACHABLE_MEMBER_ID + "@"))
+                .isPresent();
+        return SimTree.isCorrupt(found)
+                || (failsOnCurrentData
+                        && (silent || (empty && !cluster.memberLists().hasUnstartedMember())));
     }
 
-    /** Everything that is to run runs; called once, when the node is set up. */
-    void boot(Map<String, Boolean> asFound) {
+    /** Starts all units that should be running. Called once, when the node is set up. */
+    void boot(Map<String, Boolean> initialStates) {
         kubelet.boot();
-        asFound.forEach((unit, runs) -> {
+        initialStates.forEach((unit, runs) -> {
             units.put(unit, false);
             if (runs) {
                 start(unit);
@@ -118,28 +119,28 @@ public final class SimServices {
         booted = true;
     }
 
-    /** Units, and whether each runs. */
+    /** Returns whether each unit is running, by unit name. */
     public Map<String, Boolean> units() {
         return Collections.unmodifiableMap(units);
     }
 
-    /** Names of running containers of static pods. */
+    /** Returns the names of the running static pod containers. */
     public Set<String> containers() {
         return Collections.unmodifiableSet(containers);
     }
 
-    boolean runs(String unit) {
+    boolean isRunning(String unit) {
         return units.getOrDefault(unit, false);
     }
 
-    ActionResult apply(ServiceAction action, Consumer<Duration> passes) {
+    ActionResult apply(ServiceAction action, Consumer<Duration> advanceTime) {
         return switch (action) {
             case ServiceAction.StartUnit start -> start(start.unit());
-            case ServiceAction.StopUnit stop -> stop(stop.unit(), passes);
+            case ServiceAction.StopUnit stop -> stop(stop.unit(), advanceTime);
             case ServiceAction.RestartUnit restart -> {
-                // A unit that the facts do not have is assumed to run, both before and after a restart.
+                // A unit that is missing from the facts is assumed to be running, both before and after a restart.
                 boolean isUnknown = units.putIfAbsent(restart.unit(), true) == null;
-                stop(restart.unit(), passes);
+                stop(restart.unit(), advanceTime);
                 start(restart.unit());
                 if (isUnknown) {
                     units.remove(restart.unit());
@@ -151,40 +152,40 @@ public final class SimServices {
     }
 
     ActionResult start(String unit) {
-        if (runs(unit)) {
-            return SimTree.already();
+        if (isRunning(unit)) {
+            return SimTree.alreadyDone();
         }
-        // A condition that is false is no error: systemctl start succeeds, and nothing runs.
-        if (!read.isHeld(unit, path -> tree.all().containsKey(path))) {
+        // An unmet unit condition is not an error: systemctl start succeeds without starting the unit.
+        if (!unitFiles.isStartBlocked(unit, path -> tree.copyEntries().containsKey(path))) {
             boolean etcd = unit.equals(etcdUnit);
-            units.put(unit, !etcd || unitStartsEtcd());
+            units.put(unit, !etcd || startEtcdFromUnit());
             if (unit.equals(KUBELET)) {
-                kubelet.starts();
+                kubelet.onStart();
             } else if (unit.equals(API_SERVER)) {
-                settles(SERVES, DELAYS.apiServerServes());
-                settles(READY, DELAYS.apiServerReady());
-                cluster.apiServerStarts(host);
+                scheduleMilestone(SERVES, DELAYS.apiServerStartup());
+                scheduleMilestone(READY, DELAYS.apiServerReady());
+                cluster.startApiServer(host);
             }
         }
         return SimTree.done();
     }
 
-    /** systemctl waits until what it stops has ended. */
-    ActionResult stop(String unit, Consumer<Duration> passes) {
-        if (!runs(unit)) {
-            return SimTree.already();
+    /** Stops a unit and waits for it to exit, as systemctl does. */
+    ActionResult stop(String unit, Consumer<Duration> advanceTime) {
+        if (!isRunning(unit)) {
+            return SimTree.alreadyDone();
         }
         units.put(unit, false);
         if (unit.equals(etcdUnit)) {
-            var takes = memberStops(Duration.ZERO, DELAYS.unitGrace());
-            passes.accept(takes);
-            now = now.plus(takes);
+            var duration = stopMember(Duration.ZERO, DELAYS.unitGrace());
+            advanceTime.accept(duration);
+            now = now.plus(duration);
         } else if (unit.equals(KUBELET)) {
-            kubelet.stops();
+            kubelet.onStop();
         } else if (unit.equals(API_SERVER)) {
-            cluster.apiServerStops(host, now);
+            cluster.stopApiServer(host, now);
         } else if (RUNTIMES.contains(unit)) {
-            kubelet.runtimeStops();
+            kubelet.onRuntimeStop();
         }
         return SimTree.done();
     }
@@ -194,23 +195,23 @@ public final class SimServices {
     }
 
     private ActionResult reload() {
-        read.reload(tree.all().keySet(), tree::content);
+        unitFiles.reload(tree.copyEntries().keySet(), tree::content);
         return SimTree.done();
     }
 
-    /** What may happen to it at any time: an operator, an upgrade or a crash restarts it, and so starts one that was stopped. */
+    /** Restarts the kubelet, even if it was stopped. An operator, an upgrade or a crash can do this at any time. */
     public void restartKubelet() {
         synchronized (cluster) {
             if (units.containsKey(KUBELET)) {
-                kubelet.stops();
+                kubelet.onStop();
                 units.put(KUBELET, true);
-                kubelet.starts();
+                kubelet.onStart();
             }
         }
     }
 
-    /** Where the node's own time is; what it does from then on settles later than that. */
-    void at(Duration instant) {
+    /** Sets the node's virtual time. Subsequent milestones are scheduled relative to this time. */
+    void setTime(Duration instant) {
         now = instant;
     }
 
@@ -218,21 +219,26 @@ public final class SimServices {
         return now;
     }
 
-    void settles(String what, Duration after) {
+    void scheduleMilestone(String milestone, Duration after) {
         if (booted) {
-            cluster.time().settles(host + "/" + what, now.plus(after));
+            cluster.time().setMilestone(host + "/" + milestone, now.plus(after));
         }
     }
 
-    /** The initial corruption check waits for each peer whose port is open and that does not serve yet. */
-    private void memberSettles(Duration begins, Duration after, boolean checks) {
+    /**
+     * Schedules the startup milestones of a member. The initial corruption check waits for each peer whose port is open
+     * but not yet serving.
+     */
+    private void scheduleMemberStartup(Duration begins, Duration after, boolean checks) {
         var waits = begins.plus(
-                checks ? DELAYS.peerHash().multipliedBy(cluster.starting(host, now.plus(begins))) : Duration.ZERO);
-        settles(PEERS, DELAYS.peersServed().plus(waits));
-        settles(MEMBER, after.plus(waits));
+                checks
+                        ? DELAYS.peerHashTimeout().multipliedBy(cluster.countStartingMembers(host, now.plus(begins)))
+                        : Duration.ZERO);
+        scheduleMilestone(PEERS, DELAYS.peerListenerStartup().plus(waits));
+        scheduleMilestone(MEMBER, after.plus(waits));
     }
 
-    /** What the kubelet does whenever it looks at its folder. */
+    /** Runs one kubelet scan of the manifest directory. */
     void sync() {
         kubelet.sync();
     }
@@ -242,127 +248,137 @@ public final class SimServices {
     }
 
     /**
-     * The member is told to stop.
+     * Stops the member.
      *
-     * @param after how much later than now
-     * @param grace how long it lives at most
-     * @return how long it takes, from now
+     * @param after the delay before the stop is requested
+     * @param grace the maximum time that the member may take to exit
+     * @return the time from now until the member has exited
      */
-    Duration memberStops(Duration after, Duration grace) {
-        var takes = after.plus(cluster.memberStops(host, now.plus(after), grace));
-        settles(STOPPED, takes);
-        return takes;
+    Duration stopMember(Duration after, Duration grace) {
+        var duration = after.plus(cluster.stopMember(host, now.plus(after), grace));
+        scheduleMilestone(STOPPED, duration);
+        return duration;
     }
 
-    /** What {@code systemctl show} prints of a unit, but for whether it runs. */
+    /** Returns the unit's properties as {@code systemctl show} prints them, excluding whether the unit is running. */
     Optional<Map<String, String>> properties(String unit) {
-        return read.properties(unit);
+        return unitFiles.properties(unit);
     }
 
-    /** Whether the unit's etcd lives on: one that does not like its configuration or its data ends at once. */
-    private boolean unitStartsEtcd() {
-        return switch (ofUnit()) {
-            case ConfiguredMember.Starts starts -> {
-                boolean dies = dies(starts.data());
+    /**
+     * Starts etcd from its unit and returns whether etcd keeps running. etcd exits immediately if its configuration or
+     * data is invalid.
+     */
+    private boolean startEtcdFromUnit() {
+        return switch (readUnitConfiguration()) {
+            case MemberStartOutcome.Started starts -> {
+                boolean dies = failsToStartOn(starts.data());
                 if (!dies) {
-                    memberSettles(Duration.ZERO, DELAYS.unitStarts(), starts.checks());
-                    etcdStarts(starts);
+                    scheduleMemberStartup(Duration.ZERO, DELAYS.unitStartup(), starts.checksCorruption());
+                    startEtcd(starts);
                 }
                 yield !dies;
             }
-            case ConfiguredMember.Ends ends -> {
-                refused(ends);
+            case MemberStartOutcome.Exited ends -> {
+                recordStartupFailure(ends);
                 yield false;
             }
         };
     }
 
-    private ConfiguredMember ofUnit() {
-        var properties = read.properties(etcdUnit).orElse(Map.of());
+    private MemberStartOutcome readUnitConfiguration() {
+        var properties = unitFiles.properties(etcdUnit).orElse(Map.of());
         return properties.containsKey("ExecStart")
-                ? ConfiguredMember.ofUnit(properties, tree::content, releases::of)
-                : new ConfiguredMember.Starts(dataFolder.orElseThrow(), walFolder, false, Map.of(), Optional.empty());
+                ? MemberStartOutcome.fromUnit(properties, tree::content, releases::findVersion)
+                : new MemberStartOutcome.Started(
+                        dataDirectory.orElseThrow(), walDirectory, false, Map.of(), Optional.empty());
     }
 
     /**
-     * The kubelet starts a container that ends again and again: it runs for moments, and its member never.
+     * Starts etcd from its static pod. With an invalid configuration, the container crash-loops and the member never
+     * starts.
      *
-     * @param after how much later than now
+     * @param after the delay before the container starts
      */
-    void podStartsEtcd(Duration after) {
-        switch (ofPod()) {
-            case ConfiguredMember.Starts starts -> {
-                memberSettles(after, DELAYS.podHealthy(), starts.checks());
-                etcdStarts(starts);
+    void startEtcdFromPod(Duration after) {
+        switch (readPodConfiguration()) {
+            case MemberStartOutcome.Started starts -> {
+                scheduleMemberStartup(after, DELAYS.podHealthy(), starts.checksCorruption());
+                startEtcd(starts);
             }
-            case ConfiguredMember.Ends ends -> {
-                refused(ends);
+            case MemberStartOutcome.Exited ends -> {
+                recordStartupFailure(ends);
                 containers.remove("etcd");
             }
         }
     }
 
-    boolean podDies() {
-        return dead && ofPod() instanceof ConfiguredMember.Starts starts && dies(starts.data());
+    boolean isPodCrashLooping() {
+        return failsOnCurrentData
+                && readPodConfiguration() instanceof MemberStartOutcome.Started starts
+                && failsToStartOn(starts.data());
     }
 
-    private ConfiguredMember ofPod() {
-        var text = tree.content(manifest("etcd")).orElse("");
-        return PODS.computeIfAbsent(List.of(text, host), _ -> ConfiguredMember.ofPod(text, host));
+    private MemberStartOutcome readPodConfiguration() {
+        var text = tree.content(manifestPath("etcd")).orElse("");
+        return PODS.computeIfAbsent(List.of(text, host), _ -> MemberStartOutcome.fromPod(text, host));
     }
 
-    /** As it was found, a node may well be broken; what a run wrote must let etcd start. */
-    private void refused(ConfiguredMember.Ends ends) {
+    /**
+     * Records a violation if etcd fails to start after boot. A node may be broken initially, but a configuration
+     * written by a run must be valid.
+     */
+    private void recordStartupFailure(MemberStartOutcome.Exited ends) {
         if (booted) {
-            cluster.violation(host + " starts an etcd that ends at once: " + ends.why());
+            cluster.recordViolation(host + " starts an etcd that ends at once: " + ends.reason());
         }
     }
 
-    private void etcdStarts(ConfiguredMember.Starts starts) {
+    private void startEtcd(MemberStartOutcome.Started starts) {
         var data = starts.data();
         var found = tree.content(data + "/member")
                 .filter(text -> text.contains("@"))
-                .or(() -> joins(data, starts));
+                .or(() -> joinCluster(data, starts));
         if (found.isEmpty()) {
-            cluster.violation(host + " starts an empty member of its own on " + data);
+            cluster.recordViolation(host + " starts an empty member of its own on " + data);
         }
         starts.wal().ifPresent(wal -> {
             if (!tree.content(wal).equals(found)) {
-                cluster.violation(host + " starts with the data of one member and the WAL of another");
+                cluster.recordViolation(host + " starts with the data of one member and the WAL of another");
             }
         });
-        var member = RunningMember.of(found.orElse(SimTree.FOLDER + ":empty-" + host + "@empty-" + host));
+        var member = RunningMember.of(found.orElse(SimTree.DIRECTORY + ":empty-" + host + "@empty-" + host));
         if (!cluster.versions().accepts(member.clusterId(), starts.release())) {
-            refused(new ConfiguredMember.Ends("its cluster is of a later version"));
-        } else if (!cluster.lists().isRemoved(member.clusterId(), member.memberId())) {
-            cluster.memberStarts(host, member, starts.release());
+            recordStartupFailure(new MemberStartOutcome.Exited("its cluster is of a later version"));
+        } else if (!cluster.memberLists().isRemoved(member.clusterId(), member.memberId())) {
+            cluster.startMember(host, member, starts.release());
         }
     }
 
-    /** On an empty folder a member begins, where a cluster expects it. */
-    private Optional<String> joins(String data, ConfiguredMember.Starts starts) {
-        var joined = cluster.lists().join(starts.flags());
-        // It has what the others have.
-        joined.ifPresent(who -> cluster.members().values().stream()
-                .filter(member -> who.endsWith("@" + member.clusterId()))
+    /** Joins a member with an empty data directory to the cluster that expects it, if there is one. */
+    private Optional<String> joinCluster(String data, MemberStartOutcome.Started starts) {
+        var joined = cluster.memberLists().join(starts.flags());
+        // The new member copies the data of an existing member.
+        joined.ifPresent(memberKey -> cluster.members().values().stream()
+                .filter(member -> memberKey.endsWith("@" + member.clusterId()))
                 .findFirst()
-                .ifPresent(other -> cluster.keep(who, cluster.store(other))));
-        var content = joined.map(who -> SimTree.FOLDER + ":" + who);
-        var attributes = tree.thing(data).map(SimTree.Thing::attributes).orElse(Attributes.PRIVATE_FOLDER);
+                .ifPresent(other -> cluster.putStore(memberKey, cluster.store(other))));
+        var content = joined.map(memberKey -> SimTree.DIRECTORY + ":" + memberKey);
+        var attributes = tree.findEntry(data).map(SimTree.FileEntry::attributes).orElse(Attributes.PRIVATE_DIRECTORY);
         content.ifPresent(text -> tree.setUp(data + "/member", text, attributes));
         return content;
     }
 
-    boolean etcdRuns() {
+    boolean isEtcdRunning() {
         return cluster.members().containsKey(host);
     }
 
-    /** A file of a running member is moved or written below it. */
-    boolean disturbs(String path) {
-        return etcdRuns()
-                && java.util.stream.Stream.concat(dataFolder.stream(), walFolder.stream())
-                        .anyMatch(folder -> path.equals(folder)
-                                || path.equals(folder + "/member")
-                                || folder.startsWith(path + "/"));
+    /** Returns whether moving or writing the path would affect the data of a running member. */
+    boolean affectsRunningMember(String path) {
+        return isEtcdRunning()
+                && java.util.stream.Stream.concat(dataDirectory.stream(), walDirectory.stream())
+                        .anyMatch(directory -> path.equals(directory)
+                                || path.equals(directory + "/member")
+                                || directory.startsWith(path + "/"));
     }
 }

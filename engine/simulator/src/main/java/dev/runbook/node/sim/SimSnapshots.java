@@ -1,11 +1,11 @@
 package dev.runbook.node.sim;
 
-import dev.runbook.etcd.bbolt.BadSnapshot;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.Trailer;
 import dev.runbook.etcd.snapshot.RestoredStore;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.etcd.snapshot.StoreView;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,29 +15,32 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Snapshot files that were sent to simulated nodes. A node keeps the path on this machine, not the bytes, and reads the
- * file itself when it restores from it, once for all nodes that share this.
+ * Caches the snapshot files that were uploaded to simulated nodes. A node stores only the path on the controller and
+ * reads the file when restoring. Each file is read once for all nodes that share this cache.
  */
 public final class SimSnapshots {
     /**
-     * A snapshot that was read.
+     * A parsed snapshot.
      *
-     * @param whole whether the SHA-256 at its end, if there is one, is that of the bytes before it
-     * @param keys how many there are
+     * @param intact whether the trailing SHA-256, if present, matches the content
+     * @param keys the number of keys
      */
-    record Held(
-            Path path, RestoredStore store, List<String> alarms, Optional<String> version, boolean whole, long keys) {
-        Held {
+    record LoadedSnapshot(
+            Path path, RestoredStore store, List<String> alarms, Optional<String> version, boolean intact, long keys) {
+        LoadedSnapshot {
             alarms = List.copyOf(alarms);
         }
 
-        /** The same bytes in another place. */
-        Held at(Path other) {
-            return new Held(other, store, alarms, version, whole, keys);
+        /** Returns the same snapshot with a different path. */
+        LoadedSnapshot withPath(Path other) {
+            return new LoadedSnapshot(other, store, alarms, version, intact, keys);
         }
 
-        /** Values by key; read anew each time, since a snapshot may be larger than memory. */
-        SortedMap<String, byte[]> keys(String prefix) throws MemberUnreachable {
+        /**
+         * Reads the keys and values under a prefix. The file is read on every call, because a snapshot may not fit in
+         * memory.
+         */
+        SortedMap<String, byte[]> keys(String prefix) throws MemberUnreachableException {
             try (var file = SnapshotFile.open(path)) {
                 var values = new TreeMap<String, byte[]>();
                 StoreView.latest(file)
@@ -45,56 +48,59 @@ public final class SimSnapshots {
                                 key -> key.nameText().startsWith(prefix),
                                 key -> values.put(key.nameText(), key.valueBytes()));
                 return values;
-            } catch (BadSnapshot e) {
-                throw new MemberUnreachable(
+            } catch (InvalidSnapshotException e) {
+                throw new MemberUnreachableException(
                         "the snapshot that this member was restored from is not readable any more: " + e.getMessage());
             }
         }
     }
 
-    private final boolean written;
-    private final Map<String, Held> read = new ConcurrentHashMap<>();
+    private final boolean writesFiles;
+    private final Map<String, LoadedSnapshot> cache = new ConcurrentHashMap<>();
 
-    private SimSnapshots(boolean written) {
-        this.written = written;
+    private SimSnapshots(boolean writesFiles) {
+        this.writesFiles = writesFiles;
     }
 
-    /** For nodes whose snapshots, and files that are fetched from them, are written to this machine. */
-    public static SimSnapshots written() {
+    /** Creates a cache for nodes that write their snapshots and fetched files to the controller's disk. */
+    public static SimSnapshots withFileOutput() {
         return new SimSnapshots(true);
     }
 
-    /** The same, where the bytes of some snapshots are not at hand, but what a restore of them gives is known, by SHA-256. */
-    public static SimSnapshots knowing(Map<String, RestoredStore> stores) {
+    /**
+     * Creates a cache with known restore results, indexed by SHA-256, for snapshots whose files are unavailable. Nodes
+     * that use this cache write to the controller's disk.
+     */
+    public static SimSnapshots withKnownStores(Map<String, RestoredStore> stores) {
         var snapshots = new SimSnapshots(true);
-        stores.forEach((sha256, store) ->
-                snapshots.read.put(sha256, new Held(Path.of(sha256), store, List.of(), Optional.empty(), true, 0)));
+        stores.forEach((sha256, store) -> snapshots.cache.put(
+                sha256, new LoadedSnapshot(Path.of(sha256), store, List.of(), Optional.empty(), true, 0)));
         return snapshots;
     }
 
-    /** For nodes on which runs are only tried: this machine's disk stays as it is. */
-    public static SimSnapshots unwritten() {
+    /** Creates a cache for dry runs, whose nodes write nothing to the controller's disk. */
+    public static SimSnapshots withoutFileOutput() {
         return new SimSnapshots(false);
     }
 
-    boolean areWritten() {
-        return written;
+    boolean writesFiles() {
+        return writesFiles;
     }
 
     /**
-     * Reads a file.
+     * Reads a snapshot file, or returns the cached result.
      *
-     * @param sha256 of the whole file as it was planned with: another content is another entry
-     * @throws BadSnapshot when it is no snapshot
+     * @param sha256 the SHA-256 of the complete file at planning time, which is used as the cache key
+     * @throws InvalidSnapshotException if the file is not a valid snapshot
      */
-    Held read(Path path, String sha256) throws BadSnapshot {
-        var known = Optional.ofNullable(read.get(sha256));
+    LoadedSnapshot read(Path path, String sha256) throws InvalidSnapshotException {
+        var known = Optional.ofNullable(cache.get(sha256));
         if (known.isPresent()) {
-            return known.get().at(path);
+            return known.get().withPath(path);
         }
         try (var file = SnapshotFile.open(path)) {
             var summary = file.summarize();
-            var held = new Held(
+            var loaded = new LoadedSnapshot(
                     path,
                     RestoredStore.read(file),
                     summary.alarms().stream()
@@ -103,11 +109,11 @@ public final class SimSnapshots {
                     summary.clusterVersion(),
                     !(summary.storage().trailer() instanceof Trailer.Mismatch)
                             && summary.storage().sha256().equals(Optional.of(sha256)),
-                    // A bump's record counts as a key with the name "".
+                    // The record of a revision bump is counted as a key with an empty name, so exclude it.
                     summary.status().liveKeys()
                             - (summary.revisions().lastBump().isPresent() ? 1 : 0));
-            read.put(sha256, held);
-            return held;
+            cache.put(sha256, loaded);
+            return loaded;
         }
     }
 }

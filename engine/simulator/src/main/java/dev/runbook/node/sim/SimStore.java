@@ -1,7 +1,7 @@
 package dev.runbook.node.sim;
 
 import dev.runbook.node.MemberReader;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * What a member has on its disk: who its cluster is, and a key-value store that is what it began with and what was
- * written since.
+ * The on-disk state of a simulated member: its cluster membership and a key-value store, which consists of the initial
+ * data and all later writes.
  *
- * @param version of the server, such as {@code 3.5.16}
- * @param members of its cluster as it knows them
- * @param alarms raised, as {@code NOSPACE 8e9e05c52164694d}
+ * @param version the server version, such as {@code 3.5.16}
+ * @param members the member list as this member knows it
+ * @param alarms the active alarms, in the form {@code NOSPACE 8e9e05c52164694d}
  */
 record SimStore(
         String version, List<MemberReader.Member> members, List<String> alarms, Origin origin, List<Write> writes) {
@@ -25,28 +25,28 @@ record SimStore(
         writes = List.copyOf(writes);
     }
 
-    /** What it began with. */
+    /** The initial data of a store. */
     sealed interface Origin {
         long revision();
 
-        /** Without a key. */
-        record Nothing(long revision) implements Origin {}
+        /** Initial data without any keys. */
+        record Empty(long revision) implements Origin {}
 
         /**
-         * A snapshot.
+         * Initial data restored from a snapshot.
          *
-         * @param revision at which a restore of it starts
-         * @param hash HashKV there
+         * @param revision the revision at which the restored store starts
+         * @param hash the HashKV at that revision
          */
-        record Snapshot(SimSnapshots.Held file, long revision, long hash) implements Origin {}
+        record Snapshot(SimSnapshots.LoadedSnapshot file, long revision, long hash) implements Origin {}
     }
 
-    /** A put, at a revision. */
+    /** A put operation and its revision. */
     record Write(long revision, String key, String value) {}
 
-    /** The same data under a server of another release. */
-    SimStore runBy(String release) {
-        return new SimStore(release, members, alarms, origin, writes);
+    /** Returns a copy of this store with a different server version. */
+    SimStore withVersion(String newVersion) {
+        return new SimStore(newVersion, members, alarms, origin, writes);
     }
 
     long revision() {
@@ -64,18 +64,18 @@ record SimStore(
     }
 
     /**
-     * HashKV. At the revision at which a restore starts it is etcd's own number, computed from the snapshot; behind it, one
-     * that is the same for the same history.
+     * Returns the HashKV at a revision. At the restored revision, this is etcd's real hash, computed from the snapshot.
+     * At later revisions, it is a substitute that is equal for equal histories.
      */
-    long hashAt(long revision) throws MemberUnreachable {
+    long hashAt(long revision) throws MemberUnreachableException {
         if (revision > revision()) {
-            throw new MemberUnreachable("etcdserver: mvcc: required revision is a future revision");
+            throw new MemberUnreachableException("etcdserver: mvcc: required revision is a future revision");
         }
         if (revision < origin.revision()) {
-            throw new MemberUnreachable("etcdserver: mvcc: required revision has been compacted");
+            throw new MemberUnreachableException("etcdserver: mvcc: required revision has been compacted");
         }
         long hash = switch (origin) {
-            case Origin.Nothing _ -> 0;
+            case Origin.Empty _ -> 0;
             case Origin.Snapshot snapshot -> snapshot.hash();
         };
         var later =
@@ -88,18 +88,18 @@ record SimStore(
         return checksum.getValue();
     }
 
-    /** How many keys there are; of a snapshot's without reading it again. */
-    long countKeys() throws MemberUnreachable {
+    /** Returns the number of keys, without rereading the snapshot if there were no later writes. */
+    long countKeys() throws MemberUnreachableException {
         return origin instanceof Origin.Snapshot snapshot && writes.isEmpty()
                 ? snapshot.file().keys()
                 : keys("").size();
     }
 
-    /** Keys that are there, with their values. */
-    SortedMap<String, byte[]> keys(String prefix) throws MemberUnreachable {
+    /** Returns the keys under a prefix, with their values. */
+    SortedMap<String, byte[]> keys(String prefix) throws MemberUnreachableException {
         var keys = new TreeMap<String, byte[]>(
                 switch (origin) {
-                    case Origin.Nothing _ -> new TreeMap<>();
+                    case Origin.Empty _ -> new TreeMap<>();
                     case Origin.Snapshot snapshot -> snapshot.file().keys(prefix);
                 });
         writes.stream()

@@ -9,65 +9,68 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The clock of simulated nodes. It advances only by what actions on nodes are said to take: no thread sleeps. Hosts that do
- * one step do it beside one another, so a step takes as long as its slowest host, and what is noted while a host works is noted
- * at that host's own time.
+ * The virtual clock of simulated nodes. It advances only by the modeled duration of actions, so no thread sleeps. Hosts
+ * execute a step in parallel, so a step takes as long as its slowest host. While a thread works for a host, that thread
+ * sees the host's own time.
  */
 public final class SimTime extends Clock {
     private final Instant begin;
     private final ZoneId zone;
     private final Map<String, Duration> batches;
-    private final Map<String, Duration> settles;
-    /** Of the host that works in a thread. */
-    private final Map<Thread, Duration> own;
+    private final Map<String, Duration> milestones;
+    /** The current time of the host that each thread is working for. */
+    private final Map<Thread, Duration> timeByThread;
 
     private Duration latest = Duration.ZERO;
 
-    /** Stands at an instant. */
+    /** Creates a clock that starts at the given instant. */
     public SimTime(Instant begin) {
         this.begin = begin;
         this.zone = ZoneOffset.UTC;
         this.batches = new HashMap<>();
-        this.settles = new HashMap<>();
-        this.own = new HashMap<>();
+        this.milestones = new HashMap<>();
+        this.timeByThread = new HashMap<>();
     }
 
-    /** When a batch begins: batches of one step have one number, and begin together whichever thread comes first. */
-    synchronized Duration begins(String step) {
+    /**
+     * Returns the start time of a batch. All batches of one step start at the same time, regardless of thread
+     * scheduling.
+     */
+    synchronized Duration beginBatch(String step) {
         var now = batches.computeIfAbsent(step, _ -> latest);
-        own.put(Thread.currentThread(), now);
+        timeByThread.put(Thread.currentThread(), now);
         return now;
     }
 
-    /** The host that works in this thread has come so far. */
-    synchronized void works(Duration now) {
-        own.put(Thread.currentThread(), now);
-        reaches(now);
+    /** Records the current time of the host that this thread is working for. */
+    synchronized void updateHostTime(Duration now) {
+        timeByThread.put(Thread.currentThread(), now);
+        advanceTo(now);
     }
 
-    /** No host works in this thread any more. */
-    synchronized void rests() {
-        own.remove(Thread.currentThread());
+    /** Records that this thread is no longer working for a host. */
+    synchronized void endBatch() {
+        timeByThread.remove(Thread.currentThread());
     }
 
-    synchronized void reaches(Duration now) {
+    synchronized void advanceTo(Duration now) {
         if (now.compareTo(latest) > 0) {
             latest = now;
         }
     }
 
-    /** From when on something on a host shows what was done to it. */
-    synchronized void settles(String what, Duration when) {
-        settles.put(what, when);
+    /** Records the time at which a change on a host becomes observable. */
+    synchronized void setMilestone(String milestone, Duration when) {
+        milestones.put(milestone, when);
     }
 
-    synchronized Duration settled(String what) {
-        return settles.getOrDefault(what, Duration.ZERO);
+    synchronized Duration milestoneTime(String milestone) {
+        return milestones.getOrDefault(milestone, Duration.ZERO);
     }
 
     @Override
     public synchronized Instant instant() {
-        return begin.plus(own.getOrDefault(Thread.currentThread(), latest));
+        return begin.plus(timeByThread.getOrDefault(Thread.currentThread(), latest));
     }
 
     @Override
@@ -75,7 +78,7 @@ public final class SimTime extends Clock {
         return zone;
     }
 
-    /** Its time is one for all zones. */
+    /** Returns this clock, because the simulation ignores time zones. */
     @Override
     public Clock withZone(ZoneId other) {
         return this;

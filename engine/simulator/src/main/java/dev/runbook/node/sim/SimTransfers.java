@@ -2,7 +2,7 @@ package dev.runbook.node.sim;
 
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.action.TransferAction;
-import dev.runbook.node.MemberUnreachable;
+import dev.runbook.node.MemberUnreachableException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What transfers do to a simulated node, and to this machine. */
+/** Simulates file transfers between the controller and a node. */
 final class SimTransfers {
     private final SimNode node;
     private final SimCluster cluster;
@@ -23,9 +23,9 @@ final class SimTransfers {
         this.tree = node.tree;
     }
 
-    ActionResult apply(TransferAction action, boolean half) {
+    ActionResult apply(TransferAction action, boolean partial) {
         return switch (action) {
-            case TransferAction.SendFile send -> tree.send(send, half);
+            case TransferAction.SendFile send -> tree.send(send, partial);
             case TransferAction.StreamSnapshot stream -> stream(stream);
             case TransferAction.FetchFile fetch -> fetch(fetch);
         };
@@ -34,11 +34,11 @@ final class SimTransfers {
     private ActionResult stream(TransferAction.StreamSnapshot stream) {
         try {
             var store = node.storeAt(stream.access());
-            if (cluster.snapshots().areWritten()) {
+            if (cluster.snapshots().writesFiles()) {
                 SimSnapshotFile.write(stream.target(), store);
             }
             return SimTree.done();
-        } catch (MemberUnreachable e) {
+        } catch (MemberUnreachableException e) {
             return SimTree.failed("no snapshot of " + stream.access().url() + ": " + e.getMessage());
         } catch (IOException e) {
             return SimTree.failed("cannot write " + stream.target() + ": " + e.getMessage());
@@ -50,17 +50,17 @@ final class SimTransfers {
         if (content.isEmpty()) {
             return SimTree.refused(fetch.path() + " is not there");
         }
-        if (!cluster.snapshots().areWritten()) {
+        if (!cluster.snapshots().writesFiles()) {
             return SimTree.done();
         }
         try {
-            var sent = tree.sent(content.get());
+            var sent = tree.findUpload(content.get());
             var bytes = sent.isPresent()
                     ? Files.readAllBytes(sent.get().source())
                     : content.get().getBytes(StandardCharsets.UTF_8);
             if (Files.exists(fetch.target(), LinkOption.NOFOLLOW_LINKS)) {
                 return Files.isRegularFile(fetch.target()) && Arrays.equals(Files.readAllBytes(fetch.target()), bytes)
-                        ? SimTree.already()
+                        ? SimTree.alreadyDone()
                         : SimTree.refused(fetch.target()
                                 + " is there on this machine with another content, and is left as it is");
             }

@@ -16,66 +16,72 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Paths of a simulated node. Every action does, refuses and calls done already just what its function in files.sh does. */
+/**
+ * The file system of a simulated node. Each action succeeds, is rejected or is already done in the same cases as its
+ * function in files.sh.
+ */
 public final class SimTree {
-    private static final String SPOILED = "?";
+    private static final String UNSTARTABLE = "?";
 
-    /** What stands at a path; two names of one inode are one file. */
-    public record Thing(int inode, String content, Attributes attributes) {
-        /** What a member has, whose it is written in it. */
+    /** A file or directory. Two paths with the same inode refer to the same file. */
+    public record FileEntry(int inode, String content, Attributes attributes) {
+        /** Returns whether this entry is a member's data directory, whose content identifies the member. */
         public boolean isMemberData() {
-            return folder() && content.contains("@");
+            return isDirectory() && content.contains("@");
         }
 
-        public boolean folder() {
-            return isFolder(content);
+        public boolean isDirectory() {
+            return isDirectoryContent(content);
         }
     }
 
-    /** What no text file begins with; behind it and a colon stands whose data the folder holds. */
-    static final String FOLDER = "\0folder";
+    /**
+     * The content prefix that marks a directory and cannot occur in a text file. For member data, a colon and the
+     * member's identity follow.
+     */
+    static final String DIRECTORY = "\0folder";
 
-    /** A file of this machine that was sent here. */
-    record Sent(Path source, long size) {}
+    /** A file that was uploaded from the controller. */
+    record UploadedFile(Path source, long size) {}
 
-    static final String MARKER = ".restored";
+    static final String RESTORE_MARKER_SUFFIX = ".restored";
 
-    private final TreeMap<String, Thing> things = new TreeMap<>();
-    private final Map<String, Sent> sent = new HashMap<>();
-    /** Actions move them, or change what they lead to. */
+    private final TreeMap<String, FileEntry> entries = new TreeMap<>();
+    private final Map<String, UploadedFile> uploads = new HashMap<>();
+    /** The symbolic links. Actions may move a link or modify its target. */
     final SimLinks links = new SimLinks();
 
     private int inodes;
 
-    /** All of it, to be compared with later. */
-    public Map<String, Thing> all() {
-        return new TreeMap<>(things);
+    /** Returns a copy of all entries, for later comparison. */
+    public Map<String, FileEntry> copyEntries() {
+        return new TreeMap<>(entries);
     }
 
-    public boolean there(String path) {
-        return path.equals("/") || links.isLink(path) || things.containsKey(links.place(path));
+    public boolean exists(String path) {
+        return path.equals("/") || links.isLink(path) || entries.containsKey(links.resolve(path));
     }
 
     public Optional<String> content(String path) {
-        return thing(path).map(Thing::content);
+        return findEntry(path).map(FileEntry::content);
     }
 
-    Optional<Thing> thing(String path) {
-        return Optional.ofNullable(things.get(links.place(path)));
+    Optional<FileEntry> findEntry(String path) {
+        return Optional.ofNullable(entries.get(links.resolve(path)));
     }
 
-    /** The file that stands behind a content which is the SHA-256 of what was sent. */
-    Optional<Sent> sent(String content) {
-        return Optional.ofNullable(sent.get(content));
+    /** Returns the uploaded file for an entry whose content is that file's SHA-256. */
+    Optional<UploadedFile> findUpload(String content) {
+        return Optional.ofNullable(uploads.get(content));
     }
 
-    static boolean isFolder(String content) {
-        return content.startsWith(FOLDER);
+    static boolean isDirectoryContent(String content) {
+        return content.startsWith(DIRECTORY);
     }
 
-    /** Names in a folder, sorted. */
-    List<String> names(String path) {
-        return things.keySet().stream()
+    /** Returns the sorted names of the entries in a directory. */
+    List<String> listNames(String path) {
+        return entries.keySet().stream()
                 .filter(other -> other.length() > path.length() + 1
                         && other.startsWith(path + "/")
                         && other.indexOf('/', path.length() + 1) < 0)
@@ -83,75 +89,76 @@ public final class SimTree {
                 .toList();
     }
 
-    /** Puts a thing where it is wanted, with all folders above it. */
+    /** Creates an entry at the given path, together with any missing parent directories. */
     public void setUp(String named, String content, Attributes attributes) {
-        var path = links.place(named);
+        var path = links.resolve(named);
         var parent = parent(path);
-        if (!there(parent)) {
-            setUp(parent, FOLDER, new Attributes("0755", 0, 0));
+        if (!exists(parent)) {
+            setUp(parent, DIRECTORY, new Attributes("0755", 0, 0));
         }
         put(path, content, attributes);
     }
 
-    /** What a member has there is not what it was made from. */
-    void damage(String path) {
-        var before = things.get(path);
+    /** Alters a member's data so that it no longer matches its source. */
+    void tamperWithData(String path) {
+        var before = entries.get(path);
         if (before != null) {
-            things.put(path, new Thing(before.inode(), before.content() + RunningMember.DAMAGED, before.attributes()));
+            entries.put(
+                    path, new FileEntry(before.inode(), before.content() + RunningMember.DAMAGED, before.attributes()));
         }
     }
 
-    /** A member's database is not one any more: whoever starts on it dies. */
-    public void spoil(String path) {
-        var before = Optional.ofNullable(things.get(path)).orElseThrow();
-        things.put(path, new Thing(before.inode(), before.content() + SPOILED, before.attributes()));
+    /** Corrupts a member's database so that etcd fails to start on it. */
+    public void corruptDatabase(String path) {
+        var before = Optional.ofNullable(entries.get(path)).orElseThrow();
+        entries.put(path, new FileEntry(before.inode(), before.content() + UNSTARTABLE, before.attributes()));
     }
 
-    static boolean isSpoiled(Optional<String> content) {
-        return content.filter(text -> text.endsWith(SPOILED)).isPresent();
+    static boolean isCorrupt(Optional<String> content) {
+        return content.filter(text -> text.endsWith(UNSTARTABLE)).isPresent();
     }
 
     public void remove(String path) {
-        things.remove(path);
+        entries.remove(path);
     }
 
     private void put(String path, String content, Attributes attributes) {
-        things.put(path, new Thing(++inodes, content, attributes));
+        entries.put(path, new FileEntry(++inodes, content, attributes));
     }
 
-    ActionResult makeFolder(FileAction.MakeFolder make) {
-        var before = things.get(make.path());
+    ActionResult createDirectory(FileAction.MakeFolder make) {
+        var before = entries.get(make.path());
         if (before != null) {
-            return before.folder() ? already() : refused(make.path() + " is there and is no folder");
+            return before.isDirectory() ? alreadyDone() : refused(make.path() + " is there and is no folder");
         }
-        if (!there(parent(make.path()))) {
+        if (!exists(parent(make.path()))) {
             return refused("the folder " + parent(make.path()) + " is not there");
         }
-        put(make.path(), FOLDER, make.attributes());
+        put(make.path(), DIRECTORY, make.attributes());
         return done();
     }
 
-    ActionResult removeEmptyFolder(String path) {
-        var before = things.get(path);
-        if (before != null && !before.folder()) {
+    ActionResult removeEmptyDirectory(String path) {
+        var before = entries.get(path);
+        if (before != null && !before.isDirectory()) {
             return refused(path + " is no folder");
         }
-        boolean holds = things.keySet().stream().anyMatch(other -> other.startsWith(path + "/"));
-        if (!there(path) || holds) {
-            return already();
+        boolean hasChildren = entries.keySet().stream().anyMatch(other -> other.startsWith(path + "/"));
+        if (!exists(path) || hasChildren) {
+            return alreadyDone();
         }
-        things.remove(path);
+        entries.remove(path);
         return done();
     }
 
     ActionResult move(String from, String to) {
-        if (!there(from)) {
-            return there(to) ? already() : refused("neither " + from + " nor " + to + " is there");
+        if (!exists(from)) {
+            return exists(to) ? alreadyDone() : refused("neither " + from + " nor " + to + " is there");
         }
-        if (there(to)) {
+        if (exists(to)) {
             return refused("both " + from + " and " + to + " are there");
         }
-        if (!there(parent(to))) {
+        if (!exists(parent(to))) {
             return refused("the folder " + parent(to) + " is not there");
         }
         rename(from, to);
@@ -162,22 +169,22 @@ public final class SimTree {
         if (links.move(from, to)) {
             return;
         }
-        Map.copyOf(things).forEach((path, thing) -> {
+        Map.copyOf(entries).forEach((path, entry) -> {
             if (path.equals(from) || path.startsWith(from + "/")) {
-                things.remove(path);
-                things.put(to + path.substring(from.length()), thing);
+                entries.remove(path);
+                entries.put(to + path.substring(from.length()), entry);
             }
         });
     }
 
     ActionResult createFile(FileAction.CreateFile create) {
-        if (there(create.path())) {
+        if (exists(create.path())) {
             return content(create.path()).equals(Optional.of(create.content()))
-                    ? already()
+                    ? alreadyDone()
                     : refused(create.path() + " is there already, with another content");
         }
         for (var parent : List.of(parent(create.path()), parent(create.aside()))) {
-            if (!there(parent)) {
+            if (!exists(parent)) {
                 return refused("the folder " + parent + " is not there");
             }
         }
@@ -185,50 +192,50 @@ public final class SimTree {
         return done();
     }
 
-    ActionResult replaceFile(FileAction.ReplaceFile replace, boolean onlyHalf) {
-        var before = things.get(replace.path());
+    ActionResult replaceFile(FileAction.ReplaceFile replace, boolean partial) {
+        var before = entries.get(replace.path());
         if (before == null) {
             return refused(replace.path() + " is not there");
         }
-        var kept = things.get(replace.kept());
+        var kept = entries.get(replace.kept());
         if (kept != null && kept.inode() != before.inode()) {
             return before.content().equals(replace.content())
-                    ? already()
+                    ? alreadyDone()
                     : refused(replace.kept() + " is there already");
         }
         if (!FileFacts.sha256(before.content()).equals(replace.expectedSha256())) {
             return refused(replace.path() + " is not the file that the plan was made for: its SHA-256 is another");
         }
-        if (!there(parent(replace.kept()))) {
+        if (!exists(parent(replace.kept()))) {
             return refused("the folder " + parent(replace.kept()) + " is not there");
         }
-        things.put(replace.kept(), before);
-        if (!onlyHalf) {
+        entries.put(replace.kept(), before);
+        if (!partial) {
             put(replace.path(), replace.content(), replace.attributes());
         }
         return done();
     }
 
-    ActionResult undoReplaceFile(FileAction.UndoReplaceFile back) {
-        var kept = things.remove(back.kept());
+    ActionResult undoReplaceFile(FileAction.UndoReplaceFile undo) {
+        var kept = entries.remove(undo.kept());
         if (kept == null) {
-            return there(back.path()) ? already() : refused("neither " + back.kept() + " nor " + back.path());
+            return exists(undo.path()) ? alreadyDone() : refused("neither " + undo.kept() + " nor " + undo.path());
         }
-        things.put(back.path(), kept);
+        entries.put(undo.path(), kept);
         return done();
     }
 
     ActionResult placeFile(FileAction.PlaceFile place) {
-        var staged = things.get(place.staged());
+        var staged = entries.get(place.staged());
         if (staged == null) {
-            return there(place.path()) ? already() : refused("neither " + place.staged() + " nor " + place.path());
+            return exists(place.path()) ? alreadyDone() : refused("neither " + place.staged() + " nor " + place.path());
         }
-        var before = things.get(place.path());
+        var before = entries.get(place.path());
         if (before != null) {
-            if (there(place.kept())) {
+            if (exists(place.kept())) {
                 return refused(place.kept() + " is there already");
             }
-            things.put(place.kept(), before);
+            entries.put(place.kept(), before);
         } else {
             put(place.kept() + ".none", "", Attributes.PRIVATE_FILE);
         }
@@ -236,83 +243,84 @@ public final class SimTree {
         return done();
     }
 
-    ActionResult undoPlaceFile(FileAction.UndoPlaceFile away) {
-        if (there(away.staged())) {
-            return already();
+    ActionResult undoPlaceFile(FileAction.UndoPlaceFile undo) {
+        if (exists(undo.staged())) {
+            return alreadyDone();
         }
-        if (!there(away.kept()) && !there(away.kept() + ".none")) {
-            return already();
+        if (!exists(undo.kept()) && !exists(undo.kept() + ".none")) {
+            return alreadyDone();
         }
-        if (!there(away.path())) {
-            return refused("neither " + away.path() + " nor " + away.staged());
+        if (!exists(undo.path())) {
+            return refused("neither " + undo.path() + " nor " + undo.staged());
         }
-        rename(away.path(), away.staged());
-        if (there(away.kept())) {
-            rename(away.kept(), away.path());
+        rename(undo.path(), undo.staged());
+        if (exists(undo.kept())) {
+            rename(undo.kept(), undo.path());
         }
-        things.remove(away.kept() + ".none");
+        entries.remove(undo.kept() + ".none");
         return done();
     }
 
-    ActionResult send(TransferAction.SendFile send, boolean onlyHalf) {
-        if (there(send.path())) {
+    ActionResult send(TransferAction.SendFile send, boolean partial) {
+        if (exists(send.path())) {
             return content(send.path()).equals(Optional.of(send.sha256()))
-                    ? already()
+                    ? alreadyDone()
                     : refused(send.path() + " is there already, with another content");
         }
-        if (!there(parent(send.path()))) {
+        if (!exists(parent(send.path()))) {
             return refused("the folder " + parent(send.path()) + " is not there");
         }
-        sent.put(send.sha256(), new Sent(send.source(), send.size()));
-        put(onlyHalf ? send.path() + ".part" : send.path(), send.sha256(), send.attributes());
+        uploads.put(send.sha256(), new UploadedFile(send.source(), send.size()));
+        put(partial ? send.path() + ".part" : send.path(), send.sha256(), send.attributes());
         return done();
     }
 
     /**
-     * Makes a member's data.
+     * Creates a member's restored data directory.
      *
-     * @param who it is, as {@code memberId@clusterId}
+     * @param memberKey the member's identity as {@code memberId@clusterId}
      */
-    ActionResult restored(EtcdDataAction.RestoreData restore, String who, boolean onlyHalf) {
+    ActionResult createRestoredData(EtcdDataAction.RestoreData restore, String memberKey, boolean partial) {
         var data = restore.dataDir();
-        if (onlyHalf) {
-            put(data + ".part", FOLDER, restore.attributes());
+        if (partial) {
+            put(data + ".part", DIRECTORY, restore.attributes());
             return done();
         }
-        put(data, FOLDER, restore.attributes());
-        put(data + "/member", FOLDER + ":" + who, restore.attributes());
-        restore.walDir().ifPresent(wal -> put(wal, FOLDER + ":" + who, restore.attributes()));
-        put(data + MARKER, restore.member().token(), Attributes.PRIVATE_FILE);
+        put(data, DIRECTORY, restore.attributes());
+        put(data + "/member", DIRECTORY + ":" + memberKey, restore.attributes());
+        restore.walDir().ifPresent(wal -> put(wal, DIRECTORY + ":" + memberKey, restore.attributes()));
+        put(data + RESTORE_MARKER_SUFFIX, restore.member().token(), Attributes.PRIVATE_FILE);
         return done();
     }
 
-    /** Deletes these with all that is in them. */
+    /** Deletes the given paths recursively. */
     ActionResult removeAll(List<String> trees) {
-        boolean any = things.keySet()
+        boolean any = entries.keySet()
                 .removeIf(path -> trees.stream().anyMatch(tree -> path.equals(tree) || path.startsWith(tree + "/")));
-        return any ? done() : already();
+        return any ? done() : alreadyDone();
     }
 
-    /** What to say of a restore that cannot begin, or need not; empty when it can. */
-    Optional<ActionResult> beforeRestore(EtcdDataAction.RestoreData restore) {
+    /** Returns the result of a restore that is rejected or already done, or empty if the restore can proceed. */
+    Optional<ActionResult> checkRestorePreconditions(EtcdDataAction.RestoreData restore) {
         var data = restore.dataDir();
-        if (there(data)) {
+        if (exists(data)) {
             return Optional.of(
-                    content(data + MARKER).equals(Optional.of(restore.member().token()))
-                            ? already()
+                    content(data + RESTORE_MARKER_SUFFIX)
+                                    .equals(Optional.of(restore.member().token()))
+                            ? alreadyDone()
                             : refused(data + " is there"));
         }
-        return there(restore.snapshot()) && there(parent(data))
+        return exists(restore.snapshot()) && exists(parent(data))
                 ? Optional.empty()
                 : Optional.of(refused(restore.snapshot() + " or the folder for " + data + " is not there"));
     }
 
     ActionResult matchAttributes(FileAction.MatchAttributes match) {
-        var before = things.get(match.path());
+        var before = entries.get(match.path());
         if (before == null) {
             return refused(match.path() + " is not there");
         }
-        things.put(match.path(), new Thing(before.inode(), before.content(), match.attributes()));
+        entries.put(match.path(), new FileEntry(before.inode(), before.content(), match.attributes()));
         return done();
     }
 
@@ -325,23 +333,23 @@ public final class SimTree {
         return new ActionResult.Done(Duration.ZERO);
     }
 
-    static ActionResult already() {
+    static ActionResult alreadyDone() {
         return new ActionResult.AlreadyDone(Duration.ZERO);
     }
 
-    static ActionResult fenced(String why) {
-        return new ActionResult.Fenced(Failure.of(why), Duration.ZERO);
+    static ActionResult fenced(String reason) {
+        return new ActionResult.Fenced(Failure.of(reason), Duration.ZERO);
     }
 
-    static ActionResult barred(String why) {
-        return new ActionResult.Barred(Failure.of(why), Duration.ZERO);
+    static ActionResult barred(String reason) {
+        return new ActionResult.Barred(Failure.of(reason), Duration.ZERO);
     }
 
-    static ActionResult failed(String why) {
-        return new ActionResult.Failed(Failure.of(why), Duration.ZERO);
+    static ActionResult failed(String reason) {
+        return new ActionResult.Failed(Failure.of(reason), Duration.ZERO);
     }
 
-    static ActionResult refused(String why) {
-        return new ActionResult.Refused(Failure.of(why), Duration.ZERO);
+    static ActionResult refused(String reason) {
+        return new ActionResult.Refused(Failure.of(reason), Duration.ZERO);
     }
 }

@@ -7,15 +7,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Waits of a simulated node. It gives up the cluster's monitor while it waits for other nodes. */
+/** Implements waiting on a simulated node. Releases the cluster's monitor while waiting for other nodes. */
 final class SimWaits {
     /**
-     * How many looks in a row may see other nodes do nothing before a wait for them counts as failed. Looks, not a time: on a
-     * busy machine a thread that is to do something comes late, but no later than many looks of this one.
+     * The number of consecutive polls without progress on other nodes after which a wait fails. Counting polls instead
+     * of time tolerates a busy test machine, where this thread is delayed as much as the others.
      */
-    private static final int PATIENCE = 20;
+    private static final int MAX_IDLE_POLLS = 20;
 
-    private static final long LOOK_MILLISECONDS = 20;
+    private static final long POLL_INTERVAL_MILLIS = 20;
 
     private static final Duration STALL = Duration.ofMillis(30);
 
@@ -33,63 +33,64 @@ final class SimWaits {
         return probes;
     }
 
-    /** Stalls an action; whether it ended by itself and was not cancelled. */
+    /** Stalls an action briefly. Returns false if the action was cancelled. */
     boolean stall() {
         var until = System.nanoTime() + STALL.toNanos();
-        for (var left = STALL.toMillis(); left > 0 && !node.isCancelled(); ) {
-            waitFor(left);
-            left = Duration.ofNanos(until - System.nanoTime()).toMillis();
+        for (var remaining = STALL.toMillis(); remaining > 0 && !node.isCancelled(); ) {
+            waitFor(remaining);
+            remaining = Duration.ofNanos(until - System.nanoTime()).toMillis();
         }
         return !node.isCancelled();
     }
 
     /**
-     * Waits for a probe. It fails at once when only this node could make it hold, and after its patience otherwise.
+     * Waits for a probe to succeed. Fails immediately if only this node could satisfy the probe, and otherwise once the
+     * other nodes stop making progress.
      *
-     * @param waits is told what was found instead
+     * @param onStatus receives the observed state after each unsuccessful poll
      */
-    ActionResult await(Await await, Consumer<String> waits) {
-        int quiet = 0;
+    ActionResult await(Await await, Consumer<String> onStatus) {
+        int idlePolls = 0;
         var seen = cluster.progress();
         while (true) {
-            var looked = probes.check(await.probe());
-            if (looked instanceof ProbeResult.Holds(var reservation)) {
-                return settled(await, reservation);
+            var result = probes.check(await.probe());
+            if (result instanceof ProbeResult.Satisfied(var warning)) {
+                return advanceUntilSatisfied(await, warning);
             }
-            var found = looked instanceof ProbeResult.DoesNotHold(var instead, var _) ? instead : "";
-            if (looked instanceof ProbeResult.DoesNotHold(var _, var forGood) && forGood) {
+            var found = result instanceof ProbeResult.NotSatisfied(var instead, var _) ? instead : "";
+            if (result instanceof ProbeResult.NotSatisfied(var _, var permanent) && permanent) {
                 return SimTree.failed(found);
             }
             if (node.isCancelled()) {
                 return SimTree.failed("cancelled; so far: " + found);
             }
-            quiet = cluster.progress() == seen ? quiet + 1 : 0;
+            idlePolls = cluster.progress() == seen ? idlePolls + 1 : 0;
             seen = cluster.progress();
-            if (quiet > PATIENCE || !SimProbes.hangsOnOthers(await.probe())) {
-                node.passes(await.deadline());
+            if (idlePolls > MAX_IDLE_POLLS || !SimProbes.dependsOnOtherNodes(await.probe())) {
+                node.advanceTime(await.deadline());
                 return await.probe().isAdvisory()
                         ? new ActionResult.Done(Duration.ZERO, Optional.of(found))
-                        : SimTree.failed(waited(await, found));
+                        : SimTree.failed(formatTimeout(await, found));
             }
-            waits.accept(found);
-            waitFor(LOOK_MILLISECONDS);
+            onStatus.accept(found);
+            waitFor(POLL_INTERVAL_MILLIS);
         }
     }
 
-    /** It holds once what was set off has come to its end, in virtual time. */
-    private ActionResult settled(Await await, Optional<String> reservation) {
-        var left = probes.holdsFrom(await.probe()).minus(node.now());
-        if (left.compareTo(await.deadline()) > 0) {
-            node.passes(await.deadline());
-            return SimTree.failed(waited(await, "it takes " + left.toSeconds() + " s"));
+    /** Advances virtual time until the pending change completes. Fails if that would exceed the timeout. */
+    private ActionResult advanceUntilSatisfied(Await await, Optional<String> warning) {
+        var remaining = probes.earliestSuccessTime(await.probe()).minus(node.now());
+        if (remaining.compareTo(await.deadline()) > 0) {
+            node.advanceTime(await.deadline());
+            return SimTree.failed(formatTimeout(await, "it takes " + remaining.toSeconds() + " s"));
         }
-        if (left.isPositive()) {
-            node.passes(left);
+        if (remaining.isPositive()) {
+            node.advanceTime(remaining);
         }
-        return new ActionResult.Done(Duration.ZERO, reservation);
+        return new ActionResult.Done(Duration.ZERO, warning);
     }
 
-    private static String waited(Await await, String found) {
+    private static String formatTimeout(Await await, String found) {
         return "waited " + await.deadline().toSeconds() + " s: " + found;
     }
 

@@ -1,6 +1,8 @@
 /**
- * Simulated nodes that keep the contract of real ones: files, units, static pods, members, API servers. May use the
- * node contract, facts and the etcd library; nothing here sleeps, prints or opens a connection.
+ * Provides simulated nodes that satisfy the same contract as real nodes, including files, units, static pods, members
+ * and API servers. Nothing in this package sleeps, prints or opens a connection.
+ *
+ * <p>May depend on the node interfaces, the facts and the etcd library.
  */
 @NullMarked
 package dev.runbook.node.sim;

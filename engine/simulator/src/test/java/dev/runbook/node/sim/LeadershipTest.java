@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What stopping members wait for, whichever of them is asked first. */
+/** Tests how long members take to stop, for each order in which the leader and the followers are stopped. */
 class LeadershipTest {
     private static final SimDelays DELAYS = SimDelays.MEASURED;
     private static final Duration NOW = Duration.ofSeconds(100);
@@ -18,45 +18,45 @@ class LeadershipTest {
     private final Leadership leadership = new Leadership();
     private final Map<String, String> running = new HashMap<>(Map.of("h1", "a@c", "h2", "b@c", "h3", "d@c"));
 
-    private Leadership.Stopping stop(String host, Duration from) {
+    private Leadership.ShutdownTiming stop(String host, Duration from) {
         var member = running.remove(host);
-        return leadership.stops(host, String.valueOf(member), from, running, 3);
+        return leadership.recordStop(host, String.valueOf(member), from, running, 3);
     }
 
     @Test
-    void aLeaderThatStopsLastWaitsForNone() {
-        leadership.leads("c", "a");
+    void stopsWithoutDelayWhenLeaderStopsLast() {
+        leadership.setLeader("c", "a");
         var at = NOW;
         for (var host : List.of("h2", "h3", "h1")) {
             var stop = stop(host, at);
-            assertThat(stop.takes()).as(host).isEqualTo(DELAYS.memberStops());
-            at = at.plus(stop.takes());
+            assertThat(stop.duration()).as(host).isEqualTo(DELAYS.memberShutdown());
+            at = at.plus(stop.duration());
         }
     }
 
     @Test
-    void aLeaderInTheMiddleHandsOver() {
-        leadership.leads("c", "b");
-        assertThat(stop("h1", NOW).takes()).isEqualTo(DELAYS.memberStops());
+    void transfersLeadershipWhenLeaderStopsSecond() {
+        leadership.setLeader("c", "b");
+        assertThat(stop("h1", NOW).duration()).isEqualTo(DELAYS.memberShutdown());
         var later = NOW.plusSeconds(1);
-        assertThat(stop("h2", later).takes()).isEqualTo(DELAYS.handOver());
-        assertThat(leadership.of("c", List.of("d"))).contains("d");
-        assertThat(stop("h3", later.plus(DELAYS.handOver())).takes()).isEqualTo(DELAYS.memberStops());
+        assertThat(stop("h2", later).duration()).isEqualTo(DELAYS.leaderTransfer());
+        assertThat(leadership.findLeader("c", List.of("d"))).contains("d");
+        assertThat(stop("h3", later.plus(DELAYS.leaderTransfer())).duration()).isEqualTo(DELAYS.memberShutdown());
     }
 
-    /** Threads come in any order. */
+    /** Threads may stop the members in any order. */
     @Test
-    void aLeaderAmongOthersThatStopAtTheSameMomentWaitsInVain() {
-        leadership.leads("c", "a");
-        assertThat(stop("h1", NOW).takes()).isEqualTo(DELAYS.handOver());
-        assertThat(stop("h2", NOW).prolonged()).containsEntry("h1", NOW.plus(DELAYS.handOverWaits()));
+    void timesOutLeaderTransferWhenFollowerStopsSimultaneously() {
+        leadership.setLeader("c", "a");
+        assertThat(stop("h1", NOW).duration()).isEqualTo(DELAYS.leaderTransfer());
+        assertThat(stop("h2", NOW).delayedStops()).containsEntry("h1", NOW.plus(DELAYS.leaderTransferTimeout()));
     }
 
     @Test
-    void aLeaderThatComesAfterThemWaitsInVainToo() {
-        leadership.leads("c", "a");
+    void timesOutLeaderTransferWhenFollowersAreAlreadyStopping() {
+        leadership.setLeader("c", "a");
         stop("h2", NOW);
         stop("h3", NOW);
-        assertThat(stop("h1", NOW).takes()).isEqualTo(DELAYS.handOverWaits());
+        assertThat(stop("h1", NOW).duration()).isEqualTo(DELAYS.leaderTransferTimeout());
     }
 }

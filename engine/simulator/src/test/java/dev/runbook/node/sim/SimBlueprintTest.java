@@ -17,7 +17,7 @@ import dev.runbook.node.Node;
 import dev.runbook.node.NodeSet;
 import dev.runbook.plan.FactEdits;
 import dev.runbook.plan.SamplePlans;
-import dev.runbook.survey.ClusterSurvey;
+import dev.runbook.survey.ClusterFactCollector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,46 +32,50 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Simulated clusters look to a survey as real ones do, and plans can be made on what it finds. */
+/**
+ * Verifies that simulated clusters yield the same kind of facts as real clusters, and that plans can be built from
+ * those facts.
+ */
 class SimBlueprintTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
-    private static SimFleet stacked() {
+    private static SimFleet stackedCluster() {
         var hosts = IntStream.rangeClosed(1, 3)
                 .mapToObj(number -> new SimHost("cp" + number, "10.0.0." + number, true, true))
                 .toList();
-        return new SimBlueprint(hosts, SimBlueprint.USUAL_VERSION).build(NOW);
+        return new SimBlueprint(hosts, SimBlueprint.DEFAULT_VERSION).build(NOW);
     }
 
-    private static SimFleet external() {
+    private static SimFleet externalEtcdCluster() {
         return new SimBlueprint(
                         List.of(
                                 new SimHost("etcd1", "10.0.0.1", true, false),
                                 new SimHost("etcd2", "10.0.0.2", true, false),
                                 new SimHost("etcd3", "10.0.0.3", true, false),
                                 new SimHost("cp8", "10.0.0.8", false, true)),
-                        SimBlueprint.USUAL_VERSION)
+                        SimBlueprint.DEFAULT_VERSION)
                 .build(NOW);
     }
 
-    private static ClusterFacts look(SimFleet sim, Map<String, List<String>> groups) {
+    private static ClusterFacts gatherFacts(SimFleet sim, Map<String, List<String>> groups) {
         var fleet = new NodeSet(new LinkedHashMap<String, Node>(sim.nodes()));
-        return switch (ClusterSurvey.survey(fleet, groups, sim.cluster().time())) {
-            case ClusterSurvey.Result.Surveyed(var facts) -> facts;
-            case ClusterSurvey.Result.Unreachable(var problems, var _) -> throw new AssertionError(problems.toString());
+        return switch (ClusterFactCollector.collect(fleet, groups, sim.cluster().time())) {
+            case ClusterFactCollector.Result.Collected(var facts) -> facts;
+            case ClusterFactCollector.Result.Unreachable(var problems, var _) ->
+                throw new AssertionError(problems.toString());
         };
     }
 
     private static ClusterFacts stackedFacts() {
         var hosts = List.of("cp1", "cp2", "cp3");
-        return look(stacked(), Map.of("etcd", hosts, "kube_control_plane", hosts));
+        return gatherFacts(stackedCluster(), Map.of("etcd", hosts, "kube_control_plane", hosts));
     }
 
     @Test
-    void aStackedClusterIsFound() {
+    void gathersFactsOfStackedCluster() {
         assertThat(stackedFacts().hosts().values()).hasSize(3).allSatisfy(host -> {
             assertThat(host.problems()).isEmpty();
             assertThat(host.clockSkew()).isZero();
@@ -91,22 +95,23 @@ class SimBlueprintTest {
     }
 
     @Test
-    void theShippedRestoresCanBePlannedOnThem() throws IOException {
-        var plans = new SamplePlans(folder, stackedFacts());
-        var stacked = SamplePlans.planned(plans.shipped("restore.yml", plans.snapshotValue()));
+    void plansBundledRestoreRunbooksOnSimulatedClusters() throws IOException {
+        var plans = new SamplePlans(directory, stackedFacts());
+        var stacked = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
         assertThat(stacked.steps()).hasSize(14);
         var groups = Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8"));
-        var external = new SamplePlans(Files.createDirectory(folder.resolve("external")), look(external(), groups));
-        var plan = SamplePlans.planned(external.shipped("restore-external.yml", external.snapshotValue()));
+        var external = new SamplePlans(
+                Files.createDirectory(directory.resolve("external")), gatherFacts(externalEtcdCluster(), groups));
+        var plan = SamplePlans.requirePlan(external.planBundled("restore-external.yml", external.snapshotInput()));
         assertThat(plan.warnings()).isEmpty();
     }
 
-    /** Facts that were recorded make nodes that a survey finds as they were. */
+    /** Gathering facts from nodes that were built from recorded facts must reproduce those facts. */
     @Test
-    void nodesOfFactsLookAsTheFactsTell() {
+    void reproducesFactsThatNodesWereBuiltFrom() {
         var groups = Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8"));
-        for (var facts : List.of(stackedFacts(), look(external(), groups))) {
-            var again = look(SimFleet.of(facts), facts.groups());
+        for (var facts : List.of(stackedFacts(), gatherFacts(externalEtcdCluster(), groups))) {
+            var again = gatherFacts(SimFleet.of(facts), facts.groups());
             facts.hosts().forEach((name, host) -> {
                 assertThat(Fingerprint.of(host).differences(Fingerprint.of(again.of(name))))
                         .as(name)
@@ -118,18 +123,21 @@ class SimBlueprintTest {
         }
     }
 
-    /** As where etcd was moved to a disk of its own: the new data is made on that disk, the old is kept there, and the link stays. */
+    /**
+     * When etcd has been moved to a dedicated disk, both the new and the old data must be on that disk, and the link
+     * must remain.
+     */
     @Test
-    void aLinkedDataFolderIsReplacedWhereItLies() throws IOException {
+    void replacesSymlinkedDataDirectoryAtLinkTarget() throws IOException {
         var live = "/var/lib/etcd";
         var link = new PathFacts(live, "/data/etcd", Optional.empty());
-        var linked = FactEdits.everywhere(
+        var linked = FactEdits.editAllHosts(
                 stackedFacts(), host -> FactEdits.copy(host, Map.of("paths", Optional.of(List.of(link)))));
-        var facts = look(SimFleet.of(linked), linked.groups());
+        var facts = gatherFacts(SimFleet.of(linked), linked.groups());
         assertThat(facts.of("cp1").member().orElseThrow().data().path()).isEqualTo("/data/etcd");
 
-        var plans = new SamplePlans(folder, facts);
-        var moved = SamplePlans.planned(plans.shipped("restore.yml", plans.snapshotValue())).steps().stream()
+        var plans = new SamplePlans(directory, facts);
+        var moved = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput())).steps().stream()
                 .flatMap(step -> step.actionsOn("cp1").stream())
                 .filter(FileAction.MovePath.class::isInstance)
                 .map(FileAction.MovePath.class::cast)
@@ -145,15 +153,15 @@ class SimBlueprintTest {
     }
 
     @Test
-    void aSnapshotOfAMemberIsReadAsEtcdsOwn() throws Exception {
-        var sim = stacked();
+    void writesSnapshotInEtcdFormat() throws Exception {
+        var sim = stackedCluster();
         for (int number = 0; number < 300; number++) {
             sim.cluster().put("/registry/key" + number, "value " + number);
         }
-        var target = folder.resolve("snapshot.db");
+        var target = directory.resolve("snapshot.db");
         var access = new EtcdAccess("127.0.0.1", 2379, Optional.empty());
         var result = sim.node("cp1")
-                .perform(
+                .execute(
                         new Batch(
                                 "run",
                                 1,

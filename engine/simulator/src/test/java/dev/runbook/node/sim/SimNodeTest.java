@@ -16,38 +16,40 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A simulated node keeps the contract of real ones. */
+/** Runs the node contract against a simulated node. */
 class SimNodeTest extends NodeContractTest {
     private final SimNode sim = new SimNode(
-            "sim1", new SimCluster("c1", 1, 1, new SimTime(Instant.EPOCH), SimSnapshots.unwritten()), SimSeed.NONE);
+            "sim1",
+            new SimCluster("c1", 1, 1, new SimTime(Instant.EPOCH), SimSnapshots.withoutFileOutput()),
+            SimSeed.NONE);
 
     @Override
     protected Node open() {
-        sim.tree().setUp(folder(), SimTree.FOLDER, new Attributes("0755", 0, 0));
+        sim.tree().setUp(directory(), SimTree.DIRECTORY, new Attributes("0755", 0, 0));
         return sim;
     }
 
     @Override
-    protected String folder() {
+    protected String directory() {
         return "/work";
     }
 
     @Test
-    void aTextThatBeginsAsFoldersDoInTheModelIsAFile() throws Exception {
-        make(folder() + "/file", "folder:a1@c1");
-        assertThat(read(folder() + "/file")).isEqualTo("folder:a1@c1");
-        refused(new FileAction.MakeFolder(folder() + "/file", file("0700")), "no folder");
+    void treatsTextResemblingDirectoryMarkerAsFile() throws Exception {
+        createFile(directory() + "/file", "folder:a1@c1");
+        assertThat(read(directory() + "/file")).isEqualTo("folder:a1@c1");
+        assertRefused(new FileAction.MakeFolder(directory() + "/file", fileAttributes("0700")), "no folder");
     }
 
     @Test
-    void aProgramThatItCannotRunIsSaid() {
-        done(program("/opt/drain", "--all"));
-        assertThat(sim.assumed())
+    void reportsCommandThatCannotBeSimulated() {
+        assertDone(commandAction("/opt/drain", "--all"));
+        assertThat(sim.assumptions())
                 .containsExactly("a simulated node cannot run `/opt/drain --all`: its declared effect is assumed");
-        assertThat(perform(program("false")).getLast()).isInstanceOf(ActionResult.Failed.class);
+        assertThat(execute(commandAction("false")).getLast()).isInstanceOf(ActionResult.Failed.class);
     }
 
-    private static Action program(String... argv) {
+    private static Action commandAction(String... argv) {
         return new RunProgram(List.of(argv), Optional.empty(), Duration.ofSeconds(1), new ProgramEffect.ReadOnly());
     }
 }

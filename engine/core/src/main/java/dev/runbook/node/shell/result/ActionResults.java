@@ -12,64 +12,65 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
-/** Outcomes of the shell as results of actions. */
+/** Converts shell script results to action results. */
 public final class ActionResults {
     private ActionResults() {}
 
     public static ActionResult of(Action action, ScriptResult outcome, Stopwatch watch) {
-        var took = watch.read();
+        var elapsed = watch.elapsed();
         if (outcome.status() == 0) {
-            return outcome.mark("already").isPresent()
-                    ? new ActionResult.AlreadyDone(took)
-                    : new ActionResult.Done(took);
+            return outcome.findMark("already").isPresent()
+                    ? new ActionResult.AlreadyDone(elapsed)
+                    : new ActionResult.Done(elapsed);
         }
-        var program = outcome.mark("program");
+        var program = outcome.findMark("program");
         var code = program.isPresent() ? OptionalInt.of(program.get().number(0)) : OptionalInt.empty();
-        var command = program.map(mark -> command(action, mark.text()));
-        if (outcome.mark("fenced").isPresent()) {
-            return new ActionResult.Fenced(Failure.of(outcome.why()), took);
+        var command = program.map(mark -> describeCommand(action, mark.text()));
+        if (outcome.findMark("fenced").isPresent()) {
+            return new ActionResult.Fenced(Failure.of(outcome.failureReason()), elapsed);
         }
-        var failure = new Failure(summary(action, outcome, took), command, code, outcome.errors());
-        if (outcome.mark("barred").isPresent()) {
-            return new ActionResult.Barred(failure, took);
+        var failure = new Failure(summarize(action, outcome, elapsed), command, code, outcome.errors());
+        if (outcome.findMark("barred").isPresent()) {
+            return new ActionResult.Barred(failure, elapsed);
         }
-        return outcome.mark("refused").isPresent()
-                ? new ActionResult.Refused(failure, took)
-                : new ActionResult.Failed(failure, took);
+        return outcome.findMark("refused").isPresent()
+                ? new ActionResult.Refused(failure, elapsed)
+                : new ActionResult.Failed(failure, elapsed);
     }
 
-    /** Nothing was sent. */
+    /** Returns the result for an action that could not be sent to the node. */
     public static ActionResult barred(@Nullable String summary, Stopwatch watch) {
-        return new ActionResult.Barred(Failure.of(String.valueOf(summary)), watch.read());
+        return new ActionResult.Barred(Failure.of(String.valueOf(summary)), watch.elapsed());
     }
 
-    /** Nothing was touched. */
+    /** Returns the result for an action that was rejected before it changed anything. */
     public static ActionResult refused(@Nullable String summary, Stopwatch watch) {
-        return new ActionResult.Refused(Failure.of(String.valueOf(summary)), watch.read());
+        return new ActionResult.Refused(Failure.of(String.valueOf(summary)), watch.elapsed());
     }
 
     public static ActionResult failed(@Nullable String summary, Stopwatch watch) {
-        return new ActionResult.Failed(Failure.of(String.valueOf(summary)), watch.read());
+        return new ActionResult.Failed(Failure.of(String.valueOf(summary)), watch.elapsed());
     }
 
     public static ActionResult inDoubt(String summary, Stopwatch watch) {
-        return new ActionResult.InDoubt(Failure.of(summary), watch.read());
+        return new ActionResult.InDoubt(Failure.of(summary), watch.elapsed());
     }
 
-    private static String summary(Action action, ScriptResult outcome, Duration took) {
-        return action instanceof Await ? waited(took, outcome.why()) : outcome.why();
+    private static String summarize(Action action, ScriptResult outcome, Duration elapsed) {
+        return action instanceof Await ? formatWaitFailure(elapsed, outcome.failureReason()) : outcome.failureReason();
     }
 
     /**
-     * What was waited for stands beside this wherever it is shown.
+     * Formats the message for an unsuccessful wait. The condition is omitted, because it is always displayed next to
+     * this message.
      *
-     * @param took how long it really waited, which an end before the deadline makes shorter
+     * @param elapsed the actual waiting time, which is shorter than the timeout if the wait ended early
      */
-    public static String waited(Duration took, String found) {
-        return "waited " + Math.round(took.toMillis() / 1000.0) + " s: " + found;
+    public static String formatWaitFailure(Duration elapsed, String found) {
+        return "waited " + Math.round(elapsed.toMillis() / 1000.0) + " s: " + found;
     }
 
-    private static String command(Action action, String program) {
+    private static String describeCommand(Action action, String program) {
         return Optional.of(action)
                 .filter(RunProgram.class::isInstance)
                 .map(RunProgram.class::cast)

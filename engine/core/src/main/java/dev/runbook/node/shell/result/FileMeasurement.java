@@ -2,13 +2,13 @@ package dev.runbook.node.shell.result;
 
 import dev.runbook.node.shell.wire.ScriptResult;
 
-/** A file on a node, measured there. */
+/** The checksum and size of a file, as computed on a node. */
 public record FileMeasurement(String sha256, long size) {
     public static FileMeasurement of(ScriptResult outcome) {
-        var said = outcome.mark("measured")
+        var fields = outcome.findMark("measured")
                 .orElseThrow(() -> new IllegalStateException("the measurement is empty"))
                 .text()
                 .split(" ", 2);
-        return new FileMeasurement(said[0], Long.parseLong(said[1]));
+        return new FileMeasurement(fields[0], Long.parseLong(fields[1]));
     }
 }

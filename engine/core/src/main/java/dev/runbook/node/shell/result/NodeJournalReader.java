@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reads what journal.sh prints. A line that it does not understand is an error: it may be the one that counts. */
+/** Parses the output of journal.sh. A malformed line is an error, because the line might hold a critical record. */
 public final class NodeJournalReader {
     private final Map<String, String> fields = new HashMap<>();
     private final List<NodeRecord> records = new ArrayList<>();
@@ -22,21 +22,21 @@ public final class NodeJournalReader {
     private NodeJournalReader() {}
 
     /**
-     * Reads all of it.
+     * Parses the complete output.
      *
-     * @throws IllegalArgumentException naming the line
+     * @throws IllegalArgumentException if a line is malformed. The message quotes the line.
      */
     public static NodeJournal parse(String text) {
         var journals = new NodeJournalReader();
-        text.lines().forEach(journals::line);
-        return journals.readJournal();
+        text.lines().forEach(journals::parseLine);
+        return journals.buildJournal();
     }
 
-    private void line(String line) {
+    private void parseLine(String line) {
         try {
             var words = line.split(" ", 3);
             switch (words[0]) {
-                case "record" -> record(Long.parseLong(words[1]), words[2]);
+                case "record" -> parseRecord(Long.parseLong(words[1]), words[2]);
                 case "program" -> programs.put(Long.parseLong(words[1]), Integer.parseInt(words[2]));
                 default -> fields.put(words[0], line.substring(line.indexOf(' ') + 1));
             }
@@ -45,8 +45,8 @@ public final class NodeJournalReader {
         }
     }
 
-    /** {@code done 3, started 4 MovePath}, or {@code note commit}. */
-    private void record(long epoch, String items) {
+    /** Parses a record such as {@code done 3, started 4 MovePath} or {@code note commit}. */
+    private void parseRecord(long epoch, String items) {
         if (items.startsWith("note ")) {
             records.add(new NodeRecord(epoch, NodeRecord.Kind.NOTE, 0, items.substring("note ".length())));
             return;
@@ -63,10 +63,10 @@ public final class NodeJournalReader {
         }
     }
 
-    private NodeJournal readJournal() {
+    private NodeJournal buildJournal() {
         var running = fields.get("running");
         return new NodeJournal(
-                holder(),
+                parseHolder(),
                 fields.containsKey("connected"),
                 fields.containsKey("rebooted"),
                 records,
@@ -76,9 +76,9 @@ public final class NodeJournalReader {
                 programs);
     }
 
-    private Optional<Claim> holder() {
+    private Optional<Claim> parseHolder() {
         return fields.containsKey("holder")
-                ? Optional.of(holder(field("holder"), field("epoch"), field("owner"), field("since")))
+                ? Optional.of(parseHolder(field("holder"), field("epoch"), field("owner"), field("since")))
                 : Optional.empty();
     }
 
@@ -86,12 +86,15 @@ public final class NodeJournalReader {
         return fields.getOrDefault(name, "");
     }
 
-    public static Claim holder(String run, String epoch, String owner, String since) {
-        return new Claim(run, Long.parseLong(epoch), owner, instant(since));
+    public static Claim parseHolder(String run, String epoch, String owner, String since) {
+        return new Claim(run, Long.parseLong(epoch), owner, parseInstant(since));
     }
 
-    /** The lock is a file that may have been edited by hand; who holds it counts more than since when. */
-    private static Instant instant(String text) {
+    /**
+     * Parses a timestamp leniently. The lock file may have been edited by hand, and the lock holder matters more than
+     * the time.
+     */
+    private static Instant parseInstant(String text) {
         try {
             return Instant.parse(text);
         } catch (DateTimeParseException e) {

@@ -1,7 +1,7 @@
 /**
- * What comes back from a node: results of actions, answers to queries, the node's own journal.
+ * Parses the output of a node: action results, query results and the node journal.
  *
- * <p>May touch {@code node.shell.wire}, {@code node.shell.script}, {@code model} and the node contract.
+ * <p>May depend on {@code node.shell.wire}, {@code node.shell.script}, {@code model} and the node interfaces.
  */
 @NullMarked
 package dev.runbook.node.shell.result;

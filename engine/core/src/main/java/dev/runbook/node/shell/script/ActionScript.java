@@ -19,12 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/** An action as one call of a function of the prelude, rendered by its family. */
+/** Renders an action as a call to a shell function in the prelude. */
 public final class ActionScript {
     private final String run;
     private final long number;
 
-    /** For the action with this journal number of this run; containers are named by them. */
+    /** Creates a renderer for one action. The run ID and the journal number are used to name containers. */
     public ActionScript(String run, long number) {
         this.run = run;
         this.number = number;
@@ -33,25 +33,25 @@ public final class ActionScript {
     public List<String> render(Action action) {
         return switch (action) {
             case FileAction file -> FileScript.render(file);
-            case TransferAction transfer -> transfer(transfer);
+            case TransferAction transfer -> renderTransfer(transfer);
             case BackupAction _ ->
                 throw new IllegalArgumentException("the controller streams a backup, and no sh does");
             case EtcdDataAction data -> EtcdScript.render(data, "runbook-" + run + "-" + number);
             case MembershipAction change -> EtcdctlScript.render(change, "runbook-" + run + "-" + number);
-            case MaintenanceAction care -> EtcdctlScript.render(care, "runbook-" + run + "-" + number);
+            case MaintenanceAction maintenance -> EtcdctlScript.render(maintenance, "runbook-" + run + "-" + number);
             case ScratchAction scratch -> ScratchScript.render(scratch);
-            case ServiceAction service -> service(service);
-            case ContainerAction container -> container(container);
+            case ServiceAction service -> renderService(service);
+            case ContainerAction container -> renderContainer(container);
             case AdvanceRaftLog _ ->
                 throw new IllegalArgumentException("the controller advances the raft log, so there is no script");
-            case RunProgram program -> program(program);
-            case ReplaceKubeadmConfig replace -> kubeadmConfig(replace);
-            case Await await -> await(await);
+            case RunProgram program -> renderCommand(program);
+            case ReplaceKubeadmConfig replace -> renderKubeadmConfig(replace);
+            case Await await -> renderWait(await);
         };
     }
 
-    /** The first half of a transfer, in which the node has a part. */
-    private static List<String> transfer(TransferAction action) {
+    /** Renders the first phase of a transfer, which runs on the node. */
+    private static List<String> renderTransfer(TransferAction action) {
         return switch (action) {
             case TransferAction.SendFile send ->
                 List.of("rb_send_begin", ScriptArguments.path(send.path()), send.sha256());
@@ -61,8 +61,8 @@ public final class ActionScript {
         };
     }
 
-    /** The second half of sending a file, when its bytes are there. */
-    public static List<String> arrived(TransferAction.SendFile send) {
+    /** Renders the second phase of an upload, which runs after all data has arrived. */
+    public static List<String> renderFinishUpload(TransferAction.SendFile send) {
         return List.of(
                 "rb_send_end",
                 ScriptArguments.path(send.path()),
@@ -71,7 +71,7 @@ public final class ActionScript {
                 ScriptArguments.owner(send.attributes()));
     }
 
-    private static List<String> service(ServiceAction action) {
+    private static List<String> renderService(ServiceAction action) {
         var seconds = ScriptArguments.seconds(action.deadline());
         return switch (action) {
             case ServiceAction.StartUnit start -> List.of("rb_start_unit", start.unit(), seconds);
@@ -81,36 +81,36 @@ public final class ActionScript {
         };
     }
 
-    private static List<String> container(ContainerAction action) {
+    private static List<String> renderContainer(ContainerAction action) {
         return switch (action) {
             case ContainerAction.StopContainers stop -> {
-                var words = new ArrayList<>(
+                var arguments = new ArrayList<>(
                         List.of("rb_stop_containers", stop.kubelet(), ScriptArguments.seconds(stop.grace())));
-                words.addAll(stop.containers());
-                yield words;
+                arguments.addAll(stop.containers());
+                yield arguments;
             }
             case ContainerAction.EndContainers end -> {
-                var words = new ArrayList<>(
+                var arguments = new ArrayList<>(
                         List.of("rb_end_containers", end.kubelet(), ScriptArguments.seconds(end.grace())));
                 for (var each : end.containers()) {
-                    words.add(each.container());
-                    words.add(ScriptArguments.seconds(each.patience()));
+                    arguments.add(each.container());
+                    arguments.add(ScriptArguments.seconds(each.patience()));
                 }
-                yield words;
+                yield arguments;
             }
         };
     }
 
-    private static List<String> program(RunProgram program) {
-        var words = new ArrayList<>(List.of(
+    private static List<String> renderCommand(RunProgram program) {
+        var arguments = new ArrayList<>(List.of(
                 "rb_program",
                 ScriptArguments.seconds(program.deadline()),
                 program.workingFolder().orElse("")));
-        words.addAll(program.argv());
-        return words;
+        arguments.addAll(program.argv());
+        return arguments;
     }
 
-    private static List<String> kubeadmConfig(ReplaceKubeadmConfig replace) {
+    private static List<String> renderKubeadmConfig(ReplaceKubeadmConfig replace) {
         var patch = JsonNodeFactory.instance.arrayNode();
         var path = "/data/ClusterConfiguration";
         patch.addObject().put("op", "test").put("path", path).put("value", replace.before());
@@ -119,12 +119,12 @@ public final class ActionScript {
                 "rb_replace_kubeadm_config", replace.server(), replace.before(), replace.after(), patch.toString());
     }
 
-    private static List<String> await(Await await) {
+    private static List<String> renderWait(Await await) {
         return switch (await.probe()) {
             case Probe.OnNode probe -> {
-                var words = new ArrayList<>(List.of("rb_await", ScriptArguments.seconds(await.deadline())));
-                words.addAll(ProbeScript.render(probe));
-                yield words;
+                var arguments = new ArrayList<>(List.of("rb_await", ScriptArguments.seconds(await.deadline())));
+                arguments.addAll(ProbeScript.render(probe));
+                yield arguments;
             }
             case Probe.Tunnelled probe ->
                 throw new IllegalArgumentException("the controller probes through a tunnel, and no sh does: " + probe);

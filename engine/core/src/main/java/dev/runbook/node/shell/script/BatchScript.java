@@ -8,107 +8,122 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lines of a script: calls that say which action of which batch they are. */
+/** Renders the script lines of a batch. Each call identifies its batch and action. */
 public final class BatchScript {
     private BatchScript() {}
 
-    public static String open(Batch batch, String session, String token) {
-        return line(
+    public static String renderOpen(Batch batch, String session, String token) {
+        return renderLine(
                 "rb_open",
                 List.of(
                         batch.run(),
                         Long.toString(batch.epoch()),
                         session,
                         token,
-                        keep(batch) ? Long.toString(batch.numbers().getFirst()) : "-",
-                        ScriptArguments.seconds(openPatience(batch))));
+                        startsWithDetachedAction(batch)
+                                ? Long.toString(batch.numbers().getFirst())
+                                : "-",
+                        ScriptArguments.seconds(openTimeout(batch))));
     }
 
-    /** Opens nothing new: waits for what an earlier connection of the same controller still does of these actions. */
-    public static String settle(Batch left, String session) {
-        return line(
+    /**
+     * Renders a call that starts no new work and waits for the actions that an earlier connection of the same
+     * controller is still executing.
+     */
+    public static String renderAwaitPending(Batch inDoubt, String session) {
+        return renderLine(
                 "rb_open",
                 List.of(
-                        left.run(),
-                        Long.toString(left.epoch()),
+                        inDoubt.run(),
+                        Long.toString(inDoubt.epoch()),
                         session,
                         "-",
                         "any",
-                        ScriptArguments.seconds(Duration.ofSeconds(20).plus(longest(left)))));
+                        ScriptArguments.seconds(Duration.ofSeconds(20).plus(longestDetachedTimeout(inDoubt)))));
     }
 
-    /** How long the one of them may take that outlives its shell. */
-    public static Duration longest(Batch batch) {
+    /** Returns the longest timeout among the actions that keep running after their shell exits. */
+    public static Duration longestDetachedTimeout(Batch batch) {
         return batch.actions().stream()
-                .filter(BatchScript::outlivesItsShell)
+                .filter(BatchScript::canOutliveShell)
                 .map(Action::deadline)
                 .max(Duration::compareTo)
                 .orElse(Duration.ZERO);
     }
 
-    /** A batch that begins with what outlives a shell waits for that, if it still runs from before. */
-    private static boolean keep(Batch batch) {
-        return !batch.actions().isEmpty() && outlivesItsShell(batch.actions().getFirst());
+    /**
+     * Returns whether the first action can outlive its shell. If so, the batch waits for any earlier execution of that
+     * action.
+     */
+    private static boolean startsWithDetachedAction(Batch batch) {
+        return !batch.actions().isEmpty() && canOutliveShell(batch.actions().getFirst());
     }
 
-    private static boolean outlivesItsShell(Action action) {
+    private static boolean canOutliveShell(Action action) {
         return action instanceof RunProgram
                 || action instanceof EtcdDataAction.RestoreData
                 || action instanceof EtcdDataAction.SaveSnapshot;
     }
 
-    /** How long a batch waits for an older one to end. */
-    public static Duration openPatience(Batch batch) {
+    /** Returns how long a batch waits for an earlier batch to finish. */
+    public static Duration openTimeout(Batch batch) {
         var usual = Duration.ofSeconds(20);
-        return keep(batch) ? usual.plus(batch.actions().getFirst().deadline()) : usual;
+        return startsWithDetachedAction(batch)
+                ? usual.plus(batch.actions().getFirst().deadline())
+                : usual;
     }
 
-    public static String close() {
+    public static String renderClose() {
         return "rb_close\n";
     }
 
-    /** One line for each action, in order; for those in which this machine has a part, the line that begins it. */
-    public static List<String> acts(Batch batch) {
+    /**
+     * Renders one line per action, in order. For an action that involves the controller, the line only starts the
+     * action.
+     */
+    public static List<String> renderActions(Batch batch) {
         var lines = new ArrayList<String>();
         for (var action : batch.actions()) {
             var index = lines.size();
             lines.add(
-                    switch (ActionWorker.of(action)) {
-                        case ActionWorker.OnNode() ->
-                            act(batch, index, words(batch, index).render(action), action.mutates());
-                        // Recorded when its bytes are there: until then it is only a .part file.
-                        case ActionWorker.Send _, ActionWorker.Fetch _ ->
-                            act(batch, index, words(batch, index).render(action), false);
-                        case ActionWorker.Stream _,
-                                ActionWorker.Backup _,
-                                ActionWorker.Advance _,
-                                ActionWorker.Wait _ -> "";
+                    switch (ActionExecutionMode.of(action)) {
+                        case ActionExecutionMode.OnNode() ->
+                            renderAction(
+                                    batch, index, scriptForAction(batch, index).render(action), action.mutates());
+                        // An upload is journaled only after its data has arrived. Until then it is just a .part file.
+                        case ActionExecutionMode.Send _, ActionExecutionMode.Fetch _ ->
+                            renderAction(
+                                    batch, index, scriptForAction(batch, index).render(action), false);
+                        case ActionExecutionMode.Stream _,
+                                ActionExecutionMode.Backup _,
+                                ActionExecutionMode.Advance _,
+                                ActionExecutionMode.Wait _ -> "";
                     });
         }
         return lines;
     }
 
-    /** A call for the action {@code index}. */
-    public static String act(Batch batch, int index, List<String> call, boolean mutates) {
+    /** Renders the call that executes the action at {@code index}. */
+    public static String renderAction(Batch batch, int index, List<String> call, boolean mutates) {
         var action = batch.actions().get(index);
-        var words = new ArrayList<>(List.of(
+        var arguments = new ArrayList<>(List.of(
                 Integer.toString(index),
                 Long.toString(batch.numbers().get(index)),
                 action.kind(),
                 mutates ? "yes" : "no"));
-        words.addAll(call);
-        return line("rb_act", words);
+        arguments.addAll(call);
+        return renderLine("rb_act", arguments);
     }
 
-    public static String ask(int index, List<String> call) {
-        return "rb_ask " + index + " " + ShellQuote.words(call) + "\n";
+    public static String renderQuery(int index, List<String> call) {
+        return "rb_ask " + index + " " + ShellQuote.quoteAll(call) + "\n";
     }
 
-    private static ActionScript words(Batch batch, int index) {
+    private static ActionScript scriptForAction(Batch batch, int index) {
         return new ActionScript(batch.run(), batch.numbers().get(index));
     }
 
-    private static String line(String function, List<String> words) {
-        return function + " " + ShellQuote.words(words) + "\n";
+    private static String renderLine(String function, List<String> arguments) {
+        return function + " " + ShellQuote.quoteAll(arguments) + "\n";
     }
 }

@@ -9,21 +9,22 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What etcdctl does to a cluster, as calls of {@code membership.sh} and {@code maintenance.sh}. */
+/** Renders etcdctl operations on a cluster as calls to {@code membership.sh} and {@code maintenance.sh}. */
 final class EtcdctlScript {
     private EtcdctlScript() {}
 
     static List<String> render(MembershipAction action, String container) {
         return switch (action) {
             case MembershipAction.AddLearner add ->
-                call("rb_add_learner", add, container, add.name(), urls(add.peerUrls()));
+                buildCall("rb_add_learner", add, container, add.name(), joinUrls(add.peerUrls()));
             case MembershipAction.PromoteLearner promote ->
-                call("rb_promote_learner", promote, container, urls(promote.peerUrls()));
+                buildCall("rb_promote_learner", promote, container, joinUrls(promote.peerUrls()));
             case MembershipAction.RemoveAdded remove ->
-                call("rb_remove_member", remove, container, remove.peerUrls().getFirst());
-            case MembershipAction.RemoveMember remove -> call("rb_remove_member", remove, container, remove.id());
+                buildCall(
+                        "rb_remove_member", remove, container, remove.peerUrls().getFirst());
+            case MembershipAction.RemoveMember remove -> buildCall("rb_remove_member", remove, container, remove.id());
             case MembershipAction.MoveLeader move ->
-                call(
+                buildCall(
                         "rb_move_leader",
                         move,
                         container,
@@ -45,32 +46,38 @@ final class EtcdctlScript {
             case MaintenanceAction.TryWrite write ->
                 List.of("rb_try_write", Long.toString(write.within().toMillis()));
         };
-        return call(call.getFirst(), action.through(), action.deadline(), container, call.subList(1, call.size()));
+        return buildCall(call.getFirst(), action.through(), action.deadline(), container, call.subList(1, call.size()));
     }
 
-    private static String urls(List<String> peerUrls) {
+    private static String joinUrls(List<String> peerUrls) {
         return String.join(",", peerUrls);
     }
 
-    private static List<String> call(String function, MembershipAction action, String container, String... arguments) {
-        return call(function, action.through(), action.deadline(), container, List.of(arguments));
+    private static List<String> buildCall(
+            String function, MembershipAction action, String container, String... arguments) {
+        return buildCall(function, action.through(), action.deadline(), container, List.of(arguments));
     }
 
-    private static List<String> call(
+    private static List<String> buildCall(
             String function,
             MembershipAction.Through through,
             Duration deadline,
             String container,
             List<String> arguments) {
         var words = new ArrayList<>(List.of(
-                function, EtcdScript.inImage(through.etcdctl()) ? container : "", ScriptArguments.seconds(deadline)));
+                function,
+                EtcdScript.runsInContainer(through.etcdctl()) ? container : "",
+                ScriptArguments.seconds(deadline)));
         words.addAll(arguments);
         var tls = through.members().getFirst().tls();
-        words.addAll(EtcdScript.program(
-                through.etcdctl(), container, tls.map(EtcdScript::folders).orElseGet(LinkedHashSet::new), true));
+        words.addAll(EtcdScript.commandPrefix(
+                through.etcdctl(),
+                container,
+                tls.map(EtcdScript::certificateDirectories).orElseGet(LinkedHashSet::new),
+                true));
         words.add(
                 "--endpoints=" + through.members().stream().map(EtcdAccess::url).collect(Collectors.joining(",")));
-        tls.ifPresent(files -> words.addAll(EtcdScript.certificates(files)));
+        tls.ifPresent(files -> words.addAll(EtcdScript.tlsFlags(files)));
         return words;
     }
 }

@@ -4,7 +4,7 @@ import dev.runbook.model.action.FileAction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** File actions as calls of {@code files.sh}. */
+/** Renders file actions as calls to {@code files.sh}. */
 final class FileScript {
     private FileScript() {}
 
@@ -68,10 +68,10 @@ final class FileScript {
             case FileAction.UnpackFolder(var archive, var path) ->
                 List.of("rb_unpack_folder", ScriptArguments.path(archive), ScriptArguments.path(path));
             case FileAction.UnpackFiles(var archive, var paths, var into) -> {
-                var words = new ArrayList<>(
+                var arguments = new ArrayList<>(
                         List.of("rb_unpack_files", ScriptArguments.path(archive), ScriptArguments.path(into)));
-                paths.forEach(path -> words.add(ScriptArguments.path(path)));
-                yield words;
+                paths.forEach(path -> arguments.add(ScriptArguments.path(path)));
+                yield arguments;
             }
         };
     }

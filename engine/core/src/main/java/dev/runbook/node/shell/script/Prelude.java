@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The sh functions that scripts call. Every shell is given them when it starts. */
+/** The library of shell functions that scripts call. It is sent to every shell at startup. */
 public final class Prelude {
     private static final String FUNCTIONS = Stream.of(
                     "core",
@@ -28,9 +28,9 @@ public final class Prelude {
                     "needs",
                     "probes",
                     "queries")
-            .map(Prelude::part)
+            .map(Prelude::loadScript)
             .collect(Collectors.joining("\n"));
-    private static final String START = part("start");
+    private static final String START = loadScript("start");
 
     private Prelude() {}
 
@@ -38,16 +38,16 @@ public final class Prelude {
         return FUNCTIONS;
     }
 
-    /** What a shell begins with. */
+    /** Returns the initialization script for a new shell. */
     public static String script(ShellSettings settings) {
-        var tools = String.join(":", settings.toolFolders());
+        var tools = String.join(":", settings.toolDirectories());
         return FUNCTIONS
-                + "\nrb_root=" + ShellQuote.word(settings.runFolder())
-                + (tools.isEmpty() ? "" : "\nPATH=" + ShellQuote.word(tools) + ":$PATH")
+                + "\nrb_root=" + ShellQuote.quote(settings.runDirectory())
+                + (tools.isEmpty() ? "" : "\nPATH=" + ShellQuote.quote(tools) + ":$PATH")
                 + "\n" + START;
     }
 
-    private static String part(String name) {
+    private static String loadScript(String name) {
         try (var in = Prelude.class.getResourceAsStream(name + ".sh")) {
             if (in == null) {
                 throw new IllegalStateException("the resource " + name + ".sh is missing");

@@ -4,7 +4,10 @@ import dev.runbook.model.Probe;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A probe as a call of a function of the prelude: status 0 when it holds, else it prints what there is. */
+/**
+ * Renders a probe as a call to a prelude function. The function exits with status 0 if the condition is met, and
+ * otherwise prints the observed state.
+ */
 public final class ProbeScript {
     private ProbeScript() {}
 
@@ -19,9 +22,9 @@ public final class ProbeScript {
             case Probe.UnitInactive(var unit) -> List.of("rb_is_unit_inactive", unit);
             case Probe.UnitShows(var unit, var property, var text) -> List.of("rb_shows_unit", unit, property, text);
             case Probe.CanStart(var needs) -> {
-                var words = new ArrayList<>(List.of("rb_is_startable"));
-                needs.forEach(need -> words.addAll(NeedScript.render(need)));
-                yield words;
+                var arguments = new ArrayList<>(List.of("rb_is_startable"));
+                needs.forEach(need -> arguments.addAll(PrerequisiteScript.render(need)));
+                yield arguments;
             }
             case Probe.RaftSnapshotSaved(var snapshots, var log) ->
                 List.of("rb_is_raft_snapshot_saved", ScriptArguments.path(snapshots), ScriptArguments.path(log));
@@ -30,9 +33,9 @@ public final class ProbeScript {
             case Probe.ProgramVersion(var path, var version) ->
                 List.of("rb_is_version", ScriptArguments.path(path), version);
             case Probe.ProgramSucceeds(var argv) -> {
-                var words = new ArrayList<>(List.of("rb_is_success"));
-                words.addAll(argv);
-                yield words;
+                var arguments = new ArrayList<>(List.of("rb_is_success"));
+                arguments.addAll(argv);
+                yield arguments;
             }
         };
     }

@@ -6,23 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A query as a call of a function of the prelude. */
+/** Renders a query as a call to a prelude function. */
 public final class QueryScript {
     private QueryScript() {}
 
-    /** One more than allowed tells that there is more. */
-    private static String bytes(int maximum) {
+    /** Returns the maximum plus one byte, so that an oversized file can be detected. */
+    private static String readLimit(int maximum) {
         return Long.toString(maximum + 1L);
     }
 
-    private static String names(Query.UnitProperties query) {
+    private static String joinPropertyNames(Query.UnitProperties query) {
         return String.join(",", query.names());
     }
 
     /**
-     * One call.
+     * Renders a query as a single function call.
      *
-     * @param deadline for queries that may read much
+     * @param deadline the timeout for queries that may read a lot of data
      */
     public static List<String> render(Query query, Duration deadline) {
         return switch (query) {
@@ -30,7 +30,7 @@ public final class QueryScript {
             case Query.Stat(var path) -> List.of("rb_stat", ScriptArguments.path(path));
             case Query.Place(var path) -> List.of("rb_tell_place", ScriptArguments.path(path));
             case Query.ReadText(var path, var maximum) ->
-                List.of("rb_read_text", ScriptArguments.path(path), bytes(maximum));
+                List.of("rb_read_text", ScriptArguments.path(path), readLimit(maximum));
             case Query.ReadBlocks(var path, var first, var count) ->
                 List.of("rb_read_blocks", ScriptArguments.path(path), Long.toString(first), Integer.toString(count));
             case Query.ServedCertificates(var servers) ->
@@ -45,16 +45,17 @@ public final class QueryScript {
                 List.of("rb_tree_size", ScriptArguments.path(path), ScriptArguments.seconds(deadline));
             case Query.Digest(var path) ->
                 List.of("rb_file_digest", ScriptArguments.path(path), ScriptArguments.seconds(deadline));
-            case Query.UnitProperties properties -> List.of("rb_unit_properties", properties.unit(), names(properties));
+            case Query.UnitProperties properties ->
+                List.of("rb_unit_properties", properties.unit(), joinPropertyNames(properties));
             case Query.FindTool(var program, var versionArguments) -> {
-                var words = new ArrayList<>(List.of("rb_find_tool", program));
-                words.addAll(versionArguments);
-                yield words;
+                var arguments = new ArrayList<>(List.of("rb_find_tool", program));
+                arguments.addAll(versionArguments);
+                yield arguments;
             }
             case Query.LackOf(var need) -> {
-                var words = new ArrayList<>(List.of("rb_tell_lack"));
-                words.addAll(NeedScript.render(need));
-                yield words;
+                var arguments = new ArrayList<>(List.of("rb_tell_lack"));
+                arguments.addAll(PrerequisiteScript.render(need));
+                yield arguments;
             }
             case Query.RunningContainers() -> List.of("rb_running_containers");
         };

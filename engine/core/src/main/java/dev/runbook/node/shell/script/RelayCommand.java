@@ -3,15 +3,19 @@ package dev.runbook.node.shell.script;
 import java.util.List;
 
 /**
- * A program on the node that connects to an address there and passes bytes between it and its own standard streams, for
- * a node whose sshd refuses to connect. Needs no rights. One line without single quotes or exclamation marks, as {@link
- * LoginCommand} and for the same reason.
+ * Builds a command that relays bytes between its standard streams and a TCP address on the node, for use when sshd
+ * forbids port forwarding. The command needs no privileges. Like {@link LoginCommand}, it is a single line without
+ * single quotes or exclamation marks, so that any login shell can parse it.
  *
- * <p>Before the first byte it prints a line with the token and {@code relay}, or {@code none} when no program can do it.
+ * <p>Before relaying data, the command prints a line with the token and {@code relay}, or with {@code none} if no
+ * suitable tool is installed.
  */
 public final class RelayCommand {
-    /** Whatever is there, the likeliest first. Only the first two tell a connection from one that was not made. */
-    private static final String CHOICE =
+    /**
+     * Selects the first available relay tool, trying the most common tools first. Only bash and python3 report whether
+     * the connection succeeded.
+     */
+    private static final String SELECT_RELAY =
             "if command -v bash >/dev/null 2>&1; then exec bash -c \"$4\" bash \"$1\" \"$2\" \"$3\"; fi; if command -v"
                 + " python3 >/dev/null 2>&1; then exec python3 -c \"$5\" \"$1\" \"$2\" \"$3\"; fi; if command -v socat"
                 + " >/dev/null 2>&1; then case $1 in *:*) rb_host=\"[$1]\" ;; *) rb_host=$1 ;; esac; printf \"\\n"
@@ -25,7 +29,10 @@ public final class RelayCommand {
                 + "%s none\\n"
                 + "\" \"$3\"";
 
-    /** Ends when either side does: the writer ends the reader, and nothing but the reader holds the output. */
+    /**
+     * The bash relay, which exits when either side closes. The writer kills the reader, and only the reader holds the
+     * output open.
+     */
     private static final String BASH = "exec 3<>\"/dev/tcp/$1/$2\" 4<&0 || exit 1; printf \"\\n"
             + "%s relay\\n"
             + "\" \"$3\"; cat <&3 & rb_reader=$(jobs -p); (cat <&4 >&3; kill \"$rb_reader\") >/dev/null 2>&1 &"
@@ -41,11 +48,12 @@ public final class RelayCommand {
     private RelayCommand() {}
 
     /**
-     * The command line of the relay.
+     * Returns the command line of the relay.
      *
-     * @param token letters and digits
+     * @param token an alphanumeric token that marks the status line
      */
     public static String render(String host, int port, String token) {
-        return ShellQuote.words(List.of("sh", "-c", CHOICE, "sh", host, Integer.toString(port), token, BASH, PYTHON));
+        return ShellQuote.quoteAll(
+                List.of("sh", "-c", SELECT_RELAY, "sh", host, Integer.toString(port), token, BASH, PYTHON));
     }
 }

@@ -6,23 +6,23 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/** Actions on throw-away clusters as calls of {@code scratch.sh}. */
+/** Renders actions on temporary clusters as calls to {@code scratch.sh}. */
 final class ScratchScript {
     private ScratchScript() {}
 
     static List<String> render(ScratchAction action) {
         return switch (action) {
             case ScratchAction.MakeScratch make -> {
-                var words = new ArrayList<>(List.of(
-                        "rb_make_scratch", make.folder(), Long.toString(make.disk()), Long.toString(make.memory())));
-                make.ports().forEach(port -> words.add(Integer.toString(port)));
-                yield words;
+                var arguments = new ArrayList<>(List.of(
+                        "rb_make_scratch", make.directory(), Long.toString(make.disk()), Long.toString(make.memory())));
+                make.ports().forEach(port -> arguments.add(Integer.toString(port)));
+                yield arguments;
             }
             case ScratchAction.CopyMember copy -> {
                 var files = copy.files();
                 yield List.of(
                         "rb_copy_member",
-                        copy.folder(),
+                        copy.directory(),
                         copy.name(),
                         ScriptArguments.path(files.folder()),
                         Integer.toString(files.metaBytes()),
@@ -31,30 +31,30 @@ final class ScratchScript {
                         ScriptArguments.path(files.walFolder()),
                         files.segment(),
                         Long.toString(files.end()),
-                        octal(files.commitAll()));
+                        toOctalEscapes(files.commitAll()));
             }
             case ScratchAction.CopyDatabase copy ->
                 List.of(
                         "rb_copy_database",
-                        copy.folder(),
+                        copy.directory(),
                         ScriptArguments.path(copy.path()),
                         ScriptArguments.path(copy.files().folder()),
                         Integer.toString(copy.files().metaBytes()),
                         copy.files().metaSha256(),
                         ScriptArguments.seconds(copy.deadline()));
-            case ScratchAction.StartScratchMember start -> start(start);
+            case ScratchAction.StartScratchMember start -> renderStart(start);
             case ScratchAction.AwaitScratchMembers await -> {
-                var words = new ArrayList<>(
-                        List.of("rb_await_scratch", await.folder(), ScriptArguments.seconds(await.deadline())));
-                words.addAll(await.names());
-                yield words;
+                var arguments = new ArrayList<>(
+                        List.of("rb_await_scratch", await.directory(), ScriptArguments.seconds(await.deadline())));
+                arguments.addAll(await.names());
+                yield arguments;
             }
-            case ScratchAction.RemoveScratch remove -> List.of("rb_remove_scratch", remove.folder());
+            case ScratchAction.RemoveScratch remove -> List.of("rb_remove_scratch", remove.directory());
         };
     }
 
-    /** As {@code printf %b} takes bytes. */
-    private static String octal(String hex) {
+    /** Converts hexadecimal bytes to the octal escapes that {@code printf %b} accepts. */
+    private static String toOctalEscapes(String hex) {
         var text = new StringBuilder();
         for (byte each : HexFormat.of().parseHex(hex)) {
             text.append(String.format("\\0%03o", each));
@@ -62,20 +62,20 @@ final class ScratchScript {
         return text.toString();
     }
 
-    private static List<String> start(ScratchAction.StartScratchMember start) {
-        var folders = new LinkedHashSet<String>();
-        folders.add(start.folder());
-        start.tls().ifPresent(tls -> folders.addAll(EtcdScript.folders(tls)));
-        var words = new ArrayList<>(List.of(
+    private static List<String> renderStart(ScratchAction.StartScratchMember start) {
+        var directories = new LinkedHashSet<String>();
+        directories.add(start.directory());
+        start.tls().ifPresent(tls -> directories.addAll(EtcdScript.certificateDirectories(tls)));
+        var arguments = new ArrayList<>(List.of(
                 "rb_start_scratch_member",
-                start.folder(),
+                start.directory(),
                 start.name(),
                 Long.toString(start.memory()),
                 ScriptArguments.seconds(start.life())));
-        // Named like its folder, by which it is found and removed.
+        // Name the container after the scratch directory, so that cleanup can find and remove it.
         var container = start.scratch().name() + "-" + start.name();
-        words.addAll(EtcdScript.program(start.etcd(), container, folders, true));
-        words.addAll(start.arguments());
-        return words;
+        arguments.addAll(EtcdScript.commandPrefix(start.etcd(), container, directories, true));
+        arguments.addAll(start.arguments());
+        return arguments;
     }
 }

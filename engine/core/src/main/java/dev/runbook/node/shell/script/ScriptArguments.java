@@ -7,11 +7,14 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 
-/** What goes into a call of the prelude, before it is quoted. */
+/** Validates and formats the arguments of prelude functions before they are quoted. */
 public final class ScriptArguments {
     private ScriptArguments() {}
 
-    /** An absolute path without a slash at its end, so that its folder is what stands before the last slash. */
+    /**
+     * Validates an absolute path and removes trailing slashes, so that the text before the last slash is the parent
+     * directory.
+     */
     public static String path(String path) {
         if (!path.startsWith("/")) {
             throw new IllegalArgumentException("a path on a node is absolute, not " + path);
@@ -29,7 +32,7 @@ public final class ScriptArguments {
         return slash == 0 ? "/" : clean.substring(0, slash);
     }
 
-    /** One name below a folder that is ours. */
+    /** Validates a name that is used as a single path component in one of runbook's own directories. */
     public static String name(String name) {
         if (!name.matches("[a-z0-9][a-z0-9-]{0,62}")) {
             throw new IllegalArgumentException("a name is letters, digits and dashes, not " + name);
@@ -41,16 +44,16 @@ public final class ScriptArguments {
         return attributes.uid() + ":" + attributes.gid();
     }
 
-    /** Whole seconds, one at least. */
+    /** Formats a duration as whole seconds, rounded up to at least one. */
     public static String seconds(Duration duration) {
         return Long.toString(Math.max(1, duration.plusMillis(999).toSeconds()));
     }
 
     public static String sha256(String content) {
-        return HexFormat.of().formatHex(digest().digest(content.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(newSha256Digest().digest(content.getBytes(StandardCharsets.UTF_8)));
     }
 
-    public static MessageDigest digest() {
+    public static MessageDigest newSha256Digest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

@@ -3,27 +3,27 @@ package dev.runbook.node.shell.script;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The one place where a string becomes a word of POSIX sh. */
+/** Quotes strings for the POSIX shell. All shell quoting goes through this class. */
 public final class ShellQuote {
     private ShellQuote() {}
 
-    /** The word that sh reads as exactly this string. */
-    public static String word(String text) {
+    /** Quotes a string so that the shell reads it as a single literal word. */
+    public static String quote(String text) {
         if (text.indexOf('\0') >= 0) {
             throw new IllegalArgumentException("no word of a shell can hold a NUL");
         }
-        if (!text.isEmpty() && text.chars().allMatch(ShellQuote::plain)) {
+        if (!text.isEmpty() && text.chars().allMatch(ShellQuote::isSafeCharacter)) {
             return text;
         }
         return "'" + text.replace("'", "'\\''") + "'";
     }
 
-    public static String words(List<String> texts) {
-        return texts.stream().map(ShellQuote::word).collect(Collectors.joining(" "));
+    public static String quoteAll(List<String> texts) {
+        return texts.stream().map(ShellQuote::quote).collect(Collectors.joining(" "));
     }
 
-    // No '=' and no '~': a word of them at the start of a line would be an assignment or a home folder.
-    private static boolean plain(int character) {
+    // '=' and '~' must be quoted, because the shell could treat them as an assignment or a home directory.
+    private static boolean isSafeCharacter(int character) {
         return character < 128 && (Character.isLetterOrDigit(character) || "/._-+:,@%".indexOf(character) >= 0);
     }
 }

@@ -4,34 +4,39 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How nodes are worked on, the same for every way to reach one.
+ * Settings for shell-based nodes, independent of the transport.
  *
- * @param runFolder folder on the node that holds the lock and one folder a run; it and its parents may be missing
- * @param toolFolders folders on the node that are searched for programs before its own PATH
- * @param startPatience how long a shell may take to start, sudo included
- * @param grace how much longer than the node we wait before we give an action up
- * @param absence how long a host that answered before may be away, while sshd or the host itself restarts
+ * @param runDirectory the directory on the node that holds the lock and one subdirectory per run. The directory and its
+ *     parents need not exist.
+ * @param toolDirectories the directories on the node that are searched for binaries before the node's PATH
+ * @param startTimeout the timeout for starting a shell, including sudo
+ * @param grace how long the controller keeps waiting for an action after the node's own timeout
+ * @param reconnectTimeout how long to retry a previously reachable host while sshd or the host restarts
  */
 public record ShellSettings(
-        String runFolder, List<String> toolFolders, Duration startPatience, Duration grace, Duration absence) {
+        String runDirectory,
+        List<String> toolDirectories,
+        Duration startTimeout,
+        Duration grace,
+        Duration reconnectTimeout) {
     public ShellSettings {
-        toolFolders = List.copyOf(toolFolders);
-        if (!runFolder.startsWith("/") || runFolder.endsWith("/")) {
-            throw new IllegalArgumentException("the run folder is an absolute path, not " + runFolder);
+        toolDirectories = List.copyOf(toolDirectories);
+        if (!runDirectory.startsWith("/") || runDirectory.endsWith("/")) {
+            throw new IllegalArgumentException("the run folder is an absolute path, not " + runDirectory);
         }
     }
 
-    /** For hosts that are not waited for. */
-    public ShellSettings(String runFolder, List<String> toolFolders, Duration startPatience, Duration grace) {
-        this(runFolder, toolFolders, startPatience, grace, Duration.ZERO);
+    /** Creates settings that do not retry unreachable hosts. */
+    public ShellSettings(String runDirectory, List<String> toolDirectories, Duration startTimeout, Duration grace) {
+        this(runDirectory, toolDirectories, startTimeout, grace, Duration.ZERO);
     }
 
-    public static ShellSettings usual() {
+    public static ShellSettings defaults() {
         return new ShellSettings(
                 "/var/lib/runbook", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15), Duration.ofMinutes(2));
     }
 
-    public ShellSettings withAbsence(Duration longest) {
-        return new ShellSettings(runFolder, toolFolders, startPatience, grace, longest);
+    public ShellSettings withReconnectTimeout(Duration timeout) {
+        return new ShellSettings(runDirectory, toolDirectories, startTimeout, grace, timeout);
     }
 }

@@ -1,7 +1,8 @@
 /**
- * What is sent to a node: actions, probes and queries as POSIX sh, and the functions that they call.
+ * Renders actions, probes and queries as POSIX shell scripts, and provides the shell functions that the scripts call.
+ * Opens no connections and parses no output.
  *
- * <p>May touch {@code model} and the node contract; opens nothing and reads nothing that comes back.
+ * <p>May depend on {@code model} and the node interfaces.
  */
 @NullMarked
 package dev.runbook.node.shell.script;

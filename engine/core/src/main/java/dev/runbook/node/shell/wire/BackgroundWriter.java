@@ -7,28 +7,28 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 
 /**
- * Writes in order, on a thread of its own: a link that hangs must not hang the one who writes. That one waits for an
- * answer with a deadline, and closes the link when it passes, which ends this thread, too.
+ * Writes data in order on a dedicated thread, so that a stalled connection cannot block the caller. The caller waits
+ * for a response with a timeout and closes the connection when the timeout expires, which also stops the writer thread.
  */
 public final class BackgroundWriter implements AutoCloseable {
     @FunctionalInterface
-    public interface Piece {
+    public interface WriteTask {
         void writeTo(OutputStream out) throws IOException;
     }
 
-    private final BlockingQueue<Piece> pieces = new LinkedBlockingQueue<>();
+    private final BlockingQueue<WriteTask> tasks = new LinkedBlockingQueue<>();
     private final Thread thread;
 
-    /** Used by that thread alone. */
-    private boolean ended;
+    /** Accessed only by the writer thread. */
+    private boolean finished;
 
     public BackgroundWriter(OutputStream out, Consumer<IOException> onFailure) {
-        // A virtual thread takes an eighth more processor time to copy a large file.
+        // Use a platform thread, because a virtual thread needs one eighth more CPU time to copy a large file.
         thread = Thread.ofPlatform().daemon().name("shell-input").start(() -> {
             try {
-                while (!ended) {
-                    pieces.take().writeTo(out);
-                    if (!ended) {
+                while (!finished) {
+                    tasks.take().writeTo(out);
+                    if (!finished) {
                         out.flush();
                     }
                 }
@@ -40,15 +40,15 @@ public final class BackgroundWriter implements AutoCloseable {
         });
     }
 
-    public void write(Piece piece) {
-        pieces.add(piece);
+    public void write(WriteTask task) {
+        tasks.add(task);
     }
 
-    /** Writes the last piece, which closes the stream. */
-    public void writeLast(Piece piece) {
-        pieces.add(out -> {
-            piece.writeTo(out);
-            ended = true;
+    /** Queues the final write, which must close the stream. */
+    public void writeLast(WriteTask task) {
+        tasks.add(out -> {
+            task.writeTo(out);
+            finished = true;
         });
     }
 

@@ -12,28 +12,32 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bytes on their way from the thread that reads a connection to the one that uses them. Java's own pipe has no deadline: with a
- * node that hangs, its reader would wait for ever.
+ * Passes bytes from the thread that reads a connection to a consumer thread. Unlike the JDK's piped streams, this pipe
+ * has a read timeout, so a hung node cannot block the consumer forever.
  */
 public final class BytePipe extends InputStream {
-    private static final int BLOCK = 1 << 16;
-    private static final int BLOCKS = 64;
+    private static final int BLOCK_SIZE = 1 << 16;
+    private static final int MAX_QUEUED_BLOCKS = 64;
     private static final byte[] END = {};
 
-    private final BlockingQueue<byte[]> blocks = new ArrayBlockingQueue<>(BLOCKS);
-    private final Duration patience;
+    private final BlockingQueue<byte[]> blocks = new ArrayBlockingQueue<>(MAX_QUEUED_BLOCKS);
+    private final Duration readTimeout;
     private byte[] current = {};
-    private int at;
+    private int position;
     private boolean ended;
     private volatile boolean closed;
 
-    /** @param patience with the next byte */
-    public BytePipe(Duration patience) {
-        this.patience = patience;
+    /**
+     * Creates an empty pipe.
+     *
+     * @param readTimeout the maximum time to wait for the next byte
+     */
+    public BytePipe(Duration readTimeout) {
+        this.readTimeout = readTimeout;
     }
 
-    /** The other end; closing it ends this one. */
-    public OutputStream entrance() {
+    /** Returns the write end of the pipe. Closing the write end signals end of stream to the reader. */
+    public OutputStream openOutputStream() {
         return new BufferedOutputStream(
                 new OutputStream() {
                     @Override
@@ -51,7 +55,7 @@ public final class BytePipe extends InputStream {
                         put(END);
                     }
                 },
-                BLOCK);
+                BLOCK_SIZE);
     }
 
     private void put(byte[] block) throws IOException {
@@ -61,7 +65,7 @@ public final class BytePipe extends InputStream {
         try {
             blocks.put(block);
         } catch (InterruptedException e) {
-            throw interrupted();
+            throw newInterruptedException();
         }
     }
 
@@ -73,38 +77,38 @@ public final class BytePipe extends InputStream {
 
     @Override
     public int read(byte[] target, int offset, int count) throws IOException {
-        if (at == current.length && !ended) {
-            current = next();
-            at = 0;
+        if (position == current.length && !ended) {
+            current = takeNextBlock();
+            position = 0;
             ended = current.length == 0;
         }
         if (ended) {
             return -1;
         }
-        int part = Math.min(count, current.length - at);
-        System.arraycopy(current, at, target, offset, part);
-        at += part;
+        int part = Math.min(count, current.length - position);
+        System.arraycopy(current, position, target, offset, part);
+        position += part;
         return part;
     }
 
-    private byte[] next() throws IOException {
+    private byte[] takeNextBlock() throws IOException {
         try {
-            var block = blocks.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+            var block = blocks.poll(readTimeout.toMillis(), TimeUnit.MILLISECONDS);
             if (block == null) {
-                throw new IOException("nothing came for " + patience.toSeconds() + " s");
+                throw new IOException("nothing came for " + readTimeout.toSeconds() + " s");
             }
             return block;
         } catch (InterruptedException e) {
-            throw interrupted();
+            throw newInterruptedException();
         }
     }
 
-    private static InterruptedIOException interrupted() {
+    private static InterruptedIOException newInterruptedException() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("interrupted");
     }
 
-    /** Whoever writes waits no more, and fails. */
+    /** Closes the read end, which unblocks the writer and makes further writes fail. */
     @Override
     public void close() {
         closed = true;

@@ -5,7 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 
-/** A program that runs at the other end of a {@link Transport}. */
+/** A process that runs at the remote end of a {@link Transport}. */
 public interface Channel extends AutoCloseable {
     OutputStream input();
 
@@ -13,33 +13,39 @@ public interface Channel extends AutoCloseable {
 
     InputStream errors();
 
-    /** Is told what one stream of the program says, by one thread at a time. */
+    /** Receives the data of one output stream of the process. Called by one thread at a time. */
     interface Listener {
         /**
-         * Takes in what was said.
+         * Handles a chunk of output.
          *
-         * @throws IOException when nothing more can be taken in
+         * @throws IOException if the listener cannot accept more data
          */
-        void says(byte[] bytes, int length) throws IOException;
+        void onData(byte[] bytes, int length) throws IOException;
 
         /**
-         * Called once, behind everything else.
+         * Called once, after all data has been delivered.
          *
-         * @param why empty at a regular end
+         * @param error the error message, or an empty string if the stream ended normally
          */
-        void ends(String why);
+        void onEnd(String error);
     }
 
-    /** Passes on both streams, from now on and until they end; called once, in place of reading them. */
+    /**
+     * Forwards standard output and standard error to the listeners until the streams end. Call this method once,
+     * instead of reading the streams directly.
+     */
     default void listen(Listener output, Listener errors) {
         StreamPump.start("shell-output", output(), output);
         StreamPump.start("shell-errors", errors(), errors);
     }
 
-    /** How it ended. Waits this long for it at most; a program that has not ended by then counts as lost. */
-    ProgramEnd ending(Duration patience);
+    /**
+     * Waits for the process to exit and returns how it terminated. If the timeout expires first, the connection is
+     * reported as lost.
+     */
+    ProcessTermination awaitTermination(Duration timeout);
 
-    /** Closes the streams, which ends the program, too. Never waits. */
+    /** Closes the streams, which also terminates the process. Never blocks. */
     @Override
     void close();
 }

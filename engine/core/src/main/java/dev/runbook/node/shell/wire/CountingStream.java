@@ -5,27 +5,27 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.LongConsumer;
 
-/** Passes bytes on and says how many there were so far, after each write. */
+/** An output stream that reports the total number of bytes written after each write. */
 public final class CountingStream extends FilterOutputStream {
-    private final LongConsumer moved;
+    private final LongConsumer onProgress;
     private long count;
 
-    /** A stream that has passed nothing on yet. */
-    public CountingStream(OutputStream out, LongConsumer moved) {
+    /** Creates a stream whose byte count starts at zero. */
+    public CountingStream(OutputStream out, LongConsumer onProgress) {
         super(out);
-        this.moved = moved;
+        this.onProgress = onProgress;
     }
 
     @Override
     public void write(int single) throws IOException {
         out.write(single);
-        moved.accept(++count);
+        onProgress.accept(++count);
     }
 
     @Override
     public void write(byte[] bytes, int from, int length) throws IOException {
         out.write(bytes, from, length);
         count += length;
-        moved.accept(count);
+        onProgress.accept(count);
     }
 }

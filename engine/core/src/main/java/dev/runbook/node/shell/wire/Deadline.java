@@ -2,18 +2,18 @@ package dev.runbook.node.shell.wire;
 
 import java.time.Duration;
 
-/** The point in time at which a wait ends, by the clock that never jumps. */
-public record Deadline(long at, Duration length) {
-    public static Deadline in(Duration length) {
+/** A deadline based on the monotonic clock. */
+public record Deadline(long endNanos, Duration length) {
+    public static Deadline after(Duration length) {
         return new Deadline(System.nanoTime() + length.toNanos(), length);
     }
 
-    /** What is left, never negative. */
-    public Duration left() {
-        return Duration.ofNanos(Math.max(0, at - System.nanoTime()));
+    /** Returns the remaining time, or zero if the deadline has passed. */
+    public Duration remaining() {
+        return Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
     }
 
-    public boolean passed() {
-        return left().isZero();
+    public boolean isExpired() {
+        return remaining().isZero();
     }
 }

@@ -4,28 +4,28 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * A line that the prelude printed, recognised by the nonce.
+ * A protocol marker line printed by the prelude and identified by the nonce.
  *
- * @param before the bytes that were printed since the mark before this one, each as one character
+ * @param payload the bytes printed since the previous marker, stored as one character per byte
  */
-public record FrameMark(String word, List<String> arguments, String before) {
+public record FrameMark(String type, List<String> arguments, String payload) {
     public FrameMark {
         arguments = List.copyOf(arguments);
     }
 
-    public static FrameMark parse(String line, String before) {
+    public static FrameMark parse(String line, String payload) {
         var words = line.strip();
         var blank = words.indexOf(' ');
         return blank < 0
-                ? new FrameMark(words, List.of(), before)
+                ? new FrameMark(words, List.of(), payload)
                 : new FrameMark(
                         words.substring(0, blank),
                         List.of(words.substring(blank + 1).split(" ", -1)),
-                        before);
+                        payload);
     }
 
-    public boolean is(String expected) {
-        return word.equals(expected);
+    public boolean hasType(String expected) {
+        return type.equals(expected);
     }
 
     public int number(int index) {
@@ -37,11 +37,11 @@ public record FrameMark(String word, List<String> arguments, String before) {
     }
 
     public byte[] bytes() {
-        return before.getBytes(StandardCharsets.ISO_8859_1);
+        return payload.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     @Override
     public String toString() {
-        return word + " " + String.join(" ", arguments);
+        return type + " " + String.join(" ", arguments);
     }
 }

@@ -13,14 +13,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Cuts a stream at the marks in it. A mark is a line feed, a nonce, and a line of words; what
- * lies between two marks may be any bytes.
+ * Splits a stream into frames at protocol markers. A marker consists of a line feed, a nonce and a line of words. The
+ * data between two markers may contain any bytes.
  */
 public final class FrameReader implements Channel.Listener {
-    /** In the queue behind the last mark, whatever ended the stream. */
+    /** The synthetic marker that is queued last, when the stream ends for any reason. */
     public static final String CLOSED = "closed-stream";
 
-    /** The last mark of a start. */
+    /** The marker that completes shell startup. */
     static final String READY = "ready";
 
     private final int limit;
@@ -28,128 +28,131 @@ public final class FrameReader implements Channel.Listener {
     private final String nonce;
     private volatile byte[] token;
     private volatile BlockingQueue<FrameMark> queue;
-    private volatile String left = "";
+    private volatile String trailingText = "";
     private volatile OutputStream sink = OutputStream.nullOutputStream();
     private final CountDownLatch end = new CountDownLatch(1);
 
-    private ByteArrayOutputStream before = new ByteArrayOutputStream();
+    private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
 
-    /** How many bytes of the token have just come. */
+    /** The number of token bytes matched so far. */
     private int matched;
 
-    /** The words of a mark, until their line ends. */
+    /** The partial marker line, until its line feed arrives. */
     private Optional<ByteArrayOutputStream> line = Optional.empty();
 
-    /** A mark whose data has not all come yet. */
-    private Optional<FrameMark> open = Optional.empty();
+    /** The marker whose data is still being received. */
+    private Optional<FrameMark> pendingMark = Optional.empty();
 
-    private long data;
+    private long remainingPayloadBytes;
 
-    /** What comes goes to the sink until the next mark: its length is not known. */
+    /** Whether data of unknown length is being forwarded to the sink until the next marker. */
     private boolean streaming;
 
     /**
-     * Keeps of what stands between two marks the first or the last {@code limit} bytes.
+     * Creates a reader that retains either the first or the last {@code limit} bytes between two markers.
      *
-     * @param token of the marks until the one that says {@link #READY}
-     * @param nonce of those behind it
+     * @param token identifies the markers up to and including {@link #READY}
+     * @param nonce identifies all subsequent markers
      */
     public FrameReader(String token, String nonce, BlockingQueue<FrameMark> queue, int limit, boolean keepsLast) {
-        this.token = lineWith(token);
+        this.token = markerPrefix(token);
         this.nonce = nonce;
         this.queue = queue;
         this.limit = limit;
         this.keepsLast = keepsLast;
     }
 
-    /** Reads marks with the nonce from now on, on a stream that has none that says {@link #READY}. */
-    public void begin(BlockingQueue<FrameMark> nextQueue) {
-        token = lineWith(nonce);
+    /** Switches to markers with the nonce, for a stream that never receives a {@link #READY} marker. */
+    public void switchToNonce(BlockingQueue<FrameMark> nextQueue) {
+        token = markerPrefix(nonce);
         queue = nextQueue;
     }
 
-    /** Where the bytes of a {@code data} mark go, or those behind a {@code stream} mark; the end of these closes it. */
+    /**
+     * Sets the destination for the payload of {@code data} and {@code stream} markers. The destination is closed when a
+     * stream payload ends.
+     */
     public void sendDataTo(OutputStream target) {
         sink = target;
     }
 
-    /** What stood behind the last mark when the stream ended. */
-    public String left() {
-        return left;
+    /** Returns the text that followed the last marker when the stream ended. */
+    public String trailingText() {
+        return trailingText;
     }
 
-    /** Whether the stream has ended. */
-    public boolean ended() {
+    /** Returns whether the stream has ended. */
+    public boolean hasEnded() {
         return end.getCount() == 0;
     }
 
-    /** Waits for the end of the stream, this long at most. */
-    public void awaitEnd(Duration patience) throws InterruptedException {
-        var _ = end.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    /** Waits for the stream to end, up to the given timeout. */
+    public void awaitEnd(Duration timeout) throws InterruptedException {
+        var _ = end.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
-    public void says(byte[] bytes, int length) throws IOException {
+    public void onData(byte[] bytes, int length) throws IOException {
         for (var at = 0; at < length; ) {
-            if (open.isPresent()) {
-                at = copy(open.get(), bytes, at, length);
+            if (pendingMark.isPresent()) {
+                at = copyPayload(pendingMark.get(), bytes, at, length);
             } else if (line.isPresent()) {
-                at = read(line.get(), bytes, at, length);
+                at = readMarkerLine(line.get(), bytes, at, length);
             } else {
-                at = search(bytes, at, length);
+                at = scanForToken(bytes, at, length);
             }
         }
     }
 
     @Override
-    public void ends(String why) {
-        left = endedWith(why);
+    public void onEnd(String error) {
+        trailingText = finishStream(error);
         end.countDown();
         queue.add(new FrameMark(CLOSED, List.of(), ""));
     }
 
-    private String endedWith(String why) {
+    private String finishStream(String error) {
         try {
-            keep(token, 0, matched);
+            appendData(token, 0, matched);
             if (streaming) {
                 sink.close();
             }
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
-        return new String(take(), StandardCharsets.UTF_8) + (why.isEmpty() ? "" : " " + why);
+        return new String(drainBuffer(), StandardCharsets.UTF_8) + (error.isEmpty() ? "" : " " + error);
     }
 
-    /** Up to the end of the next token. */
-    private int search(byte[] bytes, int from, int to) throws IOException {
-        var wanted = token;
+    /** Scans for the next token and returns the position after it, or the end of the range if there is none. */
+    private int scanForToken(byte[] bytes, int from, int to) throws IOException {
+        var expected = token;
         for (var at = from; at < to; at++) {
             if (matched == 0) {
                 var next = at;
                 while (next < to && bytes[next] != '\n') {
                     next++;
                 }
-                keep(bytes, at, next - at);
+                appendData(bytes, at, next - at);
                 matched = next < to ? 1 : 0;
                 at = next;
-            } else if (bytes[at] == wanted[matched]) {
+            } else if (bytes[at] == expected[matched]) {
                 matched++;
-                if (matched == wanted.length) {
+                if (matched == expected.length) {
                     matched = 0;
                     line = Optional.of(new ByteArrayOutputStream());
                     return at + 1;
                 }
             } else {
-                keep(wanted, 0, matched);
+                appendData(expected, 0, matched);
                 matched = 0;
-                // This byte may be the line feed of the token itself.
+                // Examine this byte again, because it may be the line feed that starts the token.
                 at--;
             }
         }
         return to;
     }
 
-    private int read(ByteArrayOutputStream words, byte[] bytes, int from, int to) throws IOException {
+    private int readMarkerLine(ByteArrayOutputStream words, byte[] bytes, int from, int to) throws IOException {
         var at = from;
         while (at < to && bytes[at] != '\n') {
             at++;
@@ -160,52 +163,53 @@ public final class FrameReader implements Channel.Listener {
         }
         line = Optional.empty();
         var mark = FrameMark.parse(
-                words.toString(StandardCharsets.UTF_8), new String(take(), StandardCharsets.ISO_8859_1));
+                words.toString(StandardCharsets.UTF_8), new String(drainBuffer(), StandardCharsets.ISO_8859_1));
         if (streaming) {
             sink.close();
         }
-        streaming = mark.is("stream");
-        if (mark.is(READY)) {
-            token = lineWith(nonce);
+        streaming = mark.hasType("stream");
+        if (mark.hasType(READY)) {
+            token = markerPrefix(nonce);
         }
-        data = mark.is("data") ? Long.parseLong(mark.arguments().getFirst()) : 0;
-        if (data > 0) {
-            open = Optional.of(mark);
+        remainingPayloadBytes =
+                mark.hasType("data") ? Long.parseLong(mark.arguments().getFirst()) : 0;
+        if (remainingPayloadBytes > 0) {
+            pendingMark = Optional.of(mark);
         } else {
             queue.add(mark);
         }
         return at + 1;
     }
 
-    private int copy(FrameMark mark, byte[] bytes, int from, int to) throws IOException {
-        var count = (int) Math.min(data, to - from);
+    private int copyPayload(FrameMark mark, byte[] bytes, int from, int to) throws IOException {
+        var count = (int) Math.min(remainingPayloadBytes, to - from);
         sink.write(bytes, from, count);
-        data -= count;
-        if (data == 0) {
-            open = Optional.empty();
+        remainingPayloadBytes -= count;
+        if (remainingPayloadBytes == 0) {
+            pendingMark = Optional.empty();
             queue.add(mark);
         }
         return from + count;
     }
 
-    private void keep(byte[] bytes, int from, int count) throws IOException {
+    private void appendData(byte[] bytes, int from, int count) throws IOException {
         if (streaming) {
             sink.write(bytes, from, count);
             return;
         }
-        before.write(bytes, from, keepsLast ? count : Math.min(count, limit - before.size()));
-        if (keepsLast && before.size() > 2 * limit) {
-            before.writeBytes(take());
+        buffer.write(bytes, from, keepsLast ? count : Math.min(count, limit - buffer.size()));
+        if (keepsLast && buffer.size() > 2 * limit) {
+            buffer.writeBytes(drainBuffer());
         }
     }
 
-    private byte[] take() {
-        var bytes = before.toByteArray();
-        before = new ByteArrayOutputStream();
+    private byte[] drainBuffer() {
+        var bytes = buffer.toByteArray();
+        buffer = new ByteArrayOutputStream();
         return bytes.length > limit ? Arrays.copyOfRange(bytes, bytes.length - limit, bytes.length) : bytes;
     }
 
-    private static byte[] lineWith(String token) {
+    private static byte[] markerPrefix(String token) {
         return ("\n" + token).getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -12,16 +12,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One long-lived sh at the other end of a channel. Scripts go in whole, one behind the other without waiting; marks
- * come back while they run. Used by one thread at a time, but for {@link #close}.
+ * A long-lived shell at the remote end of a channel. Complete scripts are pipelined to the shell, and markers are
+ * returned while the scripts run. Only one thread at a time may use this class, except for {@link #close}.
  */
 public final class FramedShell implements AutoCloseable {
     private static final int OUTPUT_LIMIT = 32 << 20;
     private static final int ERRORS_LIMIT = 4096;
 
-    private static final Duration SHORT = Duration.ofSeconds(5);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Of what a login says in place of a shell, such as nologin's one line. */
+    /**
+     * The maximum length of the text to report when a login prints a message instead of starting a shell, as nologin
+     * does.
+     */
     private static final int GREETING_LIMIT = 300;
 
     private final Channel channel;
@@ -31,15 +34,15 @@ public final class FramedShell implements AutoCloseable {
     private final FrameReader output;
     private final FrameReader errors;
     private final BackgroundWriter input;
-    private Consumer<String> watcher = _ -> {};
-    private volatile boolean begun;
+    private Consumer<String> progressListener = _ -> {};
+    private volatile boolean started;
     private volatile boolean closed;
 
     /**
-     * Reads from now on.
+     * Creates the shell wrapper and starts reading from the channel.
      *
-     * @param token what the other end says in the marks of its start, on either stream
-     * @param nonce for all others; only the two ends know it
+     * @param token identifies the startup markers on both streams
+     * @param nonce identifies all later markers, and is known only to the two ends of the channel
      */
     public FramedShell(Channel channel, String token, String nonce) {
         this.channel = channel;
@@ -52,18 +55,18 @@ public final class FramedShell implements AutoCloseable {
     }
 
     /**
-     * Tells the other end the nonce; from here on each stream has marks of its own. Not before it is ready, if it may read a
-     * password first.
+     * Sends the nonce to the shell, after which each stream has its own markers. If a password may be read first, call
+     * this method only after the shell is ready.
      */
-    public void begin() {
-        errors.begin(errorMarks);
+    public void sendNonce() {
+        errors.switchToNonce(errorMarks);
         write((nonce + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 
     /**
-     * Sends a script to be run behind those that were sent before.
+     * Sends a script, which runs after all previously sent scripts.
      *
-     * @throws IllegalArgumentException when it is blank: no shell takes a group without a command
+     * @throws IllegalArgumentException if the script is blank, because shells reject an empty command group
      */
     public void send(String script) {
         if (script.isBlank()) {
@@ -76,97 +79,105 @@ public final class FramedShell implements AutoCloseable {
         write(framed.toByteArray());
     }
 
-    /** Writes raw bytes: a password for sudo, before the shell is there. */
+    /** Writes raw bytes, such as the sudo password before the shell has started. */
     public void write(byte[] bytes) {
         input.write(out -> out.write(bytes));
     }
 
-    /** Writes what the script before it reads to its end; closes the stream, so no other script can be sent. */
-    public void writeLast(BackgroundWriter.Piece bytes) {
+    /** Writes the input data for the preceding script and closes the stream. No further script can be sent. */
+    public void writeLast(BackgroundWriter.WriteTask bytes) {
         input.writeLast(bytes);
     }
 
-    /** Where the bytes of the next {@code data} or {@code stream} mark go. */
+    /** Sets the destination for the payload of the next {@code data} or {@code stream} marker. */
     public void sendDataTo(OutputStream target) {
         output.sendDataTo(target);
     }
 
-    /** Who is told what a script says of its wait, from now on. Such marks are no answers, and move no deadline. */
-    public void watch(Consumer<String> next) {
-        watcher = next;
+    /**
+     * Sets the listener for the progress messages of waiting scripts. Progress markers are not responses and do not
+     * extend any deadline.
+     */
+    public void setProgressListener(Consumer<String> next) {
+        progressListener = next;
     }
 
-    /** The next mark on standard output. */
-    public FrameMark next(Deadline deadline) throws ShellLost {
+    /** Returns the next marker on standard output. */
+    public FrameMark next(Deadline deadline) throws ShellLostException {
         while (true) {
             var mark = take(marks, deadline);
-            begun |= mark.is(FrameReader.READY);
-            if (!mark.is("waiting")) {
+            started |= mark.hasType(FrameReader.READY);
+            if (!mark.hasType("waiting")) {
                 return mark;
             }
-            watcher.accept(mark.text());
+            progressListener.accept(mark.text());
         }
     }
 
-    /** The next mark that is called so, passing over others. */
-    public FrameMark await(String word, Deadline deadline) throws ShellLost {
+    /** Returns the next marker of the given type, skipping all other markers. */
+    public FrameMark await(String word, Deadline deadline) throws ShellLostException {
         while (true) {
             var mark = next(deadline);
-            if (mark.is(word)) {
+            if (mark.hasType(word)) {
                 return mark;
             }
         }
     }
 
-    /** What the action or question {@code index} came to; those before it must have been asked for. */
-    public ScriptResult outcome(int index, Deadline deadline) throws ShellLost {
+    /** Waits for the result of the action or query at {@code index}. Results must be read in order. */
+    public ScriptResult awaitResult(int index, Deadline deadline) throws ShellLostException {
         var seen = new ArrayList<FrameMark>();
         do {
             seen.add(next(deadline));
-        } while (!seen.getLast().is("end"));
+        } while (!seen.getLast().hasType("end"));
         var end = seen.getLast();
         if (end.number(0) != index) {
-            throw new ShellLost("the shell answered out of turn: " + end + " instead of " + index);
+            throw new ShellLostException("the shell answered out of turn: " + end + " instead of " + index);
         }
-        var error = take(errorMarks, Deadline.in(SHORT)).text().strip();
+        var error = take(errorMarks, Deadline.after(SHORT_TIMEOUT)).text().strip();
         return new ScriptResult(end.number(1), seen, error);
     }
 
-    /** Whether the other end has not been seen to end. */
-    public boolean alive() {
-        return !output.ended();
+    /** Returns whether the remote shell is still running, as far as is known. */
+    public boolean isAlive() {
+        return !output.hasEnded();
     }
 
-    private FrameMark take(BlockingQueue<FrameMark> queue, Deadline deadline) throws ShellLost {
+    private FrameMark take(BlockingQueue<FrameMark> queue, Deadline deadline) throws ShellLostException {
         try {
-            var mark = queue.poll(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+            var mark = queue.poll(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
             if (mark == null) {
-                throw new ShellLost("no answer within " + deadline.length().toSeconds() + " s");
+                throw new ShellLostException(
+                        "no answer within " + deadline.length().toSeconds() + " s");
             }
-            if (mark.is(FrameReader.CLOSED)) {
-                throw new ShellLost(closed ? "the connection was closed" : whyClosed());
+            if (mark.hasType(FrameReader.CLOSED)) {
+                throw new ShellLostException(closed ? "the connection was closed" : describeClosure());
             }
             return mark;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ShellLost("interrupted while waiting for it");
+            throw new ShellLostException("interrupted while waiting for it");
         }
     }
 
-    private String whyClosed() throws InterruptedException {
-        var ending = channel.ending(SHORT).describe();
-        errors.awaitEnd(SHORT);
-        var last = errors.left().strip();
-        if (last.isEmpty() && !begun) {
-            // Later it may be what a file says, which no message repeats.
-            output.awaitEnd(SHORT);
-            var said = output.left().strip();
-            last = said.substring(0, Math.min(said.length(), GREETING_LIMIT));
+    private String describeClosure() throws InterruptedException {
+        var ending = channel.awaitTermination(SHORT_TIMEOUT).describe();
+        errors.awaitEnd(SHORT_TIMEOUT);
+        var last = errors.trailingText().strip();
+        if (last.isEmpty() && !started) {
+            // Report standard output only during startup. Later output may contain file contents, which must not appear
+            // in messages.
+            output.awaitEnd(SHORT_TIMEOUT);
+            var printed = output.trailingText().strip();
+            last = printed.substring(0, Math.min(printed.length(), GREETING_LIMIT));
         }
         return last.isEmpty() ? ending : ending + ": " + last;
     }
 
-    /** Whoever waits for an answer waits no more, although a shell on this machine remains until its program has ended. */
+    /**
+     * Closes the channel and unblocks any thread that is waiting for a response. A local shell keeps running until its
+     * current command exits.
+     */
     @Override
     public void close() {
         closed = true;

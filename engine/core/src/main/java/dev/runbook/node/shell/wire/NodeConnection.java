@@ -1,18 +1,19 @@
 package dev.runbook.node.shell.wire;
 
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 
-/** A connection to a node with its shell, and the tunnels that were opened over it. */
+/** A connection to a node, together with its shell and its open tunnels. */
 public final class NodeConnection implements AutoCloseable {
-    /** Connections that are made at the same time: a hundred at once keep each other from answering in time. */
-    private static final Semaphore STARTS = new Semaphore(24);
+    /** Limits concurrent connection attempts, because a hundred simultaneous attempts cause each other to time out. */
+    private static final Semaphore CONNECT_PERMITS = new Semaphore(24);
 
     private final Transport transport;
     private final FramedShell shell;
-    // Short, because a shell reads it byte by byte before each action; it need not be a secret.
+    // The session ID is short because the shell reads it byte by byte before each action. It does not need to be
+    // secret.
     private final String session = Nonces.next().substring(0, 12);
     private final Map<String, Tunnel> tunnels = new HashMap<>();
 
@@ -21,21 +22,22 @@ public final class NodeConnection implements AutoCloseable {
         this.shell = shell;
     }
 
-    public static NodeConnection open(Transport.Opener opener, ShellStart start) throws NodeUnreachable {
-        // Each start has a deadline of its own, so this wait has one too.
-        STARTS.acquireUninterruptibly();
+    public static NodeConnection open(Transport.Opener opener, ShellLauncher start) throws NodeUnreachableException {
+        // This wait is bounded, because every connection attempt has its own timeout.
+        CONNECT_PERMITS.acquireUninterruptibly();
         try {
-            return started(opener, start);
+            return connect(opener, start);
         } finally {
-            STARTS.release();
+            CONNECT_PERMITS.release();
         }
     }
 
-    private static NodeConnection started(Transport.Opener opener, ShellStart start) throws NodeUnreachable {
+    private static NodeConnection connect(Transport.Opener opener, ShellLauncher start)
+            throws NodeUnreachableException {
         var transport = opener.open();
         try {
             return new NodeConnection(transport, start.open(transport, false));
-        } catch (NodeUnreachable e) {
+        } catch (NodeUnreachableException e) {
             transport.close();
             throw e;
         }
@@ -49,16 +51,19 @@ public final class NodeConnection implements AutoCloseable {
         return shell;
     }
 
-    /** Tells this shell's batches from those of an older connection of ours. */
+    /**
+     * Returns the session ID, which distinguishes this shell's batches from those of the controller's earlier
+     * connections.
+     */
     public String session() {
         return session;
     }
 
-    public synchronized Tunnel tunnel(String host, int port) throws NodeUnreachable {
+    public synchronized Tunnel tunnel(String host, int port) throws NodeUnreachableException {
         var address = host + " " + port;
         var known = tunnels.get(address);
         if (known != null) {
-            known.forgetTrouble();
+            known.clearFailure();
             return known;
         }
         var opened = transport.tunnel(host, port);

@@ -5,46 +5,48 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one action or question came to.
+ * The result of the script for one action or query.
  *
- * @param status of its subshell
- * @param marks of it, the last one is its end
- * @param errors the last 4 KiB that it wrote to standard error
+ * @param status the exit status of the script's subshell
+ * @param marks the script's markers, ending with the end marker
+ * @param errors the last 4 KiB that the script wrote to standard error
  */
 public record ScriptResult(int status, List<FrameMark> marks, String errors) {
-    private static final List<String> SENTENCES =
+    private static final List<String> MESSAGE_MARKERS =
             List.of("refused", "barred", "fenced", "failed", "program", "measured", "held");
 
     public ScriptResult {
         marks = List.copyOf(marks);
     }
 
-    public Optional<FrameMark> mark(String word) {
+    public Optional<FrameMark> findMark(String word) {
         for (var mark : marks) {
-            if (mark.is(word)) {
+            if (mark.hasType(word)) {
                 return Optional.of(mark);
             }
         }
         return Optional.empty();
     }
 
-    /** What it printed, without what it said in marks. */
+    /** Returns the script's standard output, excluding the messages attached to markers. */
     public byte[] output() {
         var bytes = new ByteArrayOutputStream();
-        marks.stream().filter(mark -> !SENTENCES.contains(mark.word())).forEach(mark -> bytes.writeBytes(mark.bytes()));
+        marks.stream()
+                .filter(mark -> !MESSAGE_MARKERS.contains(mark.type()))
+                .forEach(mark -> bytes.writeBytes(mark.bytes()));
         return bytes.toByteArray();
     }
 
-    /** Why it did not work, in one line or a few. */
-    public String why() {
-        var sentence = mark("refused")
-                .or(() -> mark("barred"))
-                .or(() -> mark("fenced"))
-                .or(() -> mark("failed"));
-        if (sentence.isPresent()) {
-            return sentence.get().text();
+    /** Returns the reason for the failure, in one or a few lines. */
+    public String failureReason() {
+        var message = findMark("refused")
+                .or(() -> findMark("barred"))
+                .or(() -> findMark("fenced"))
+                .or(() -> findMark("failed"));
+        if (message.isPresent()) {
+            return message.get().text();
         }
-        var program = mark("program");
+        var program = findMark("program");
         if (program.isPresent()) {
             return program.get().text() + " ended with status " + program.get().number(0);
         }

@@ -2,13 +2,13 @@ package dev.runbook.node.shell.wire;
 
 import java.time.Duration;
 
-/** How long something took, by the clock that never jumps. */
+/** Measures elapsed time with the monotonic clock. */
 public record Stopwatch(long start) {
-    public static Stopwatch started() {
+    public static Stopwatch createStarted() {
         return new Stopwatch(System.nanoTime());
     }
 
-    public Duration read() {
+    public Duration elapsed() {
         return Duration.ofNanos(System.nanoTime() - start);
     }
 }

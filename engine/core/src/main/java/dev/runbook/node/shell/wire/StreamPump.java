@@ -3,26 +3,26 @@ package dev.runbook.node.shell.wire;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads a stream to its end on a thread of its own. */
+/** Reads a stream to its end on a dedicated thread. */
 final class StreamPump {
-    private static final int BLOCK = 1 << 16;
+    private static final int BUFFER_SIZE = 1 << 16;
 
     private StreamPump() {}
 
-    /** A virtual thread would take two others to wake it. */
+    /** Starts the pump on a platform thread, because waking a virtual thread would involve two additional threads. */
     static void start(String name, InputStream in, Channel.Listener listener) {
         Thread.ofPlatform().daemon().name(name).start(() -> read(in, listener));
     }
 
     private static void read(InputStream in, Channel.Listener listener) {
         try {
-            var block = new byte[BLOCK];
+            var block = new byte[BUFFER_SIZE];
             for (var count = in.read(block); count >= 0; count = in.read(block)) {
-                listener.says(block, count);
+                listener.onData(block, count);
             }
-            listener.ends("");
+            listener.onEnd("");
         } catch (IOException e) {
-            listener.ends(String.valueOf(e.getMessage()));
+            listener.onEnd(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -1,25 +1,25 @@
 package dev.runbook.node.shell.wire;
 
-import dev.runbook.node.NodeUnreachable;
+import dev.runbook.node.NodeUnreachableException;
 
-/** A link to a machine: starts programs there and dials from there. */
+/** A connection to a host, which can start processes and open TCP connections from that host. */
 public interface Transport extends AutoCloseable {
-    /** Opens one; called again after a link was lost. */
+    /** Opens a transport. Called again after a connection is lost. */
     @FunctionalInterface
     interface Opener {
-        Transport open() throws NodeUnreachable;
+        Transport open() throws NodeUnreachableException;
     }
 
     /**
-     * Starts a program.
+     * Starts a process on the host.
      *
-     * @param command for the login shell there
-     * @param bulk whether much data will pass, so that a long link is kept full
+     * @param command the command line for the host's login shell
+     * @param bulk whether to optimize for large transfers, so that a high-latency link stays saturated
      */
-    Channel start(String command, boolean bulk) throws NodeUnreachable;
+    Channel start(String command, boolean bulk) throws NodeUnreachableException;
 
-    /** Opens a port on this machine's loopback whose connections are dialled from there. */
-    Tunnel tunnel(String host, int port) throws NodeUnreachable;
+    /** Opens a loopback port on the controller whose connections are forwarded through the host. */
+    Tunnel tunnel(String host, int port) throws NodeUnreachableException;
 
     @Override
     void close();

@@ -2,17 +2,20 @@ package dev.runbook.node.shell.wire;
 
 import java.util.Optional;
 
-/** A port on this machine's loopback whose connections are dialled from a node. */
+/** A loopback port on the controller whose connections are forwarded through a node. */
 public interface Tunnel extends AutoCloseable {
-    /** Where to connect to; a loopback address, or the target itself when the node is this machine. */
+    /**
+     * Returns the address to connect to. This is a loopback address, or the target itself if the node is the
+     * controller.
+     */
     String host();
 
     int port();
 
-    /** Why a connection through it was not made, if one was not since {@link #forgetTrouble}. */
-    Optional<Trouble> trouble();
+    /** Returns the reason for any connection failure since the last call to {@link #clearFailure}. */
+    Optional<TunnelFailure> lastFailure();
 
-    void forgetTrouble();
+    void clearFailure();
 
     @Override
     void close();

@@ -1,7 +1,7 @@
 /**
- * The wire to a node: transports, channels, the framed shell, deadlines.
+ * The communication layer for nodes: transports, channels, the framed shell and deadlines. Knows nothing about actions.
  *
- * <p>May touch {@code node.shell.script} and {@code model}; knows no action.
+ * <p>May depend on {@code node.shell.script} and {@code model}.
  */
 @NullMarked
 package dev.runbook.node.shell.wire;

@@ -1,6 +1,6 @@
 package dev.runbook.steps.shared.rolling;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.start.FlagChanges;
 import dev.runbook.facts.MemberFacts;
 import dev.runbook.facts.MemberSource;
@@ -8,43 +8,44 @@ import dev.runbook.model.Problem;
 import dev.runbook.model.action.FileAction;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
-import dev.runbook.steps.shared.Actions;
-import dev.runbook.steps.shared.ConfigEdit;
+import dev.runbook.steps.shared.ActionListBuilder;
+import dev.runbook.steps.shared.ConfigEditor;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.PodRestart;
-import dev.runbook.steps.shared.RunFolder;
+import dev.runbook.steps.shared.RunDirectories;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a member has at its next start.
+ * The configuration change that takes effect when a member next starts.
  *
- * @param release empty where it stays the same
+ * @param release the new etcd version, or empty if the version does not change
  */
-public record MemberChange(StepContext context, MemberFacts member, FlagChanges flags, Optional<NextRelease> release) {
-    /** Another release, with the flags that it has under other names. */
-    public static MemberChange to(NextRelease next, StepContext context, MemberFacts member) {
+public record MemberChange(
+        StepContext context, MemberFacts member, FlagChanges flags, Optional<TargetEtcdVersion> release) {
+    /** Returns a change to another etcd version, including the flags that have different names in that version. */
+    public static MemberChange toVersion(TargetEtcdVersion next, StepContext context, MemberFacts member) {
         return new MemberChange(
-                context, member, FlagChanges.translating(member.flags(), next.release()), Optional.of(next));
+                context, member, FlagChanges.forVersion(member.flags(), next.release()), Optional.of(next));
     }
 
-    /** Adds the actions around a change, and lets the change add its own. */
+    /** Adds the actions that precede and follow a change, and calls the change to add its own actions. */
     @FunctionalInterface
-    public interface Around {
-        void add(Actions actions, PodRestart.Edit<ConfigProblem> change) throws ConfigProblem;
+    public interface ChangeWrapper {
+        void add(ActionListBuilder actions, PodRestart.Edit<MemberConfigException> change) throws MemberConfigException;
     }
 
-    public StepPlan plan(Around around) {
-        var actions = new Actions(context.state());
-        var edit = new ConfigEdit(context, actions);
-        boolean programs = release.isPresent() && member.source() instanceof MemberSource.Unit;
-        if (programs
-                && staging()
-                        .filter(path -> actions.state().present(path + "/" + ControlPlaneComponent.ETCD))
+    public StepPlan plan(ChangeWrapper wrapper) {
+        var actions = new ActionListBuilder(context.state());
+        var edit = new ConfigEditor(context, actions);
+        boolean replacesBinaries = release.isPresent() && member.source() instanceof MemberSource.Unit;
+        if (replacesBinaries
+                && stagingDirectory()
+                        .filter(path -> actions.state().exists(path + "/" + ControlPlaneComponent.ETCD))
                         .isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "not-staged",
                     "no step before this one brings etcd "
@@ -52,62 +53,63 @@ public record MemberChange(StepContext context, MemberFacts member, FlagChanges 
                     "add a stage-etcd step for the same hosts before upgrade-etcd"));
         }
         try {
-            around.add(actions, () -> {
+            wrapper.add(actions, () -> {
                 edit(edit);
-                if (programs) {
-                    place(actions, staging().orElseThrow());
+                if (replacesBinaries) {
+                    installBinaries(actions, stagingDirectory().orElseThrow());
                 }
             });
-        } catch (ConfigProblem e) {
-            return StepPlan.Refused.because(Problem.on(
+        } catch (MemberConfigException e) {
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "cannot-edit",
                     "the member's configuration cannot be changed safely: " + e.getMessage(),
-                    e.next().orElse("edit it by hand before the run")));
+                    e.hint().orElse("edit it by hand before the run")));
         }
-        var notes = staging()
-                .filter(_ -> programs)
+        var notes = stagingDirectory()
+                .filter(_ -> replacesBinaries)
                 .map(path -> "a package manager does not know of these programs, and its next upgrade of etcd"
                         + " replaces them; those from before are retained in " + path);
         return new StepPlan.Planned(actions.list(), Map.of(), notes.stream().toList(), edit.diffs(), List.of(), false);
     }
 
-    private Optional<String> staging() {
-        return NextRelease.folder(context.facts())
-                .map(folder -> NextRelease.staging(context.run().id(), folder));
+    private Optional<String> stagingDirectory() {
+        return TargetEtcdVersion.binaryDirectory(context.facts())
+                .map(directory ->
+                        TargetEtcdVersion.stagingDirectory(context.run().id(), directory));
     }
 
-    private void edit(ConfigEdit edit) throws ConfigProblem {
+    private void edit(ConfigEditor edit) throws MemberConfigException {
         switch (member.source()) {
             case MemberSource.StaticPod _ ->
-                edit.etcdManifest(context.facts().manifests().orElseThrow(), this::edited, flags.set());
+                edit.editEtcdManifest(context.facts().manifests().orElseThrow(), this::editManifest, flags.set());
             case MemberSource.Unit unit -> {
                 if (!flags.set().isEmpty()) {
-                    edit.unit(unit, flags, release.map(NextRelease::release));
+                    edit.editUnitFlags(unit, flags, release.map(TargetEtcdVersion::release));
                 }
             }
         }
     }
 
-    private String edited(String text) throws ConfigProblem {
-        // Such a member would pass every check, and be killed by its kubelet minutes later.
+    private String editManifest(String text) throws MemberConfigException {
+        // With a /livez probe, an older member would pass every check and then be killed by the kubelet minutes later.
         if (release.filter(next -> next.version().isBefore(new EtcdVersion(3, 5, 11)))
                         .isPresent()
                 && text.contains("/livez")) {
-            throw new ConfigProblem("its probes ask for /livez, which etcd serves from 3.5.11 on");
+            throw new MemberConfigException("its probes ask for /livez, which etcd serves from 3.5.11 on");
         }
-        var manifest = ConfigEdit.manifestWith(text, flags);
+        var manifest = ConfigEditor.manifestWithChanges(text, flags);
         return release.isEmpty()
                 ? manifest.text()
                 : manifest.withImage(release.get().imageFor(manifest.image())).text();
     }
 
-    private static void place(Actions actions, String staging) {
-        for (var program : NextRelease.PROGRAMS) {
-            var staged = staging + "/" + program;
-            if (actions.state().present(staged)) {
+    private static void installBinaries(ActionListBuilder actions, String staging) {
+        for (var binary : TargetEtcdVersion.BINARIES) {
+            var staged = staging + "/" + binary;
+            if (actions.state().exists(staged)) {
                 actions.add(new FileAction.PlaceFile(
-                        staged, RunFolder.parent(staging) + "/" + program, staged + ".before"));
+                        staged, RunDirectories.parent(staging) + "/" + binary, staged + ".before"));
             }
         }
     }

@@ -14,45 +14,48 @@ import dev.runbook.model.action.Direction;
 import dev.runbook.model.action.ServiceAction;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.EtcdVersion;
-import dev.runbook.steps.shared.MemberSilence;
-import dev.runbook.steps.shared.ServerProgram;
 import dev.runbook.steps.shared.UnitControl;
+import dev.runbook.steps.shared.UnreachableMemberDiagnostics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A member that is down, still has its data, and is configured one minor version behind all healthy members. etcd exits at
- * startup when its version is lower than the cluster version. The rollback of a failed {@code kubeadm upgrade} can leave a
- * member in this state.
+ * A member that is down, still has its data, and is configured one minor version behind all healthy members. etcd exits
+ * at startup when its version is lower than the cluster version. The rollback of a failed {@code kubeadm upgrade} can
+ * leave a member in this state.
  *
- * @param configured version that the host tries to start
- * @param cluster lowest version among the healthy members
+ * @param configured the version that the host tries to start
+ * @param cluster the lowest version among the healthy members
  */
 public record OutdatedMember(HostFacts host, MemberFacts member, EtcdVersion configured, EtcdVersion cluster) {
-    /** Neither the member nor an API server without etcd has requests to finish. */
+    /**
+     * The grace period is short because neither a failed member nor an API server without etcd has requests to finish.
+     */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** Returns the member of a host if it is in this state. */
-    public static Optional<OutdatedMember> on(ClusterFacts facts, String name) {
+    /** Returns the host's member if that member is down because of an outdated version. */
+    public static Optional<OutdatedMember> find(ClusterFacts facts, String name) {
         var host = facts.of(name);
-        var configured = ServerProgram.configuredVersion(host);
+        var configured = EtcdServerBinary.configuredVersion(host);
         var others = lowestHealthyVersion(facts, name);
-        if (host.answer().isPresent()
-                || MemberSilence.cannotBeAsked(host).isPresent()
+        if (host.memberStatus().isPresent()
+                || UnreachableMemberDiagnostics.checkPermanentlyUnreachable(host)
+                        .isPresent()
                 || configured.isEmpty()
-                || others.filter(configured.get()::isMinorBefore).isEmpty()) {
+                || others.filter(configured.get()::isOneMinorVersionBefore).isEmpty()) {
             return Optional.empty();
         }
         return host.member()
                 .filter(member -> member.data().memberPresent()
                         && member.walDir().orElse(member.data()).walBytes() > 0)
-                .filter(member -> facts.answers()
-                        .anyMatch(answer -> member.entryIn(answer.members()).isPresent()))
+                .filter(member -> facts.memberStatuses()
+                        .anyMatch(status -> member.findEntryIn(status.members()).isPresent()))
                 .map(member -> new OutdatedMember(host, member, configured.get(), others.orElseThrow()));
     }
 
@@ -60,8 +63,8 @@ public record OutdatedMember(HostFacts host, MemberFacts member, EtcdVersion con
     public static Optional<EtcdVersion> lowestHealthyVersion(ClusterFacts facts, String except) {
         return facts.hosts().values().stream()
                 .filter(host -> !host.host().equals(except))
-                .flatMap(host -> host.answer().stream())
-                .filter(answer -> answer.leaderId().isPresent())
+                .flatMap(host -> host.memberStatus().stream())
+                .filter(status -> status.leaderId().isPresent())
                 .map(LiveMember.Answers::version)
                 .flatMap(version -> EtcdVersion.find(version).stream())
                 .reduce((one, other) -> other.isBefore(one) ? other : one);
@@ -69,12 +72,12 @@ public record OutdatedMember(HostFacts host, MemberFacts member, EtcdVersion con
 
     /** Returns whether the member can be upgraded directly to this version. */
     public boolean canRun(EtcdVersion version) {
-        return version.sameMinor(cluster);
+        return version.hasSameMinorVersion(cluster);
     }
 
     /** Returns the error for a step that needs the member, with the command that repairs the member. */
     public Problem problem() {
-        return Problem.on(
+        return Problem.onHost(
                 host.host(),
                 "member-version",
                 "the member is down: it is configured with etcd " + configured + ", and the other members run "
@@ -87,7 +90,7 @@ public record OutdatedMember(HostFacts host, MemberFacts member, EtcdVersion con
      * Plans the restart of the member with the new version. If the member does not start, a rollback restores its
      * configuration and does not wait for it. Once the member runs, a rollback is refused.
      */
-    public StepPlan planRestart(StepContext context, NextRelease next) {
+    public StepPlan planRestart(StepContext context, TargetEtcdVersion next) {
         var deadline = context.membersTimeoutOr(Duration.ofMinutes(3));
         var kubelet = ControlPlaneComponent.KUBELET_UNIT;
         boolean pod = member.source() instanceof MemberSource.StaticPod;
@@ -95,9 +98,9 @@ public record OutdatedMember(HostFacts host, MemberFacts member, EtcdVersion con
         var containers = api.isPresent()
                 ? List.of(ControlPlaneComponent.API_SERVER, ControlPlaneComponent.ETCD)
                 : List.of(ControlPlaneComponent.ETCD);
-        return MemberChange.to(next, context, member).plan((actions, edit) -> {
+        return MemberChange.toVersion(next, context, member).plan((actions, edit) -> {
             actions.add(new Await(
-                    new Probe.CanRollBack(member.access(), List.of(), configured.ofCluster()),
+                    new Probe.CanRollBack(member.access(), List.of(), configured.toClusterVersion()),
                     deadline,
                     Direction.BACKWARD));
             switch (member.source()) {
@@ -117,12 +120,13 @@ public record OutdatedMember(HostFacts host, MemberFacts member, EtcdVersion con
                     actions,
                     new Probe.MemberRuns(member.access(), next.version().toString(), Optional.empty()),
                     deadline);
-            await(actions, new Probe.MemberIs(member.access(), ExpectedMember.anyone()), deadline);
-            api.ifPresent(server -> await(actions, server.ready(), context.membersTimeoutOr(Duration.ofMinutes(5))));
+            await(actions, new Probe.MemberIs(member.access(), ExpectedMember.anyHealthyMember()), deadline);
+            api.ifPresent(
+                    server -> await(actions, server.readinessProbe(), context.membersTimeoutOr(Duration.ofMinutes(5))));
         });
     }
 
-    private static void await(Actions actions, Probe probe, Duration deadline) {
+    private static void await(ActionListBuilder actions, Probe probe, Duration deadline) {
         actions.add(new Await(probe, deadline, Direction.FORWARD));
     }
 }

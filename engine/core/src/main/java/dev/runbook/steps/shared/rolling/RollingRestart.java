@@ -16,11 +16,11 @@ import dev.runbook.step.Availability;
 import dev.runbook.step.CriticalService;
 import dev.runbook.step.Impact;
 import dev.runbook.step.StepContext;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.PodRestart;
-import dev.runbook.steps.shared.StartAgain;
+import dev.runbook.steps.shared.RestartPrerequisites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,10 +37,12 @@ import java.util.function.Predicate;
  * apply in a rollback. The planner then runs the step on one host at a time.
  */
 public final class RollingRestart {
-    /** Time for the other hosts to become healthy. A longer wait would only delay the report of a fault. */
-    private static final Duration OTHERS_HEALTHY = Duration.ofMinutes(1);
+    /**
+     * The time allowed for the other hosts to become healthy. A longer wait would only delay the report of a failure.
+     */
+    private static final Duration OTHER_HOSTS_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Time for requests in progress. An API server with open watches never exits by itself. */
+    /** The grace period for requests in progress. An API server with open watches never exits by itself. */
     private static final Duration API_SERVER_GRACE = Duration.ofSeconds(10);
 
     private final StepContext context;
@@ -55,15 +57,18 @@ public final class RollingRestart {
         this.declared = declared;
     }
 
-    /** Returns the actions with the checks, or unchanged if they interrupt nothing that clients could be using. */
+    /**
+     * Returns the actions surrounded by health checks, or the unchanged actions if they interrupt no service that
+     * clients could be using.
+     */
     public static List<Action> guard(StepContext context, List<Action> change) {
         return guard(context, change, Set.of());
     }
 
     /**
-     * Returns the actions with the checks.
+     * Returns the actions surrounded by health checks.
      *
-     * @param declared the services that a program among the actions restarts
+     * @param declared the services that a command among the actions is declared to restart
      */
     public static List<Action> guard(StepContext context, List<Action> change, Set<CriticalService> declared) {
         return new RollingRestart(context, change, declared).build();
@@ -75,22 +80,22 @@ public final class RollingRestart {
     }
 
     private List<Action> build() {
-        var interrupted = services(service -> impact(service).interrupts() || declared.contains(service));
+        var interrupted = findServices(service -> impact(service).interrupts() || declared.contains(service));
         if (interrupted.isEmpty()) {
             return change;
         }
         boolean losesLocalMember = interrupted.contains(ETCD) && availability.usesOnlyLocalMember(context.host());
-        var affected = services(service -> interrupted.contains(service) || losesLocalMember);
+        var affected = findServices(service -> interrupted.contains(service) || losesLocalMember);
         boolean restarts =
                 interrupted.stream().allMatch(service -> impact(service).after().mayServe());
 
-        var actions = new Actions(context.state());
+        var actions = new ActionListBuilder(context.state());
         if (restarts) {
             var components = new ArrayList<>(List.of("kubelet"));
             affected.forEach(service -> components.add(service.component()));
-            StartAgain.check(context, actions, components);
+            RestartPrerequisites.addCheck(context, actions, components);
         }
-        // A rollback performs these in reverse order, so it waits for the member before the API server.
+        // A rollback executes these checks in reverse order, so it waits for the member before the API server.
         for (var service : affected.reversed()) {
             if (availability.state(context.host(), service).isServing()) {
                 awaitHealthy(service, Direction.BACKWARD).ifPresent(actions::add);
@@ -106,8 +111,8 @@ public final class RollingRestart {
         return actions.list();
     }
 
-    /** Returns the services that match and that clients could be using, the member first. */
-    private List<CriticalService> services(Predicate<CriticalService> filter) {
+    /** Returns the matching services that clients could be using, with etcd first. */
+    private List<CriticalService> findServices(Predicate<CriticalService> filter) {
         return Arrays.stream(CriticalService.values())
                 .filter(service -> availability.mayBeAvailable(service)
                         && availability.state(context.host(), service).mayServe())
@@ -120,10 +125,10 @@ public final class RollingRestart {
     }
 
     /** Restarts static pods with a changed manifest explicitly, because the kubelet would do so at an unknown time. */
-    private void addChange(Actions actions, List<CriticalService> affected) {
+    private void addChange(ActionListBuilder actions, List<CriticalService> affected) {
         var edited = EnumSet.noneOf(CriticalService.class);
-        edited.addAll(services(service -> impact(service).leavesRestartToKubelet()));
-        if (edited.isEmpty() || !context.state().unitRuns(ControlPlaneComponent.KUBELET_UNIT)) {
+        edited.addAll(findServices(service -> impact(service).leavesRestartToKubelet()));
+        if (edited.isEmpty() || !context.state().isUnitRunning(ControlPlaneComponent.KUBELET_UNIT)) {
             for (var action : change) {
                 // The rollback restarts the unit again, so that the unit reads the files that the rollback restores.
                 actions.add(
@@ -139,13 +144,14 @@ public final class RollingRestart {
         } else if (affected.contains(API_SERVER)
                 && API_SERVER.manifestPath(context.facts()).isPresent()
                 && !hasAlarms()) {
-            // See MemberRestart.dependentApiServer for the reason, and for the exception of a full database.
+            // See MemberRestart.dependentApiServer for why the API server is stopped, and why not when the database is
+            // full.
             stops.add(MemberRestart.API_SERVER);
         }
         if (edited.contains(ETCD)) {
             stops.add(MemberRestart.MEMBER);
         }
-        new PodRestart(context, stops, deadline(ETCD)).around(actions, () -> change.forEach(actions::add));
+        new PodRestart(context, stops, deadline(ETCD)).restartWith(actions, () -> change.forEach(actions::add));
     }
 
     private Optional<Action> awaitCanStop(CriticalService service, Direction direction) {
@@ -153,9 +159,10 @@ public final class RollingRestart {
                 .filter(host -> !host.equals(context.host()))
                 .map(context.cluster()::of)
                 .toList();
-        // Where the plan accepts downtime, the check requires no more than the plan expects to be serving.
-        int required =
-                Math.min(availability.required(service), availability.servingWithout(service, Set.of(context.host())));
+        // If the plan accepts downtime, require only as many healthy hosts as the plan expects.
+        int required = Math.min(
+                availability.requiredInstances(service),
+                availability.countServingExcept(service, Set.of(context.host())));
         Optional<Probe> probe = switch (service) {
             case ETCD ->
                 context.facts()
@@ -170,7 +177,7 @@ public final class RollingRestart {
             case API_SERVER ->
                 ApiServerAddress.of(context.facts())
                         .map(own -> new Probe.ApiServerCanStop(
-                                own.ready(),
+                                own.readinessProbe(),
                                 others.stream()
                                         .filter(_ -> required > 0)
                                         .flatMap(host -> ApiServerAddress.of(host).stream())
@@ -178,16 +185,19 @@ public final class RollingRestart {
                                         .map(other -> new Probe.HttpsOk(
                                                 other.host(),
                                                 other.port(),
-                                                own.ready().path(),
-                                                own.ready().authorityFile()))
+                                                own.readinessProbe().path(),
+                                                own.readinessProbe().authorityFile()))
                                         .toList()));
         };
-        return probe.map(check -> new Await(check, context.membersTimeoutOr(OTHERS_HEALTHY), direction));
+        return probe.map(check -> new Await(check, context.membersTimeoutOr(OTHER_HOSTS_TIMEOUT), direction));
     }
 
-    /** Uses this host's certificates, because their paths can differ from host to host. */
+    /**
+     * Returns the connection settings for another member. Uses this host's certificates, because their paths can differ
+     * from host to host.
+     */
     private static EtcdAccess accessFrom(MemberFacts own, MemberFacts other) {
-        var remote = other.fromOthers();
+        var remote = other.remoteAccess();
         return new EtcdAccess(
                 remote.host(),
                 remote.port(),
@@ -197,31 +207,38 @@ public final class RollingRestart {
     private Optional<Action> awaitHealthy(CriticalService service, Direction direction) {
         Optional<Probe> probe = switch (service) {
             case ETCD ->
-                context.facts().member().map(member -> new Probe.MemberIs(member.access(), healthy(direction)));
+                context.facts()
+                        .member()
+                        .map(member -> new Probe.MemberIs(member.access(), expectedHealthyState(direction)));
             case API_SERVER ->
                 ApiServerAddress.of(context.facts())
-                        .<Probe>map(ApiServerAddress::ready)
+                        .<Probe>map(ApiServerAddress::readinessProbe)
                         .or(() -> service.unit(context.facts()).map(Probe.UnitActive::new));
         };
         return probe.map(check -> new Await(check, deadline(service), direction));
     }
 
-    /** An alarm or a learner must not block a rollback, or a run that began with one. */
-    private ExpectedMember healthy(Direction direction) {
+    /**
+     * Returns the expected state of a healthy member. An alarm or a learner must not block a rollback, or a run that
+     * began with one.
+     */
+    private ExpectedMember expectedHealthyState(Direction direction) {
         boolean hasLearners = context.cluster()
-                .answers()
-                .flatMap(answer -> answer.members().stream())
+                .memberStatuses()
+                .flatMap(status -> status.members().stream())
                 .anyMatch(LiveMember.Peer::learner);
         return new ExpectedMember(
                 Optional.empty(),
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
-                direction.forward() && !hasLearners && !hasAlarms());
+                direction.includesForward() && !hasLearners && !hasAlarms());
     }
 
     private boolean hasAlarms() {
-        return context.cluster().answers().anyMatch(answer -> !answer.alarms().isEmpty());
+        return context.cluster()
+                .memberStatuses()
+                .anyMatch(status -> !status.alarms().isEmpty());
     }
 
     private Duration deadline(CriticalService service) {

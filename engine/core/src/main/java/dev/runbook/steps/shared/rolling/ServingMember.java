@@ -14,12 +14,12 @@ import dev.runbook.model.action.MembershipAction;
 import dev.runbook.model.action.MembershipAction.Through;
 import dev.runbook.step.StepContext;
 import dev.runbook.step.StepPlan;
-import dev.runbook.steps.shared.Actions;
+import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.EtcdVersion;
 import dev.runbook.steps.shared.Etcdctl;
-import dev.runbook.steps.shared.MemberSilence;
 import dev.runbook.steps.shared.ServingCluster;
 import dev.runbook.steps.shared.SuggestedCommands;
+import dev.runbook.steps.shared.UnreachableMemberDiagnostics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,21 +28,24 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A host's member in a cluster that can do without it for a while, because all members serve. */
+/** A host's member in a cluster that tolerates a brief outage of that member, because all members are healthy. */
 public record ServingMember(
-        StepContext context, MemberFacts member, LiveMember.Answers answer, ServingCluster cluster) {
-    /** After this long etcdctl and API servers give a request up. */
-    public static final Duration SLOWEST_WRITE = Duration.ofSeconds(5);
+        StepContext context, MemberFacts member, LiveMember.Answers status, ServingCluster cluster) {
+    /** The time after which etcdctl and API servers abandon a request. */
+    public static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final String MEMBER_AWAY = "member-away";
     private static final String NO_SPACE = "NOSPACE ";
 
-    /** Plans with the host's member, or refuses. */
+    /** Plans the step for the host's member, or rejects the step if the cluster is not healthy. */
     public static StepPlan plan(StepContext context, Function<ServingMember, StepPlan> plan) {
         return plan(context, _ -> false, plan);
     }
 
-    /** Plans like {@link #plan}, but accepts outdated members that the upgrade to this version starts before it stops any other. */
+    /**
+     * Plans like {@link #plan}, but accepts outdated members that the upgrade to the given version will start before it
+     * stops any other member.
+     */
     public static StepPlan planUpgrade(
             StepContext context, EtcdVersion version, Function<ServingMember, StepPlan> plan) {
         return plan(
@@ -56,32 +59,32 @@ public record ServingMember(
             StepContext context, Predicate<OutdatedMember> repaired, Function<ServingMember, StepPlan> plan) {
         var member = context.facts().member();
         if (member.isEmpty()) {
-            return StepPlan.Planned.nothing("no etcd member is configured here");
+            return StepPlan.Planned.noOp("no etcd member is configured here");
         }
         var outdated = context.cluster().hosts().keySet().stream()
-                .flatMap(host -> OutdatedMember.on(context.cluster(), host).stream())
+                .flatMap(host -> OutdatedMember.find(context.cluster(), host).stream())
                 .toList();
         var blocking = outdated.stream().filter(repaired.negate()).toList();
         if (!blocking.isEmpty()) {
             return new StepPlan.Refused(
                     blocking.stream().map(OutdatedMember::problem).toList());
         }
-        var answer = context.facts().answer();
-        if (answer.isEmpty()) {
-            return StepPlan.Refused.because(Problem.on(
+        var status = context.facts().memberStatus();
+        if (status.isEmpty()) {
+            return StepPlan.Refused.because(Problem.onHost(
                     context.host(),
                     "member-silent",
                     "its member does not answer"
-                            + MemberSilence.reason(context.facts())
-                                    .map(why -> ": " + why)
+                            + UnreachableMemberDiagnostics.describeReason(context.facts())
+                                    .map(reason -> ": " + reason)
                                     .orElse(""),
                     "every member must serve: " + remedy(context, member.get())));
         }
-        return switch (ServingCluster.without(context, "")) {
-            case ServingCluster.Found.Refused(Problem problem) -> StepPlan.Refused.because(problem);
-            case ServingCluster.Found.Serves(ServingCluster cluster) -> {
-                var serving = new ServingMember(context, member.get(), answer.get(), cluster);
-                var problems = serving.problems(outdated.stream()
+        return switch (ServingCluster.findExcluding(context, "")) {
+            case ServingCluster.LookupResult.Refused(Problem problem) -> StepPlan.Refused.because(problem);
+            case ServingCluster.LookupResult.Available(ServingCluster cluster) -> {
+                var serving = new ServingMember(context, member.get(), status.get(), cluster);
+                var problems = serving.findProblems(outdated.stream()
                         .flatMap(each -> cluster.entryOf(each.member()).stream())
                         .toList());
                 yield problems.isEmpty() ? plan.apply(serving) : new StepPlan.Refused(problems);
@@ -90,8 +93,8 @@ public record ServingMember(
     }
 
     private static String remedy(StepContext context, MemberFacts member) {
-        if (MemberSilence.runsSilently(context.facts())) {
-            return MemberSilence.remedy(context);
+        if (UnreachableMemberDiagnostics.isRunningButUnreachable(context.facts())) {
+            return UnreachableMemberDiagnostics.suggestFix(context);
         }
         return member.data().memberPresent()
                 ? "start it. If it fails to start because its data is damaged, use the rejoin runbook"
@@ -100,36 +103,38 @@ public record ServingMember(
     }
 
     /**
-     * Plans maintenance that restarts no member, and that may therefore leave out members that are down while a quorum serves.
+     * Plans maintenance that restarts no member. Members that are down may be skipped as long as the cluster has
+     * quorum.
      *
-     * @param allow codes of problems that the operator accepts
+     * @param allow the codes of problems that the operator accepts
      */
     public static StepPlan planMaintenance(
             StepContext context, List<String> allow, Function<ServingMember, StepPlan> plan) {
         var member = context.facts().member();
         if (member.isEmpty()) {
-            return StepPlan.Planned.nothing("no etcd member is configured here");
+            return StepPlan.Planned.noOp("no etcd member is configured here");
         }
-        return switch (ServingCluster.without(context, "")) {
-            // Without a quorum nothing can be left out, and the usual refusal says why each member is unreachable.
-            case ServingCluster.Found.Refused _ -> plan(context, plan);
-            case ServingCluster.Found.Serves(ServingCluster cluster) ->
+        return switch (ServingCluster.findExcluding(context, "")) {
+            // Without quorum no member can be skipped, and the usual rejection explains why each member is unreachable.
+            case ServingCluster.LookupResult.Refused _ -> plan(context, plan);
+            case ServingCluster.LookupResult.Available(ServingCluster cluster) ->
                 context.facts()
-                        .answer()
-                        .filter(answer -> answer.leaderId().isPresent())
-                        .map(answer -> new ServingMember(context, member.get(), answer, cluster).maintain(allow, plan))
-                        .orElseGet(() -> StepPlan.Planned.nothing("skipped: the member on this host does not serve"));
+                        .memberStatus()
+                        .filter(status -> status.leaderId().isPresent())
+                        .map(status -> new ServingMember(context, member.get(), status, cluster)
+                                .planWithUnavailableMembers(allow, plan))
+                        .orElseGet(() -> StepPlan.Planned.noOp("skipped: the member on this host does not serve"));
         };
     }
 
-    private StepPlan maintain(List<String> allow, Function<ServingMember, StepPlan> plan) {
+    private StepPlan planWithUnavailableMembers(List<String> allow, Function<ServingMember, StepPlan> plan) {
         var down = cluster.members().stream()
-                .filter(peer -> !peer.learner() && !cluster.serves(peer))
+                .filter(peer -> !peer.learner() && !cluster.isServing(peer))
                 .toList();
-        var errors = new ArrayList<>(problems(down));
+        var errors = new ArrayList<>(findProblems(down));
         var warnings = new ArrayList<Problem>();
         for (var peer : down) {
-            var problem = absent(peer, allow.contains(MEMBER_AWAY));
+            var problem = unavailableMemberProblem(peer, allow.contains(MEMBER_AWAY));
             (problem.isError() ? errors : warnings).add(problem);
         }
         if (!errors.isEmpty()) {
@@ -144,20 +149,20 @@ public record ServingMember(
                 planned.actions(), planned.outputs(), planned.notes(), planned.diffs(), warnings, false);
     }
 
-    private Problem absent(LiveMember.Peer peer, boolean allowed) {
-        var name = ServingCluster.name(peer);
+    private Problem unavailableMemberProblem(LiveMember.Peer peer, boolean allowed) {
+        var name = ServingCluster.displayName(peer);
         var reason = context.cluster().hosts().values().stream()
                 .filter(host -> host.member().flatMap(cluster::entryOf).equals(Optional.of(peer)))
                 .findFirst()
-                .map(host -> MemberSilence.reason(host).orElse("it has no leader"))
+                .map(host -> UnreachableMemberDiagnostics.describeReason(host).orElse("it has no leader"))
                 .orElse("its host is not in this run");
         var quorum = cluster.quorum();
         var summary = "member " + name + " does not serve (" + reason + ")"
-                + (quorum.serving() > quorum.needed()
+                + (quorum.serving() > quorum.required()
                         ? ""
                         : ", so the cluster has no quorum while another member pauses for its defragmentation");
         return allowed
-                ? Problem.ofCall(
+                ? Problem.onCommandLine(
                                 MEMBER_AWAY,
                                 summary,
                                 "member " + name
@@ -165,59 +170,59 @@ public record ServingMember(
                                         + " or remove it with "
                                         + SuggestedCommands.removeMember(context.cluster(), peer))
                         .asWarning()
-                : Problem.ofCall(
+                : Problem.onCommandLine(
                         MEMBER_AWAY,
                         summary,
                         "start the member, or continue without it with -e allow=member-away (allow: on this step)");
     }
 
-    /** The same for what one host does for the whole cluster. */
+    /** Plans a cluster-wide operation on the first host that has a member. The other hosts get no actions. */
     public static StepPlan planOnce(StepContext context, Function<ServingMember, StepPlan> plan) {
         var first = context.stepHosts().stream()
                 .filter(host -> context.cluster().of(host).member().isPresent())
                 .findFirst()
                 .orElse(context.host());
-        return first.equals(context.host()) ? plan(context, plan) : StepPlan.Planned.nothing("left to " + first);
+        return first.equals(context.host()) ? plan(context, plan) : StepPlan.Planned.noOp("left to " + first);
     }
 
-    private List<Problem> problems(List<LiveMember.Peer> repaired) {
+    private List<Problem> findProblems(List<LiveMember.Peer> repaired) {
         var problems = new ArrayList<Problem>();
         for (var peer : cluster.members()) {
-            var name = "member " + ServingCluster.name(peer);
+            var name = "member " + ServingCluster.displayName(peer);
             if (peer.learner()) {
-                problems.add(Problem.ofCall(
+                problems.add(Problem.onCommandLine(
                         "learner",
                         name + " is a learner",
-                        (cluster.serves(peer)
+                        (cluster.isServing(peer)
                                         ? "promote it (`etcdctl member promote " + peer.id() + "`), or "
                                         : "start it, or ")
                                 + "remove it with " + SuggestedCommands.removeMember(context.cluster(), peer)));
-            } else if (!cluster.serves(peer) && !repaired.contains(peer)) {
-                problems.add(Problem.ofCall(
+            } else if (!cluster.isServing(peer) && !repaired.contains(peer)) {
+                problems.add(Problem.onCommandLine(
                         MEMBER_AWAY,
                         name + " does not serve, or its host is not in this run",
                         "every member must serve: start it; if it is gone for good, remove it with "
                                 + SuggestedCommands.removeMember(context.cluster(), peer)));
             }
         }
-        answer.alarms().stream()
+        status.alarms().stream()
                 .filter(alarm -> !alarm.startsWith(NO_SPACE))
-                .map(alarm -> Problem.ofCall(
+                .map(alarm -> Problem.onCommandLine(
                         "alarm", "alarm " + alarm + " is raised", "remove its cause, then `etcdctl alarm disarm`"))
                 .forEach(problems::add);
         return problems;
     }
 
-    /** Whether the cluster refuses writes because a database is at its quota, or may at any moment. */
+    /** Returns whether the cluster rejects writes because a database has reached its quota, or is about to. */
     public boolean isFull() {
-        return !answer.alarms().isEmpty()
+        return !status.alarms().isEmpty()
                 || context.cluster()
-                        .answers()
+                        .memberStatuses()
                         .flatMap(each -> each.database().stream())
                         .anyMatch(database -> database.size() > 0.95 * quota());
     }
 
-    /** Bytes that its database may take; infinite without a limit. */
+    /** Returns the database size limit in bytes, or infinity if there is no limit. */
     public double quota() {
         return Quota.of(Optional.ofNullable(member.flags().get("quota-backend-bytes"))).stream()
                 .asDoubleStream()
@@ -226,48 +231,55 @@ public record ServingMember(
     }
 
     public EtcdVersion version() {
-        return EtcdVersion.find(answer.version()).orElseThrow();
+        return EtcdVersion.find(status.version()).orElseThrow();
     }
 
-    /** Plans with the way to this member alone, or refuses. */
+    /**
+     * Plans the step with an etcdctl connection to this member only, or rejects the step if the host has no etcdctl.
+     */
     public StepPlan withEtcdctl(Function<Through, StepPlan> plan) {
-        return own().map(plan)
-                .orElseGet(() -> StepPlan.Refused.because(Problem.on(
+        return localConnection()
+                .map(plan)
+                .orElseGet(() -> StepPlan.Refused.because(Problem.onHost(
                         context.host(),
                         "no-etcdctl",
                         "the host has no etcdctl, and no image with it",
                         "install the etcdctl of the member's release there")));
     }
 
-    private Optional<Through> own() {
+    private Optional<Through> localConnection() {
         return Etcdctl.find(context.facts(), member).map(etcdctl -> new Through(etcdctl, List.of(member.access())));
     }
 
-    /** Hands the leadership over, should the member have it by then. */
-    public Optional<Action> handOver() {
-        return own().flatMap(through -> cluster.members().stream()
-                .filter(cluster::serves)
-                .map(LiveMember.Peer::id)
-                .filter(id -> !id.equals(answer.memberId()))
-                .findFirst()
-                .map(next -> new MembershipAction.MoveLeader(through, answer.memberId(), next)));
+    /** Returns the action that transfers leadership if this member is the leader when the action runs. */
+    public Optional<Action> transferLeadership() {
+        return localConnection()
+                .flatMap(connection -> cluster.members().stream()
+                        .filter(cluster::isServing)
+                        .map(LiveMember.Peer::id)
+                        .filter(id -> !id.equals(status.memberId()))
+                        .findFirst()
+                        .map(next -> new MembershipAction.MoveLeader(connection, status.memberId(), next)));
     }
 
-    /** Empty where none can pass, or no etcdctl is there to try it. */
-    public Optional<Action> tryWrite(Duration within) {
-        return own().filter(_ -> !isFull()).map(through -> new MaintenanceAction.TryWrite(through, within));
+    /** Returns an action that tests a write. Returns empty if the database is full or the host has no etcdctl. */
+    public Optional<Action> tryWrite(Duration timeout) {
+        return localConnection()
+                .filter(_ -> !isFull())
+                .map(connection -> new MaintenanceAction.TryWrite(connection, timeout));
     }
 
     /**
-     * Waits until all members serve. While it computes its HashKV, a member takes no writes: large ones are not asked for it. Nor are
-     * full ones, whose hashes cannot be compared between a compaction and the next write.
+     * Waits until all members are healthy. HashKV is not compared for large databases, because a member accepts no
+     * writes while it computes the hash. It is also not compared for full databases, because hashes are not comparable
+     * between a compaction and the next write.
      */
-    public void awaitAll(Actions actions, Duration deadline) {
+    public void awaitAll(ActionListBuilder actions, Duration deadline) {
         await(context.cluster().members(), actions, deadline);
     }
 
-    /** Waits like {@link #awaitAll}, but only for the members that serve when the plan is made. */
-    public void awaitServing(Actions actions, Duration deadline) {
+    /** Waits like {@link #awaitAll}, but only for the members that are healthy at planning time. */
+    public void awaitServing(ActionListBuilder actions, Duration deadline) {
         var serving = context.cluster().hosts().values().stream()
                 .filter(cluster.serving()::containsValue)
                 .flatMap(host -> host.member().stream())
@@ -275,19 +287,21 @@ public record ServingMember(
         await(serving, actions, deadline);
     }
 
-    private void await(List<MemberFacts> members, Actions actions, Duration deadline) {
-        var all = members.stream().map(MemberFacts::fromOthers).toList();
-        if (!isFull() && context.cluster().largestDatabase() <= Probe.MembersCompared.HASHED) {
+    private void await(List<MemberFacts> members, ActionListBuilder actions, Duration deadline) {
+        var all = members.stream().map(MemberFacts::remoteAccess).toList();
+        if (!isFull() && context.cluster().largestDatabaseBytes() <= Probe.MembersCompared.MAX_HASHED_BYTES) {
             actions.add(new Await(new Probe.MembersAgree(all), deadline, Direction.FORWARD));
             return;
         }
-        // Each member that is asked for a write raises its own.
+        // Each member that receives a write raises its own NOSPACE alarm.
         var alarms = Stream.concat(
-                        answer.alarms().stream(), cluster.members().stream().map(peer -> NO_SPACE + peer.id()))
+                        status.alarms().stream(), cluster.members().stream().map(peer -> NO_SPACE + peer.id()))
                 .filter(_ -> isFull())
                 .distinct()
                 .toList();
         all.forEach(access -> actions.add(new Await(
-                new Probe.MemberIs(access, ExpectedMember.anyone().tolerating(alarms)), deadline, Direction.FORWARD)));
+                new Probe.MemberIs(access, ExpectedMember.anyHealthyMember().withToleratedAlarms(alarms)),
+                deadline,
+                Direction.FORWARD)));
     }
 }

@@ -1,4 +1,7 @@
-/** What steps share that work on one member after the other while the cluster serves, or that change its release. */
+/**
+ * Logic shared by steps that change one member at a time while the cluster serves requests, or that change the etcd
+ * version.
+ */
 @NullMarked
 package dev.runbook.steps.shared.rolling;
 

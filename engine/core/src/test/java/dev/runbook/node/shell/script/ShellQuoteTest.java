@@ -15,12 +15,13 @@ import net.jqwik.api.Provide;
 
 class ShellQuoteTest {
     @Property(tries = 400)
-    void everyStringSurvivesTheShell(@ForAll("words") List<String> words) throws IOException, InterruptedException {
-        assertThat(throughShell(words)).isEqualTo(words);
+    void preservesArbitraryStringsThroughShell(@ForAll("words") List<String> words)
+            throws IOException, InterruptedException {
+        assertThat(roundTripThroughShell(words)).isEqualTo(words);
     }
 
     @Example
-    void theUsualTroublemakersSurvive() throws IOException, InterruptedException {
+    void preservesShellMetacharacters() throws IOException, InterruptedException {
         var words = List.of(
                 "",
                 " ",
@@ -50,17 +51,17 @@ class ShellQuoteTest {
                 "[a]",
                 "{a,b}",
                 "%s");
-        assertThat(throughShell(words)).isEqualTo(words);
+        assertThat(roundTripThroughShell(words)).isEqualTo(words);
     }
 
     @Example
-    void aPlainWordStaysAsItIs() {
-        assertThat(ShellQuote.word("/var/lib/etcd-1.part")).isEqualTo("/var/lib/etcd-1.part");
+    void leavesSafeWordUnquoted() {
+        assertThat(ShellQuote.quote("/var/lib/etcd-1.part")).isEqualTo("/var/lib/etcd-1.part");
     }
 
     @Example
-    void aNulIsRefused() {
-        assertThatThrownBy(() -> ShellQuote.word("a\0b")).isInstanceOf(IllegalArgumentException.class);
+    void rejectsNulCharacter() {
+        assertThatThrownBy(() -> ShellQuote.quote("a\0b")).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Provide
@@ -68,7 +69,7 @@ class ShellQuoteTest {
         var shellish = Arbitraries.strings()
                 .withChars("'\"\\$`!*?[]{}()<>|&;#~=% \t\n\r-ab")
                 .ofMaxLength(12);
-        // Surrogates alone are no text, and become other bytes on every way out of Java.
+        // Exclude unpaired surrogates, which are not valid text and are replaced when Java encodes them.
         var any = Arbitraries.strings().all().ofMaxLength(12).filter(ShellQuoteTest::isText);
         return Arbitraries.oneOf(shellish, any).list().ofMinSize(1).ofMaxSize(6);
     }
@@ -77,10 +78,10 @@ class ShellQuoteTest {
         return text.indexOf('\0') < 0 && StandardCharsets.UTF_8.newEncoder().canEncode(text);
     }
 
-    private static List<String> throughShell(List<String> words) throws IOException, InterruptedException {
+    private static List<String> roundTripThroughShell(List<String> words) throws IOException, InterruptedException {
         var process = new ProcessBuilder("sh").start();
         try (var in = process.getOutputStream()) {
-            in.write(("printf '%s\\0' " + ShellQuote.words(words)).getBytes(StandardCharsets.UTF_8));
+            in.write(("printf '%s\\0' " + ShellQuote.quoteAll(words)).getBytes(StandardCharsets.UTF_8));
         }
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();

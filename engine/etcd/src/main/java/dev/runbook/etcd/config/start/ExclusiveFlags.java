@@ -7,17 +7,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Settings that exclude each other: etcd ends at its start with both (etcd: server/embed/config.go, {@code Validate}). */
+/**
+ * Mutually exclusive settings, which make etcd exit at startup if they are combined (etcd: server/embed/config.go,
+ * {@code Validate}).
+ */
 public final class ExclusiveFlags {
-    private static final String MEMBERS = "initial-cluster";
+    private static final String INITIAL_CLUSTER = "initial-cluster";
     private static final List<String> DISCOVERY = List.of("discovery", "discovery-srv", "discovery-endpoints");
-    /** It has to be there with the endpoints, and only then. */
+    /** The discovery token must be set if and only if the discovery endpoints are set. */
     private static final String DISCOVERY_TOKEN = "discovery-token";
 
     private static final String EXPERIMENTAL = "experimental-";
-    static final String GATES = "feature-gates";
-    /** Flags that 3.6 has as gates too. */
-    private static final Map<String, String> GATE_OF = Map.of(
+    static final String FEATURE_GATES = "feature-gates";
+    /** The flags that etcd 3.6 also offers as feature gates. */
+    private static final Map<String, String> FEATURE_GATE_BY_FLAG = Map.of(
             "experimental-stop-grpc-service-on-defrag", "StopGRPCServiceOnDefrag",
             "experimental-initial-corrupt-check", "InitialCorruptCheck",
             "experimental-compact-hash-check-enabled", "CompactHashCheck",
@@ -27,69 +30,73 @@ public final class ExclusiveFlags {
 
     private ExclusiveFlags() {}
 
-    /** The feature gate that took a flag's place. */
-    static Optional<String> gateOf(String flag) {
-        return Optional.ofNullable(GATE_OF.get(flag));
+    /** Returns the feature gate that replaces a flag. */
+    static Optional<String> featureGateFor(String flag) {
+        return Optional.ofNullable(FEATURE_GATE_BY_FLAG.get(flag));
     }
 
-    /** The flag whose place a feature gate took. */
-    static Optional<String> flagOf(String gate) {
-        return GATE_OF.entrySet().stream()
+    /** Returns the flag that a feature gate replaces. */
+    static Optional<String> flagForFeatureGate(String gate) {
+        return FEATURE_GATE_BY_FLAG.entrySet().stream()
                 .filter(each -> each.getValue().equals(gate))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }
 
-    /** The name that a flag has on the other side of 3.6, where experimental ones lost their prefix. */
-    static String otherName(String flag) {
+    /**
+     * Adds or removes the {@code experimental-} prefix of a flag name. Experimental flags lost this prefix in etcd 3.6.
+     */
+    static String toggleExperimentalPrefix(String flag) {
         return flag.startsWith(EXPERIMENTAL) ? flag.substring(EXPERIMENTAL.length()) : EXPERIMENTAL + flag;
     }
 
-    /** Flags that have to go where these are set: with the whole list of members, discovery is not needed. */
-    public static List<String> replacedBy(Set<String> flags) {
-        return flags.contains(MEMBERS)
+    /**
+     * Returns the flags that must be removed when the given flags are set. An explicit member list replaces discovery.
+     */
+    public static List<String> flagsSupersededBy(Set<String> flags) {
+        return flags.contains(INITIAL_CLUSTER)
                 ? Stream.concat(DISCOVERY.stream(), Stream.of(DISCOVERY_TOKEN)).toList()
                 : List.of();
     }
 
     /**
-     * Why etcd does not start with all of these settings.
+     * Returns a description of the conflict if etcd would reject this combination of settings.
      *
-     * @param flags without dashes
-     * @param release empty when it is not known
+     * @param flags the flags, without leading dashes
+     * @param version the etcd version, or empty if unknown
      */
-    public static Optional<String> conflict(Map<String, String> flags, Optional<EtcdRelease> release) {
+    public static Optional<String> findConflict(Map<String, String> flags, Optional<EtcdServerVersion> version) {
         var set = new TreeSet<String>();
         flags.forEach((flag, value) -> {
             if (!value.isEmpty()) {
                 set.add(flag);
             }
         });
-        var members = Stream.concat(Stream.of(MEMBERS), DISCOVERY.stream())
+        var members = Stream.concat(Stream.of(INITIAL_CLUSTER), DISCOVERY.stream())
                 .filter(set::contains)
                 .toList();
         if (members.size() > 1) {
-            return both("--" + members.get(0), "--" + members.get(1));
+            return describeConflict("--" + members.get(0), "--" + members.get(1));
         }
         if (set.contains("cipher-suites") && "TLS1.3".equals(flags.get("tls-min-version"))) {
-            return both("--cipher-suites", "--tls-min-version=TLS1.3");
+            return describeConflict("--cipher-suites", "--tls-min-version=TLS1.3");
         }
-        if (release.filter(found -> found.minor() == 6).isEmpty()) {
+        if (version.filter(found -> found.minor() == 6).isEmpty()) {
             return Optional.empty();
         }
         for (var flag : set) {
-            var gate = GATE_OF.get(flag);
-            if (gate != null && flags.getOrDefault(GATES, "").contains(gate)) {
-                return both("--" + flag, gate + " in --" + GATES);
+            var gate = FEATURE_GATE_BY_FLAG.get(flag);
+            if (gate != null && flags.getOrDefault(FEATURE_GATES, "").contains(gate)) {
+                return describeConflict("--" + flag, gate + " in --" + FEATURE_GATES);
             }
             if (flag.startsWith(EXPERIMENTAL) && set.contains(flag.substring(EXPERIMENTAL.length()))) {
-                return both("--" + flag, "--" + flag.substring(EXPERIMENTAL.length()));
+                return describeConflict("--" + flag, "--" + flag.substring(EXPERIMENTAL.length()));
             }
         }
         return Optional.empty();
     }
 
-    private static Optional<String> both(String one, String other) {
+    private static Optional<String> describeConflict(String one, String other) {
         return Optional.of("etcd does not start with both " + one + " and " + other + ": remove one of them");
     }
 }

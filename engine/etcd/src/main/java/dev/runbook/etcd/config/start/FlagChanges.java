@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Changes of a member's flags, without dashes.
+ * Changes to a member's flags. Flag names have no leading dashes.
  *
- * @param set flags that get these values
- * @param removed flags that go
+ * @param set the flags to set, with their new values
+ * @param removed the flags to remove
  */
 public record FlagChanges(Map<String, String> set, List<String> removed) {
     public FlagChanges {
@@ -19,38 +19,40 @@ public record FlagChanges(Map<String, String> set, List<String> removed) {
         removed = List.copyOf(removed);
     }
 
-    /** Sets flags, and removes those that etcd does not accept beside them. */
-    public static FlagChanges setting(Map<String, String> flags) {
-        return new FlagChanges(flags, ExclusiveFlags.replacedBy(flags.keySet()));
+    /** Returns changes that set the given flags and remove the flags that conflict with them. */
+    public static FlagChanges toSet(Map<String, String> flags) {
+        return new FlagChanges(flags, ExclusiveFlags.flagsSupersededBy(flags.keySet()));
     }
 
     /**
-     * What makes a member's flags those of another release: a flag that it lacks becomes the one that it has instead, with the same
-     * value (etcd: server/embed/config.go). One without a successor stays, and {@link EtcdFlags#missing} tells of it.
+     * Returns the changes that adapt a member's flags to another etcd version. Each unsupported flag is replaced by its
+     * equivalent with the same value (etcd: server/embed/config.go). A flag without an equivalent is left unchanged,
+     * and {@link EtcdFlags#unsupportedReason} reports it.
      */
-    public static FlagChanges translating(Map<String, String> flags, EtcdRelease release) {
+    public static FlagChanges forVersion(Map<String, String> flags, EtcdServerVersion version) {
         var set = new LinkedHashMap<String, String>();
         var removed = new ArrayList<String>();
         for (var flag : new TreeMap<>(flags).entrySet()) {
-            if (EtcdFlags.missing(flag.getKey(), release).isEmpty()) {
+            if (EtcdFlags.unsupportedReason(flag.getKey(), version).isEmpty()) {
                 continue;
             }
-            var gate = ExclusiveFlags.gateOf(flag.getKey())
-                    .filter(_ ->
-                            EtcdFlags.missing(ExclusiveFlags.GATES, release).isEmpty());
-            var name = Optional.of(ExclusiveFlags.otherName(flag.getKey()))
-                    .filter(next -> EtcdFlags.missing(next, release).isEmpty());
+            var gate = ExclusiveFlags.featureGateFor(flag.getKey())
+                    .filter(_ -> EtcdFlags.unsupportedReason(ExclusiveFlags.FEATURE_GATES, version)
+                            .isEmpty());
+            var name = Optional.of(ExclusiveFlags.toggleExperimentalPrefix(flag.getKey()))
+                    .filter(next -> EtcdFlags.unsupportedReason(next, version).isEmpty());
             if (gate.isPresent()) {
-                var gates = Optional.ofNullable(set.get(ExclusiveFlags.GATES))
-                        .or(() -> Optional.ofNullable(flags.get(ExclusiveFlags.GATES)))
+                var gates = Optional.ofNullable(set.get(ExclusiveFlags.FEATURE_GATES))
+                        .or(() -> Optional.ofNullable(flags.get(ExclusiveFlags.FEATURE_GATES)))
                         .filter(text -> !text.isEmpty());
-                var value = gate.get() + "=" + EtcdFlags.bool(flag.getValue()).orElse("true");
+                var value = gate.get() + "="
+                        + EtcdFlags.normalizeBoolean(flag.getValue()).orElse("true");
                 set.put(
-                        ExclusiveFlags.GATES,
+                        ExclusiveFlags.FEATURE_GATES,
                         gates.map(text -> text + "," + value).orElse(value));
                 removed.add(flag.getKey());
-            } else if (flag.getKey().equals(ExclusiveFlags.GATES)) {
-                asFlags(flag.getValue(), release).ifPresent(earlier -> {
+            } else if (flag.getKey().equals(ExclusiveFlags.FEATURE_GATES)) {
+                convertGatesToFlags(flag.getValue(), version).ifPresent(earlier -> {
                     set.putAll(earlier);
                     removed.add(flag.getKey());
                 });
@@ -62,13 +64,16 @@ public record FlagChanges(Map<String, String> set, List<String> removed) {
         return new FlagChanges(set, removed);
     }
 
-    /** Feature gates for a release from before them; empty where it lacks one. */
-    private static Optional<Map<String, String>> asFlags(String gates, EtcdRelease release) {
+    /**
+     * Converts feature gates to flags for a version that predates feature gates. Returns empty if a gate has no
+     * equivalent flag in that version.
+     */
+    private static Optional<Map<String, String>> convertGatesToFlags(String gates, EtcdServerVersion version) {
         var flags = new TreeMap<String, String>();
         for (var gate : gates.split(",", -1)) {
             var parts = gate.strip().split("=", 2);
-            var flag = ExclusiveFlags.flagOf(parts[0])
-                    .filter(name -> EtcdFlags.missing(name, release).isEmpty());
+            var flag = ExclusiveFlags.flagForFeatureGate(parts[0])
+                    .filter(name -> EtcdFlags.unsupportedReason(name, version).isEmpty());
             if (flag.isEmpty() || parts.length < 2) {
                 return Optional.empty();
             }
@@ -78,12 +83,13 @@ public record FlagChanges(Map<String, String> set, List<String> removed) {
     }
 
     /** Returns the names of the flags that a version supports neither directly nor under another name. */
-    public static List<String> lost(Map<String, String> flags, EtcdRelease release) {
-        var translated = translating(flags, release).removed();
+    public static List<String> findUnsupportedFlags(Map<String, String> flags, EtcdServerVersion version) {
+        var translated = forVersion(flags, version).removed();
         return new TreeMap<>(flags)
                 .keySet().stream()
                         .filter(flag -> !translated.contains(flag))
-                        .filter(flag -> EtcdFlags.missing(flag, release).isPresent())
+                        .filter(flag ->
+                                EtcdFlags.unsupportedReason(flag, version).isPresent())
                         .toList();
     }
 }

@@ -6,14 +6,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check for corruption that a starting member makes before it serves its peers: {@code
- * --experimental-initial-corrupt-check} to 3.5, {@code --feature-gates=InitialCorruptCheck=true} from 3.6. kubeadm turns it on.
+ * The corruption check that a member runs at startup, before it serves its peers. The check is enabled by
+ * {@code --experimental-initial-corrupt-check} up to etcd 3.5, and by {@code --feature-gates=InitialCorruptCheck=true}
+ * since 3.6. kubeadm enables the check.
  */
 public final class InitialCorruptCheck {
     private InitialCorruptCheck() {}
 
-    /** Whether a member with these flags makes it. */
-    public static boolean isOn(Map<String, String> flags) {
+    /** Returns whether the given flags enable the initial corruption check. */
+    public static boolean isEnabled(Map<String, String> flags) {
         return isTrue(flags.get("experimental-initial-corrupt-check"))
                 || Optional.ofNullable(flags.get("feature-gates")).stream()
                         .flatMap(gates -> Arrays.stream(gates.split(",", -1)))
@@ -22,7 +23,7 @@ public final class InitialCorruptCheck {
                                 && isTrue(gate.substring(gate.indexOf('=') + 1).strip()));
     }
 
-    /** As Go's strconv.ParseBool; a flag without a value is true. */
+    /** Parses a boolean like Go's strconv.ParseBool. A flag without a value is true. */
     private static boolean isTrue(@Nullable String value) {
         return value != null
                 && (value.isEmpty()

@@ -1,4 +1,7 @@
-/** How etcd is started: which flags a release has, and the words before etcd on a command line. */
+/**
+ * Models how etcd is started, including the flags that each version supports and the wrapper commands that precede etcd
+ * on a command line.
+ */
 @NullMarked
 package dev.runbook.etcd.config.start;
 

@@ -7,37 +7,37 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FlagChangesTest {
-    private static final EtcdRelease NEXT = new EtcdRelease(7, 1);
+    private static final EtcdServerVersion NEXT = new EtcdServerVersion(7, 1);
 
-    /** As kubeadm up to Kubernetes 1.33 writes them. */
+    /** Uses the flags that kubeadm generates up to Kubernetes 1.33. */
     @Test
-    void flagsOfKubeadmBecomeThoseOfTheNextRelease() {
+    void translatesKubeadmFlagsForNextVersion() {
         var flags = Map.of(
                 "name", "cp1",
                 "experimental-initial-corrupt-check", "true",
                 "experimental-watch-progress-notify-interval", "5s");
 
-        assertThat(FlagChanges.translating(flags, NEXT))
+        assertThat(FlagChanges.forVersion(flags, NEXT))
                 .isEqualTo(new FlagChanges(
                         Map.of("feature-gates", "InitialCorruptCheck=true", "watch-progress-notify-interval", "5s"),
                         List.of("experimental-initial-corrupt-check", "experimental-watch-progress-notify-interval")));
-        assertThat(FlagChanges.lost(flags, NEXT)).isEmpty();
-        assertThat(FlagChanges.translating(flags, new EtcdRelease(6, 13)).removed())
+        assertThat(FlagChanges.findUnsupportedFlags(flags, NEXT)).isEmpty();
+        assertThat(FlagChanges.forVersion(flags, new EtcdServerVersion(6, 13)).removed())
                 .isEmpty();
     }
 
     @Test
-    void gatesAreAddedToThoseThatAreSet() {
+    void appendsToExistingFeatureGates() {
         var flags = Map.of("feature-gates", "LeaseCheckpoint=true", "experimental-compact-hash-check-enabled", "false");
 
-        assertThat(FlagChanges.translating(flags, NEXT).set())
+        assertThat(FlagChanges.forVersion(flags, NEXT).set())
                 .containsExactly(Map.entry("feature-gates", "LeaseCheckpoint=true,CompactHashCheck=false"));
     }
 
     @Test
-    void aDowngradeTranslatesThemBack() {
-        var earlier = new EtcdRelease(5, 30);
-        assertThat(FlagChanges.translating(
+    void translatesFlagsBackOnDowngrade() {
+        var earlier = new EtcdServerVersion(5, 30);
+        assertThat(FlagChanges.forVersion(
                                 Map.of(
                                         "feature-gates",
                                         "InitialCorruptCheck=true",
@@ -50,13 +50,14 @@ class FlagChangesTest {
                         "true",
                         "experimental-watch-progress-notify-interval",
                         "5s"));
-        assertThat(FlagChanges.lost(Map.of("feature-gates", "SetMemberLocalAddr=true"), earlier))
+        assertThat(FlagChanges.findUnsupportedFlags(Map.of("feature-gates", "SetMemberLocalAddr=true"), earlier))
                 .hasSize(1);
     }
 
     @Test
-    void aFlagWithoutSuccessorIsLost() {
-        assertThat(FlagChanges.lost(Map.of("enable-v2", "true", "name", "etcd1"), new EtcdRelease(6, 13)))
+    void reportsFlagWithoutReplacementAsUnsupported() {
+        assertThat(FlagChanges.findUnsupportedFlags(
+                        Map.of("enable-v2", "true", "name", "etcd1"), new EtcdServerVersion(6, 13)))
                 .containsExactly("enable-v2");
     }
 }

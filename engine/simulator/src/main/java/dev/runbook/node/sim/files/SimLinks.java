@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Symbolic links of a simulated node. */
+/** The symbolic links of a simulated node. */
 public final class SimLinks {
     private final Map<String, String> targets = new HashMap<>();
 
@@ -16,17 +16,17 @@ public final class SimLinks {
         return targets.containsKey(path);
     }
 
-    /** Where a path leads, when every link in it is followed. */
-    public String place(String path) {
+    /** Resolves all symbolic links in a path. */
+    public String resolve(String path) {
         for (var link : targets.entrySet()) {
             if (path.equals(link.getKey()) || path.startsWith(link.getKey() + "/")) {
-                return place(link.getValue() + path.substring(link.getKey().length()));
+                return resolve(link.getValue() + path.substring(link.getKey().length()));
             }
         }
         return path;
     }
 
-    /** Renames a link, and not what it leads to; false where there is none. */
+    /** Renames a symbolic link without changing its target. Returns false if the source is not a link. */
     public boolean move(String from, String to) {
         var target = Optional.ofNullable(targets.remove(from));
         target.ifPresent(found -> targets.put(to, found));

@@ -1,4 +1,7 @@
-/** Files of simulated members, byte for byte as etcd writes them, and members of whom nothing but files is left. */
+/**
+ * Generates the files of simulated members in etcd's exact binary format, and describes failed members of which only
+ * the files remain.
+ */
 @NullMarked
 package dev.runbook.node.sim.files;
 

@@ -1,6 +1,6 @@
 package dev.runbook.node.sim.member;
 
-import dev.runbook.etcd.config.start.EtcdRelease;
+import dev.runbook.etcd.config.start.EtcdServerVersion;
 import dev.runbook.model.ActionResult;
 import dev.runbook.model.Failure;
 import java.time.Duration;
@@ -12,65 +12,68 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The release that each member runs, and the version of each cluster: it rises at once when every voter runs a later MINOR, and
- * falls only by a downgrade. A member of an earlier MINOR then ends at its start.
+ * Tracks the etcd version of each member and the version of each cluster. The cluster version rises as soon as every
+ * voting member runs a later minor version, and falls only through a downgrade. A member whose minor version is below
+ * the cluster version exits at startup.
  */
 public final class ClusterVersions {
-    private final Map<String, EtcdRelease> running = new HashMap<>();
+    private final Map<String, EtcdServerVersion> running = new HashMap<>();
     private final Map<String, Integer> minors = new HashMap<>();
     private final Set<String> downgrading = new HashSet<>();
 
-    /** Whether a release starts on data of this cluster. */
-    public boolean accepts(String clusterId, Optional<EtcdRelease> release) {
+    /** Returns whether the given etcd version can start on the data of the cluster. */
+    public boolean accepts(String clusterId, Optional<EtcdServerVersion> release) {
         return release.filter(known -> known.minor() < minors.getOrDefault(clusterId, 0))
                 .isEmpty();
     }
 
-    /** What a host's member runs from now on. */
-    public void starts(String host, Optional<EtcdRelease> release) {
+    /** Records the etcd version that the member on a host now runs. */
+    public void recordStart(String host, Optional<EtcdServerVersion> release) {
         running.remove(host);
         release.ifPresent(known -> running.put(host, known));
     }
 
-    /** Every voter of a cluster runs, on these hosts. */
-    public void complete(String clusterId, Collection<String> hosts) {
+    /** Updates the cluster version when all voting members are running on the given hosts. */
+    public void updateClusterVersion(String clusterId, Collection<String> hosts) {
         if (running.values().stream().allMatch(release -> release.minor() == minors.getOrDefault(clusterId, 0))) {
             downgrading.remove(clusterId);
         }
         if (running.keySet().containsAll(hosts) && !downgrading.contains(clusterId)) {
             hosts.stream()
                     .map(running::get)
-                    .mapToInt(EtcdRelease::minor)
+                    .mapToInt(EtcdServerVersion::minor)
                     .min()
                     .ifPresent(minor -> minors.merge(clusterId, minor, Math::max));
         }
     }
 
-    /** Empty where not every voter's release is known. */
-    public Optional<String> of(String clusterId) {
+    /** Returns the cluster version, or empty if the etcd version of some voting member is unknown. */
+    public Optional<String> findClusterVersion(String clusterId) {
         return Optional.ofNullable(minors.get(clusterId)).map(minor -> "3." + minor);
     }
 
-    /** By one MINOR, from 3.6 on. */
+    /**
+     * Enables a downgrade. The target must be the previous minor version, and the cluster version must be 3.6 or later.
+     */
     public ActionResult enableDowngrade(String clusterId, String version) {
         if (downgrading.contains(clusterId)) {
             return new ActionResult.AlreadyDone(Duration.ZERO);
         }
-        int present = minors.getOrDefault(clusterId, 0);
-        if (present < 6 || !version.equals("3." + (present - 1))) {
+        int currentMinor = minors.getOrDefault(clusterId, 0);
+        if (currentMinor < 6 || !version.equals("3." + (currentMinor - 1))) {
             return new ActionResult.Failed(Failure.of("etcdserver: invalid downgrade target version"), Duration.ZERO);
         }
         downgrading.add(clusterId);
-        minors.put(clusterId, present - 1);
+        minors.put(clusterId, currentMinor - 1);
         return new ActionResult.Done(Duration.ZERO);
     }
 
-    /** The version follows the members on these hosts again. */
+    /** Cancels a downgrade, so that the cluster version again follows the members on the given hosts. */
     public ActionResult cancelDowngrade(String clusterId, Collection<String> hosts) {
         if (!downgrading.remove(clusterId)) {
             return new ActionResult.AlreadyDone(Duration.ZERO);
         }
-        complete(clusterId, hosts);
+        updateClusterVersion(clusterId, hosts);
         return new ActionResult.Done(Duration.ZERO);
     }
 }

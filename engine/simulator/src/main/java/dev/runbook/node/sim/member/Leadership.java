@@ -8,59 +8,65 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Who leads a simulated cluster, and how long members need to stop. A leader that is told to stop hands over to a connected peer
- * first; if that one is stopping too, or cannot win, it waits until the hand-over times out (etcd:
- * server/etcdserver/server.go, {@code TryTransferLeadershipOnShutdown}).
+ * Tracks the leader of each simulated cluster and computes how long members take to stop. A stopping leader first
+ * transfers leadership to a connected peer. If that peer is also stopping or cannot win the election, the leader waits
+ * until the transfer times out (etcd: server/etcdserver/server.go, {@code TryTransferLeadershipOnShutdown}).
  */
 public final class Leadership {
     private static final SimDelays DELAYS = SimDelays.MEASURED;
 
-    /** A member that was told to stop. */
+    /** A member that has received a stop request. */
     private record Stop(String member, Duration from, Duration end, Optional<String> successor) {}
 
-    /** What a stop takes, and which hosts' stops take longer because of it, each until when. */
-    public record Stopping(Duration takes, Map<String, Duration> prolonged) {
-        public Stopping {
-            prolonged = Map.copyOf(prolonged);
+    /**
+     * The duration of a member's shutdown, and the new end time for each host whose shutdown is delayed as a result.
+     */
+    public record ShutdownTiming(Duration duration, Map<String, Duration> delayedStops) {
+        public ShutdownTiming {
+            delayedStops = Map.copyOf(delayedStops);
         }
     }
 
     private final Map<String, String> leaders = new TreeMap<>();
     private final Map<String, Stop> stops = new TreeMap<>();
 
-    /** A member leads its cluster from now on, if it can. */
-    public void leads(String cluster, String member) {
+    /** Makes the member the leader of its cluster, provided that the member is able to lead. */
+    public void setLeader(String cluster, String member) {
         leaders.put(cluster, member);
     }
 
-    /** The leader among members of a cluster that have a quorum: the one that led, else the lowest ID, in place of an election. */
-    public Optional<String> of(String cluster, Collection<String> members) {
+    /**
+     * Returns the leader among members that have a quorum. The previous leader is preferred. Otherwise the member with
+     * the lowest ID is chosen instead of simulating an election.
+     */
+    public Optional<String> findLeader(String cluster, Collection<String> members) {
         return Optional.ofNullable(leaders.get(cluster))
                 .filter(members::contains)
                 .or(() -> members.stream().min(String::compareTo));
     }
 
-    /** The member of this host runs. */
-    public void starts(String host) {
+    /** Records that the member on the given host is running. */
+    public void recordStart(String host) {
         stops.remove(host);
     }
 
     /**
-     * A member is told to stop.
+     * Records a stop request for a member and returns how long the shutdown takes.
      *
-     * @param member as {@code id@cluster}; the cluster's other members come in the same form
-     * @param running members that run, by host, without those that were told to stop before
-     * @param size how many members the cluster has
+     * @param member the member, formatted as {@code id@cluster} like the other members
+     * @param running the running members by host, excluding members that have already received a stop request
+     * @param size the number of members in the cluster
      */
-    public Stopping stops(String host, String member, Duration from, Map<String, String> running, int size) {
+    public ShutdownTiming recordStop(String host, String member, Duration from, Map<String, String> running, int size) {
         var cluster = clusterOf(member);
         var peers = new TreeSet<String>();
-        running.forEach((other, its) -> {
-            if (!other.equals(host) && clusterOf(its).equals(cluster)) {
-                peers.add(its);
+        running.forEach((other, otherMember) -> {
+            if (!other.equals(host) && clusterOf(otherMember).equals(cluster)) {
+                peers.add(otherMember);
             }
         });
-        // Hosts do one step in parallel, and what one of them has done already may lie later in virtual time.
+        // Hosts execute a step in parallel, so a stop that another host has already recorded may end later in virtual
+        // time.
         stops.forEach((other, stop) -> {
             if (!other.equals(host)
                     && clusterOf(stop.member()).equals(cluster)
@@ -70,41 +76,44 @@ public final class Leadership {
         });
         var all = new TreeSet<>(peers);
         all.add(member);
-        boolean leads = of(cluster, all.stream().map(Leadership::idOf).toList())
+        boolean leads = findLeader(cluster, all.stream().map(Leadership::idOf).toList())
                 .filter(idOf(member)::equals)
                 .isPresent();
         var successor = leads ? peers.stream().findFirst() : Optional.<String>empty();
-        var takes = successor
-                .map(next -> 2 * all.size() > size && !stopsDuringHandOver(next, from)
-                        ? DELAYS.handOver()
-                        : DELAYS.handOverWaits())
-                .orElse(DELAYS.memberStops());
-        successor.ifPresent(next -> leads(cluster, idOf(next)));
-        stops.put(host, new Stop(member, from, from.plus(takes), successor));
-        return new Stopping(takes, prolong(member, from));
+        var duration = successor
+                .map(next -> 2 * all.size() > size && !stopsDuringLeaderTransfer(next, from)
+                        ? DELAYS.leaderTransfer()
+                        : DELAYS.leaderTransferTimeout())
+                .orElse(DELAYS.memberShutdown());
+        successor.ifPresent(next -> setLeader(cluster, idOf(next)));
+        stops.put(host, new Stop(member, from, from.plus(duration), successor));
+        return new ShutdownTiming(duration, delayPendingTransfers(member, from));
     }
 
-    private boolean stopsDuringHandOver(String member, Duration from) {
-        var over = from.plus(DELAYS.handOver());
+    private boolean stopsDuringLeaderTransfer(String member, Duration from) {
+        var transferEnd = from.plus(DELAYS.leaderTransfer());
         return stops.values().stream()
-                .anyMatch(stop -> stop.member().equals(member) && stop.from().compareTo(over) < 0);
+                .anyMatch(stop -> stop.member().equals(member) && stop.from().compareTo(transferEnd) < 0);
     }
 
-    /** Leaders that hand over to this one now wait in vain. */
-    private Map<String, Duration> prolong(String member, Duration from) {
-        var prolonged = new TreeMap<String, Duration>();
+    /**
+     * Extends the shutdown of leaders that are transferring leadership to this member, because the transfer will now
+     * time out.
+     */
+    private Map<String, Duration> delayPendingTransfers(String member, Duration from) {
+        var delayedStops = new TreeMap<String, Duration>();
         stops.replaceAll((host, stop) -> {
-            boolean handsOver = stop.successor().filter(member::equals).isPresent()
+            boolean isTransferring = stop.successor().filter(member::equals).isPresent()
                     && from.compareTo(stop.from()) >= 0
                     && from.compareTo(stop.end()) < 0;
-            if (!handsOver) {
+            if (!isTransferring) {
                 return stop;
             }
-            var end = stop.from().plus(DELAYS.handOverWaits());
-            prolonged.put(host, end);
+            var end = stop.from().plus(DELAYS.leaderTransferTimeout());
+            delayedStops.put(host, end);
             return new Stop(stop.member(), stop.from(), end, stop.successor());
         });
-        return prolonged;
+        return delayedStops;
     }
 
     private static String clusterOf(String member) {

@@ -18,9 +18,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Member lists of simulated clusters since a run changed them, as etcd changes them (server/etcdserver/server.go): an added member
- * has an ID of its peer URLs and the time, one learner is allowed, and no change happens while a voter is away, but its own
- * removal.
+ * The member lists of simulated clusters whose membership a run has changed. Changes follow etcd's rules
+ * (server/etcdserver/server.go):
+ * <ul>
+ *   <li>The ID of a new member is derived from its peer URLs and the current time.
+ *   <li>Only one learner is allowed.
+ *   <li>While a voting member is down, the only permitted change is the removal of that member.
+ * </ul>
  */
 public final class MemberLists {
     private final Map<String, List<Member>> lists = new TreeMap<>();
@@ -28,33 +32,33 @@ public final class MemberLists {
     private final Set<String> removed = new HashSet<>();
 
     /**
-     * The cluster that is asked for a change.
+     * The state of the cluster that receives a membership request.
      *
-     * @param members before the first change
-     * @param running IDs of those that run
+     * @param members the members before the first change
+     * @param running the IDs of the running members
      */
-    public record Asked(String clusterId, List<Member> members, Set<String> running, Instant now) {
-        public Asked {
+    public record ClusterState(String clusterId, List<Member> members, Set<String> running, Instant now) {
+        public ClusterState {
             members = List.copyOf(members);
             running = Set.copyOf(running);
         }
     }
 
-    /** The list of a cluster; empty where it is as it began. */
-    public Optional<List<Member>> of(String clusterId) {
+    /** Returns the member list of a cluster, or empty if the membership has never changed. */
+    public Optional<List<Member>> findMembers(String clusterId) {
         return Optional.ofNullable(lists.get(clusterId));
     }
 
-    /** IDs of those that count for the quorum; empty while the cluster is as it began. */
+    /** Returns the IDs of the voting members, or empty if the membership has never changed. */
     public Optional<List<String>> voters(String clusterId) {
-        return of(clusterId)
+        return findMembers(clusterId)
                 .map(list -> list.stream()
                         .filter(member -> !member.learner())
                         .map(Member::id)
                         .toList());
     }
 
-    /** IDs of the members that runs added, and that are still in a list. */
+    /** Returns the IDs of the members that were added by a run and are still in a member list. */
     public List<String> added() {
         return lists.values().stream()
                 .flatMap(List::stream)
@@ -63,13 +67,13 @@ public final class MemberLists {
                 .toList();
     }
 
-    /** IDs of the members that runs removed, and had not added. */
+    /** Returns the IDs of the original members that a run has removed. */
     public Set<String> removed() {
         return Set.copyOf(removed);
     }
 
-    /** A text without the IDs that depend on the time of a run. */
-    public String timeless(String text) {
+    /** Replaces the IDs of added members with a placeholder, because these IDs depend on the time of the run. */
+    public String maskAddedIds(String text) {
         var plain = text;
         for (var id : added) {
             plain = plain.replace(id, "added");
@@ -77,12 +81,12 @@ public final class MemberLists {
         return plain;
     }
 
-    public ActionResult apply(MembershipAction action, Asked asked) {
-        var list = lists.computeIfAbsent(asked.clusterId(), _ -> new ArrayList<>(asked.members()));
+    public ActionResult apply(MembershipAction action, ClusterState state) {
+        var list = lists.computeIfAbsent(state.clusterId(), _ -> new ArrayList<>(state.members()));
         return switch (action) {
-            case MembershipAction.AddLearner add -> add(list, add, asked);
-            case MembershipAction.PromoteLearner promote -> promote(list, promote.peerUrls(), asked);
-            case MembershipAction.RemoveAdded remove -> remove(list, has(remove.peerUrls()));
+            case MembershipAction.AddLearner add -> add(list, add, state);
+            case MembershipAction.PromoteLearner promote -> promote(list, promote.peerUrls(), state);
+            case MembershipAction.RemoveAdded remove -> remove(list, hasPeerUrl(remove.peerUrls()));
             case MembershipAction.RemoveMember remove -> {
                 removed.add(remove.id());
                 yield remove(list, member -> member.id().equals(remove.id()));
@@ -91,34 +95,34 @@ public final class MemberLists {
         };
     }
 
-    private ActionResult add(List<Member> list, MembershipAction.AddLearner add, Asked asked) {
-        if (list.stream().anyMatch(has(add.peerUrls()))) {
-            return already();
+    private ActionResult add(List<Member> list, MembershipAction.AddLearner add, ClusterState state) {
+        if (list.stream().anyMatch(hasPeerUrl(add.peerUrls()))) {
+            return alreadyDone();
         }
         if (list.stream().anyMatch(Member::learner)) {
             return failed("etcdserver: too many learner members in cluster");
         }
-        if (list.stream().anyMatch(member -> !asked.running().contains(member.id()))) {
+        if (list.stream().anyMatch(member -> !state.running().contains(member.id()))) {
             return failed("etcdserver: unhealthy cluster");
         }
         var urls = add.peerUrls().stream().map(PeerUrl::new).toList();
         var id =
-                MemberId.of(urls, "etcd-cluster" + asked.now().getEpochSecond()).toString();
+                MemberId.of(urls, "etcd-cluster" + state.now().getEpochSecond()).toString();
         added.add(id);
         list.add(new Member(id, "", add.peerUrls(), List.of(), true));
         return done();
     }
 
-    private static ActionResult promote(List<Member> list, List<String> peerUrls, Asked asked) {
-        var found = list.stream().filter(has(peerUrls)).findFirst();
+    private static ActionResult promote(List<Member> list, List<String> peerUrls, ClusterState state) {
+        var found = list.stream().filter(hasPeerUrl(peerUrls)).findFirst();
         if (found.isEmpty()) {
             return failed("no member has the peer URL " + peerUrls.getFirst() + " any more");
         }
         var learner = found.get();
         if (!learner.learner()) {
-            return already();
+            return alreadyDone();
         }
-        if (!asked.running().contains(learner.id())) {
+        if (!state.running().contains(learner.id())) {
             return failed("it has not caught up with the leader yet");
         }
         list.set(
@@ -127,30 +131,31 @@ public final class MemberLists {
         return done();
     }
 
-    private static ActionResult remove(List<Member> list, Predicate<Member> which) {
-        return list.removeIf(which) ? done() : already();
+    private static ActionResult remove(List<Member> list, Predicate<Member> filter) {
+        return list.removeIf(filter) ? done() : alreadyDone();
     }
 
-    private static Predicate<Member> has(List<String> peerUrls) {
+    private static Predicate<Member> hasPeerUrl(List<String> peerUrls) {
         return member -> member.peerUrls().contains(peerUrls.getFirst());
     }
 
-    /** Whether a member was added that has not started yet. */
-    public boolean expect() {
+    /** Returns whether a member has been added but has not started yet. */
+    public boolean hasUnstartedMember() {
         return lists.values().stream()
                 .flatMap(List::stream)
                 .anyMatch(member -> member.name().isEmpty());
     }
 
     /**
-     * A member that starts on an empty folder joins the cluster that expects it; its ID there, as {@code id@cluster}. Empty when none
-     * does, or when its configuration does not name exactly the members of that cluster.
+     * Joins a member with an empty data directory to the cluster that expects the member, and returns the member's ID
+     * as {@code id@cluster}. Returns empty if no cluster expects the member, or if its configuration does not list
+     * exactly the members of that cluster.
      */
     public Optional<String> join(Map<String, String> flags) {
-        var own = urls(flags.getOrDefault("initial-advertise-peer-urls", ""));
-        var named = new HashSet<String>();
+        var own = parseUrls(flags.getOrDefault("initial-advertise-peer-urls", ""));
+        var configuredUrls = new HashSet<String>();
         for (var member : flags.getOrDefault("initial-cluster", "").split(",", -1)) {
-            named.add(member.substring(member.indexOf('=') + 1));
+            configuredUrls.add(member.substring(member.indexOf('=') + 1));
         }
         for (var cluster : lists.entrySet()) {
             var list = cluster.getValue();
@@ -159,7 +164,9 @@ public final class MemberLists {
             var expected = list.stream()
                     .filter(member -> member.name().isEmpty() && own.containsAll(member.peerUrls()))
                     .findFirst();
-            if (expected.isPresent() && named.equals(all) && "existing".equals(flags.get("initial-cluster-state"))) {
+            if (expected.isPresent()
+                    && configuredUrls.equals(all)
+                    && "existing".equals(flags.get("initial-cluster-state"))) {
                 var member = expected.get();
                 list.set(
                         list.indexOf(member),
@@ -167,7 +174,7 @@ public final class MemberLists {
                                 member.id(),
                                 flags.getOrDefault("name", "default"),
                                 member.peerUrls(),
-                                List.copyOf(urls(flags.getOrDefault("advertise-client-urls", ""))),
+                                List.copyOf(parseUrls(flags.getOrDefault("advertise-client-urls", ""))),
                                 member.learner()));
                 return Optional.of(member.id() + "@" + cluster.getKey());
             }
@@ -175,13 +182,16 @@ public final class MemberLists {
         return Optional.empty();
     }
 
-    private static Set<String> urls(String flag) {
+    private static Set<String> parseUrls(String flag) {
         return new HashSet<>(List.of(flag.split(",", -1)));
     }
 
-    /** Whether a member was removed from its cluster: its process ends, and so does every later one on its data. */
+    /**
+     * Returns whether a member was removed from its cluster. A removed member exits, and so does any process that later
+     * starts on its data.
+     */
     public boolean isRemoved(String clusterId, String memberId) {
-        return of(clusterId)
+        return findMembers(clusterId)
                 .filter(list -> list.stream().noneMatch(member -> member.id().equals(memberId)))
                 .isPresent();
     }
@@ -190,11 +200,11 @@ public final class MemberLists {
         return new ActionResult.Done(Duration.ZERO);
     }
 
-    private static ActionResult already() {
+    private static ActionResult alreadyDone() {
         return new ActionResult.AlreadyDone(Duration.ZERO);
     }
 
-    private static ActionResult failed(String why) {
-        return new ActionResult.Failed(Failure.of(why), Duration.ZERO);
+    private static ActionResult failed(String reason) {
+        return new ActionResult.Failed(Failure.of(reason), Duration.ZERO);
     }
 }

@@ -17,56 +17,59 @@ import dev.runbook.model.action.TransferAction;
 import java.time.Duration;
 
 /**
- * How long acts take on simulated nodes, in virtual time.
+ * The durations of operations on simulated nodes, in virtual time.
  *
- * <p>Those of the kubelet, its containers and etcd's tool were seen on a kubeadm 1.36 cluster of three stacked members
- * (etcd 3.6.8, containerd 1.7, 2 cores); those of files, transfers and systemd on the fleet.
+ * <p>The values for the kubelet, its containers and etcd's tool were measured on a kubeadm 1.36 cluster with three
+ * stacked members (etcd 3.6.8, containerd 1.7, 2 cores). The values for files, transfers and systemd were measured on
+ * the fleet.
  *
- * @param fileAct one file action in a batch over SSH
- * @param bytesPerSecond of a transfer
- * @param restore of a small snapshot by etcdutl
- * @param save of a small snapshot
- * @param podGrace what a pod is given by the kubelet between SIGTERM and SIGKILL; an API server uses all of it, as open
- *     watches keep it alive
- * @param unitGrace the same of a unit by systemd
- * @param kubeletActs from a manifest's removal until the running kubelet tells the container to stop
- * @param kubeletScan how often the kubelet looks for new manifests
- * @param runtimeStops what a stop through the runtime adds to what the container takes
- * @param componentStops of a controller-manager or a scheduler
- * @param memberStops of a member that does not lead, or that leads and has no peer left
- * @param handOver of a leader that hands over to a peer
- * @param handOverWaits of a leader that hands over to a peer which is stopping too, or that could not win
- * @param containerRuns from the kubelet's start, or from its scan, until a container runs
- * @param podHealthy the same until a member answers its clients
- * @param apiServerServes the same until an API server accepts authenticated requests, calibrated on the fleet's Kubernetes 1.34.3
- * @param apiServerReady the same until an API server answers /readyz
- * @param unitStarts until a unit's member answers
- * @param kubeletRestarts of the unit itself
- * @param peersServed from a member's start until it serves its peers
- * @param peerHash how long a starting member waits for the hash of a peer that does not serve
+ * @param fileAction the duration of one file action in a batch over SSH
+ * @param bytesPerSecond the transfer rate
+ * @param restore the time that etcdutl takes to restore a small snapshot
+ * @param save the time to save a small snapshot
+ * @param podGrace the kubelet's grace period between SIGTERM and SIGKILL. An API server uses the entire period, because
+ *     open watches keep it running.
+ * @param unitGrace systemd's grace period between SIGTERM and SIGKILL
+ * @param kubeletReaction the time from the removal of a manifest until a running kubelet signals the container to stop
+ * @param kubeletScan the interval at which the kubelet scans for new manifests
+ * @param runtimeStopOverhead the overhead of stopping a container through the container runtime
+ * @param componentShutdown the shutdown time of a controller manager or scheduler
+ * @param memberShutdown the shutdown time of a follower, or of a leader with no remaining peers
+ * @param leaderTransfer the shutdown time of a leader that transfers leadership to a peer
+ * @param leaderTransferTimeout the shutdown time of a leader whose chosen successor is also stopping or cannot win the
+ *     election
+ * @param containerStartup the time from the kubelet's start or scan until a container is running
+ * @param podHealthy the time from the kubelet's start or scan until a member serves client requests
+ * @param apiServerStartup the time from the kubelet's start or scan until an API server accepts authenticated requests,
+ *     calibrated on the fleet's Kubernetes 1.34.3
+ * @param apiServerReady the time from the kubelet's start or scan until an API server passes /readyz
+ * @param unitStartup the time until a member that runs as a systemd unit responds
+ * @param kubeletRestart the time to restart the kubelet unit itself
+ * @param peerListenerStartup the time from a member's start until the member serves peer requests
+ * @param peerHashTimeout how long a starting member waits for the hash of an unresponsive peer
  */
 public record SimDelays(
-        Duration fileAct,
+        Duration fileAction,
         long bytesPerSecond,
         Duration restore,
         Duration save,
         Duration podGrace,
         Duration unitGrace,
-        Duration kubeletActs,
+        Duration kubeletReaction,
         Duration kubeletScan,
-        Duration runtimeStops,
-        Duration componentStops,
-        Duration memberStops,
-        Duration handOver,
-        Duration handOverWaits,
-        Duration containerRuns,
+        Duration runtimeStopOverhead,
+        Duration componentShutdown,
+        Duration memberShutdown,
+        Duration leaderTransfer,
+        Duration leaderTransferTimeout,
+        Duration containerStartup,
         Duration podHealthy,
-        Duration apiServerServes,
+        Duration apiServerStartup,
         Duration apiServerReady,
-        Duration unitStarts,
-        Duration kubeletRestarts,
-        Duration peersServed,
-        Duration peerHash) {
+        Duration unitStartup,
+        Duration kubeletRestart,
+        Duration peerListenerStartup,
+        Duration peerHashTimeout) {
     public static final SimDelays MEASURED = new SimDelays(
             Duration.ofMillis(13),
             69_000_000,
@@ -90,30 +93,33 @@ public record SimDelays(
             Duration.ofMillis(900),
             Duration.ofSeconds(7));
 
-    /** What the act itself takes, beside what it sets off and waits for. */
-    public Duration of(Action action) {
+    /** Returns the duration of the action itself, excluding any operation that the action triggers and waits for. */
+    public Duration durationOf(Action action) {
         return switch (action) {
-            case FileAction _, RunProgram _ -> fileAct;
-            case TransferAction.SendFile send -> fileAct.plusMillis(send.size() * 1000 / bytesPerSecond);
-            case TransferAction.FetchFile _ -> fileAct;
+            case FileAction _, RunProgram _ -> fileAction;
+            case TransferAction.SendFile send -> fileAction.plusMillis(send.size() * 1000 / bytesPerSecond);
+            case TransferAction.FetchFile _ -> fileAction;
             case TransferAction.StreamSnapshot _, EtcdDataAction.SaveSnapshot _, EtcdDataAction.ChangeKeys _ -> save;
             case BackupAction _, AdvanceRaftLog _ -> save;
-            case MembershipAction _, MaintenanceAction _, ReplaceKubeadmConfig _ -> fileAct;
+            case MembershipAction _, MaintenanceAction _, ReplaceKubeadmConfig _ -> fileAction;
             case EtcdDataAction.RestoreData _ -> restore;
-            case EtcdDataAction.RemoveRestored _ -> fileAct;
-            case ScratchAction.AwaitScratchMembers _ -> unitStarts;
-            case ScratchAction _ -> fileAct;
-            case ServiceAction.StartUnit _, ServiceAction.ReloadUnits _ -> fileAct;
-            case ServiceAction.StopUnit _, ServiceAction.RestartUnit _ -> kubeletRestarts;
-            case ContainerAction _ -> fileAct;
+            case EtcdDataAction.RemoveRestored _ -> fileAction;
+            case ScratchAction.AwaitScratchMembers _ -> unitStartup;
+            case ScratchAction _ -> fileAction;
+            case ServiceAction.StartUnit _, ServiceAction.ReloadUnits _ -> fileAction;
+            case ServiceAction.StopUnit _, ServiceAction.RestartUnit _ -> kubeletRestart;
+            case ContainerAction _ -> fileAction;
             case Await _ -> Duration.ZERO;
         };
     }
 
-    /** How long a container lives after SIGTERM, at most its grace; etcd's depends on who leads, see {@link Leadership}. */
-    public Duration stopOf(String container, Duration grace) {
-        // Its open watches keep an API server alive until it is killed.
-        var takes = container.equals("kube-apiserver") ? grace : componentStops;
-        return takes.compareTo(grace) < 0 ? takes : grace;
+    /**
+     * Returns how long a container keeps running after SIGTERM, up to its grace period. For etcd, the time depends on
+     * which member is the leader. See {@link Leadership}.
+     */
+    public Duration shutdownDuration(String container, Duration grace) {
+        // Open watches keep an API server running until it is killed.
+        var duration = container.equals("kube-apiserver") ? grace : componentShutdown;
+        return duration.compareTo(grace) < 0 ? duration : grace;
     }
 }

@@ -1,4 +1,7 @@
-/** Members of simulated clusters: their files, how long each takes to start and stop, and who leads meanwhile. */
+/**
+ * Models the members of simulated clusters, including their files, their startup and shutdown times, and leadership
+ * changes.
+ */
 @NullMarked
 package dev.runbook.node.sim.member;
 

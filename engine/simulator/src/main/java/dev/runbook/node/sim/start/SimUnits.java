@@ -2,7 +2,7 @@ package dev.runbook.node.sim.start;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.runbook.etcd.config.ConfigProblem;
+import dev.runbook.etcd.config.MemberConfigException;
 import dev.runbook.etcd.config.SystemdUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,89 +19,96 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * The units of a simulated node as systemd has read them: those of the seed, and the drop-ins that were written since. The seed's
- * properties hold what its own drop-ins say, so one that comes after a new drop-in overrides it.
+ * The units of a simulated node as loaded by systemd, consisting of the seeded units and any drop-ins written later.
+ * The seeded properties already include the seed's own drop-ins, so a seeded drop-in that sorts after a new drop-in
+ * overrides the new one.
  */
 public final class SimUnits {
-    private static final Pattern HOLD = Pattern.compile("(?m)^ConditionPathExists=!(/.*)$");
+    private static final Pattern BLOCKING_CONDITION = Pattern.compile("(?m)^ConditionPathExists=!(/.*)$");
     private static final Comparator<String> BY_NAME =
             Comparator.comparing(path -> path.substring(path.lastIndexOf('/') + 1));
 
     private final Map<String, Map<String, String>> seeded;
-    private final Map<String, Map<String, String>> read = new HashMap<>();
-    private final Map<String, Set<String>> held = new HashMap<>();
+    private final Map<String, Map<String, String>> loaded = new HashMap<>();
+    private final Map<String, Set<String>> blockingPaths = new HashMap<>();
 
-    /** @param seeded properties by unit, as {@code systemctl show} prints them */
+    /**
+     * Creates the units of a node.
+     *
+     * @param seeded the properties of each unit, as printed by {@code systemctl show}
+     */
     public SimUnits(Map<String, Map<String, String>> seeded) {
         this.seeded = Map.copyOf(seeded);
-        read.putAll(seeded);
+        loaded.putAll(seeded);
     }
 
     /**
-     * Whether a condition keeps it from starting.
+     * Returns whether a start condition prevents the unit from starting.
      *
-     * @param present whether a path is there now
+     * @param present tests whether a path currently exists
      */
-    public boolean isHeld(String unit, Predicate<String> present) {
-        return held.getOrDefault(unit, Set.of()).stream().anyMatch(present);
+    public boolean isStartBlocked(String unit, Predicate<String> present) {
+        return blockingPaths.getOrDefault(unit, Set.of()).stream().anyMatch(present);
     }
 
-    /** What {@code systemctl show} prints of a unit; empty for one that is not there. */
+    /** Returns the properties that {@code systemctl show} prints for a unit, or empty if the unit does not exist. */
     public Optional<Map<String, String>> properties(String unit) {
-        return Optional.ofNullable(read.get(unit));
+        return Optional.ofNullable(loaded.get(unit));
     }
 
     /**
-     * What {@code systemctl daemon-reload} does.
+     * Simulates {@code systemctl daemon-reload}.
      *
-     * @param paths of all files of the node
-     * @param content of a file
+     * @param paths the paths of all files on the node
+     * @param content returns the content of a file
      */
     public void reload(Set<String> paths, Function<String, Optional<String>> content) {
         for (var unit : seeded.keySet()) {
-            var folder = "/etc/systemd/system/" + unit + ".d/";
+            var directory = "/etc/systemd/system/" + unit + ".d/";
             var before = Optional.ofNullable(seeded.get(unit)).orElseThrow();
-            var own = Arrays.asList(before.getOrDefault("DropInPaths", "").split("\\s+"));
+            var seededDropIns =
+                    Arrays.asList(before.getOrDefault("DropInPaths", "").split("\\s+"));
             var dropIns = new ArrayList<>(paths.stream()
-                    .filter(path -> path.startsWith(folder) && path.endsWith(".conf"))
+                    .filter(path -> path.startsWith(directory) && path.endsWith(".conf"))
                     .toList());
-            own.stream()
+            seededDropIns.stream()
                     .filter(path -> !path.isEmpty() && !dropIns.contains(path))
                     .forEach(dropIns::add);
             dropIns.sort(BY_NAME);
             var properties = new LinkedHashMap<>(before);
-            var holds = new HashSet<String>();
+            var conditionPaths = new HashSet<String>();
             for (var path : dropIns) {
-                // What the seed's own drop-ins say is in its properties.
-                var text = own.contains(path) ? Optional.<String>empty() : content.apply(path);
+                // The seeded properties already include the settings from the seed's own drop-ins.
+                var text = seededDropIns.contains(path) ? Optional.<String>empty() : content.apply(path);
                 if (text.isPresent()) {
-                    HOLD.matcher(text.get())
+                    BLOCKING_CONDITION
+                            .matcher(text.get())
                             .results()
                             .map(found -> found.group(1))
-                            .forEach(holds::add);
-                    add(properties, text.get());
+                            .forEach(conditionPaths::add);
+                    applyDropIn(properties, text.get());
                 } else {
-                    holds.clear();
+                    conditionPaths.clear();
                     properties = new LinkedHashMap<>(before);
                 }
             }
             if (!dropIns.isEmpty()) {
                 properties.put("DropInPaths", String.join(" ", dropIns));
             }
-            read.put(unit, properties);
-            held.put(unit, holds);
+            loaded.put(unit, properties);
+            blockingPaths.put(unit, conditionPaths);
         }
     }
 
-    private static void add(Map<String, String> properties, String text) {
+    private static void applyDropIn(Map<String, String> properties, String text) {
         try {
-            var before = SystemdUnit.parseShow(shown(properties));
+            var before = SystemdUnit.parseShow(formatProperties(properties));
             var after = before.withDropIn(text);
             if (!after.command().equals(before.command())) {
                 var path = after.command().getFirst().value();
                 properties.put(
                         "ExecStart",
-                        "{ path=" + path + " ; argv[]=" + after.shownCommand()
+                        "{ path=" + path + " ; argv[]=" + after.formatCommand()
                                 + " ; ignore_errors=no ; start_time=[n/a] ; stop_time=[n/a] ; pid=0 ; code=(null) ;"
                                 + " status=0/0 }");
             }
@@ -121,13 +128,13 @@ public final class SimUnits {
                                 .map(file -> file.path() + " (ignore_errors=" + (file.optional() ? "yes)" : "no)"))
                                 .collect(joining("\n")));
             }
-        } catch (ConfigProblem notOfAProgram) {
-            // A unit of which only the name is known, such as a kubelet's: no drop-in changes what it starts.
+        } catch (MemberConfigException noCommand) {
+            // Only the name of this unit is known, as for the kubelet, so a drop-in cannot change its command.
         }
     }
 
-    /** As {@code systemctl show} prints them. */
-    static String shown(Map<String, String> properties) {
+    /** Formats properties the way {@code systemctl show} prints them. */
+    static String formatProperties(Map<String, String> properties) {
         List<String> lines = new ArrayList<>();
         properties.forEach((name, value) -> value.lines().forEach(line -> lines.add(name + "=" + line)));
         return String.join("\n", lines);

@@ -1,4 +1,7 @@
-/** How a simulated node starts etcd: from its manifest, or from its unit with drop-ins, as strictly as etcd and systemd. */
+/**
+ * Simulates how a node starts etcd from a static pod manifest or from a systemd unit with drop-ins. The configuration
+ * is validated as strictly as etcd and systemd validate it.
+ */
 @NullMarked
 package dev.runbook.node.sim.start;
 

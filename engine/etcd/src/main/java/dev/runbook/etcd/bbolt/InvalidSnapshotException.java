@@ -1,0 +1,165 @@
+package dev.runbook.etcd.bbolt;
+
+import java.nio.file.Path;
+
+/**
+ * Thrown when a file cannot be read as an etcd snapshot. The message is a single line that names the file, the problem
+ * and its position.
+ */
+public final class InvalidSnapshotException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Fault fault;
+
+    public InvalidSnapshotException(Path file, Fault fault) {
+        super(file + ": " + fault.text());
+        this.fault = fault;
+    }
+
+    public Fault fault() {
+        return fault;
+    }
+
+    /** The reason why the file cannot be read. */
+    public sealed interface Fault {
+        /** Returns a one-line description that does not include the file name. */
+        String text();
+    }
+
+    /** The file does not exist or is not readable. */
+    public record Unreadable(String reason) implements Fault {
+        @Override
+        public String text() {
+            return "cannot be read: " + reason;
+        }
+    }
+
+    /** The path is a directory, device or socket. */
+    public record NotAFile(String kind) implements Fault {
+        @Override
+        public String text() {
+            return "is a " + kind + ", not a snapshot file";
+        }
+    }
+
+    public record Empty() implements Fault {
+        @Override
+        public String text() {
+            return "is empty (0 bytes)";
+        }
+    }
+
+    /**
+     * The file is truncated.
+     *
+     * @param size the actual size in bytes
+     * @param expected the minimum expected size in bytes
+     */
+    public record Truncated(long size, long expected, String evidence) implements Fault {
+        @Override
+        public String text() {
+            long percent = expected == 0 ? 0 : size * 100 / expected;
+            return "is truncated: " + size + " of at least " + expected + " bytes (" + percent + "%); " + evidence;
+        }
+    }
+
+    /** All pages are present, but the bytes after the last page are not a valid checksum trailer. */
+    public record InvalidSize(long size) implements Fault {
+        @Override
+        public String text() {
+            return "has " + size
+                    + " bytes, which is neither whole pages (a copied member/snap/db) nor whole pages and a"
+                    + " SHA-256 of 32 bytes (a snapshot): it was cut, or data was appended; copy the file again";
+        }
+    }
+
+    /** The file is compressed, typically by a backup script. */
+    public record Compressed(String format, String command) implements Fault {
+        @Override
+        public String text() {
+            return "is compressed with " + format + "; decompress it first with " + command;
+        }
+    }
+
+    /** The file is encrypted, either by a backup runbook or by a script. */
+    public record Encrypted(String format, String command) implements Fault {
+        @Override
+        public String text() {
+            return "is encrypted with " + format + "; fetch it with `runbook backups fetch`, or decrypt it first with `"
+                    + command + "`";
+        }
+    }
+
+    /**
+     * The file contains only etcdctl's success message instead of a snapshot (findings/etcdctl-snapshot-to-stdout.sh).
+     */
+    public record EtcdctlOutputOnly() implements Fault {
+        static final String PREFIX = "Snapshot saved at ";
+
+        @Override
+        public String text() {
+            return "has no snapshot, only what etcdctl says after saving one: `etcdctl snapshot save /dev/stdout`"
+                + " writes nothing else into a pipe, and puts the snapshot in the place of /dev/stdout; copy that file"
+                + " before the host restarts, or of a container, from /proc/PID/root/dev/stdout, before the container"
+                + " ends";
+        }
+    }
+
+    /** Neither meta page has bbolt's magic number. */
+    public record NotBbolt(String found) implements Fault {
+        @Override
+        public String text() {
+            return "is not a bbolt database, so not an etcd snapshot: " + found;
+        }
+    }
+
+    /** The file has bbolt's magic number but no valid meta page. */
+    public record NoValidMeta(String firstMeta, String secondMeta) implements Fault {
+        @Override
+        public String text() {
+            return "has two damaged meta pages: " + firstMeta + "; " + secondMeta;
+        }
+    }
+
+    /** The file is a bbolt database that was not written by etcd. */
+    public record NotEtcd(String missingBucket) implements Fault {
+        @Override
+        public String text() {
+            return "is a bbolt database without the bucket '" + missingBucket + "', so not an etcd snapshot";
+        }
+    }
+
+    /**
+     * A page is corrupt.
+     *
+     * @param page the zero-based page number
+     * @param offset the position in bytes from the start of the file
+     */
+    public record Damaged(long page, long offset, String detail) implements Fault {
+        @Override
+        public String text() {
+            return "is damaged at page " + page + " (byte " + offset + "): " + detail;
+        }
+    }
+
+    /**
+     * The requested revision does not exist in the store.
+     *
+     * @param compacted the compacted revision, or -1 if the store was never compacted
+     */
+    public record NoSuchRevision(long revision, long compacted, long last) implements Fault {
+        @Override
+        public String text() {
+            return "has no revision " + revision + ": " + (compacted < 0 ? "" : "compacted at " + compacted + ", ")
+                    + "the last revision is " + last;
+        }
+    }
+
+    /** The file was truncated, or its disk failed, while the file was being read. */
+    public record ChangedWhileRead(String reason) implements Fault {
+        @Override
+        public String text() {
+            return "changed, or its disk failed, while it was read: " + reason;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.runbook.etcd.bbolt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * Reads small values from a bbolt database on another host by fetching only the required pages. If etcd writes to the
+ * file concurrently, inconsistent pages cause a {@link CorruptPageException}.
+ *
+ * @param <E> the exception thrown by the transport
+ */
+public final class RemoteBboltFile<E extends Exception> {
+    /** The size of two meta pages at the largest page size that etcd uses on Linux. */
+    private static final int HEAD = 2 << 16;
+
+    /** Exceeds the depth of any valid etcd database tree. */
+    private static final int MAX_DEPTH = 32;
+
+    /** Fetches a byte range. The result is shorter than requested if the file ends within the range. */
+    @FunctionalInterface
+    public interface RangeReader<E extends Exception> {
+        byte[] fetch(long offset, int length) throws E;
+    }
+
+    private final RangeReader<E> range;
+    private final byte[] head;
+    private final MetaPage meta;
+
+    private RemoteBboltFile(RangeReader<E> range, byte[] head, MetaPage meta) {
+        this.range = range;
+        this.head = head;
+        this.meta = meta;
+    }
+
+    /** Opens a remote database by fetching its meta pages. */
+    public static <E extends Exception> RemoteBboltFile<E> open(RangeReader<E> range) throws E {
+        var head = range.fetch(0, HEAD);
+        return switch (MetaPageSelector.choose(MemorySegment.ofArray(head))) {
+            case MetaPageSelector.Chosen(MetaPage meta) -> new RemoteBboltFile<>(range, head, meta);
+            case MetaPageSelector.Refused _ -> throw new CorruptPageException(0, 0, "it has no valid meta page");
+        };
+    }
+
+    /**
+     * Returns the raw bytes of both meta pages. Every transaction rewrites one meta page, so identical bytes mean that
+     * the database has not changed.
+     */
+    public byte[] metaPages() {
+        return Arrays.copyOf(head, 2 * meta.pageSize());
+    }
+
+    /** Returns the value of a key in a bucket, or empty if the bucket or key does not exist. */
+    public Optional<byte[]> value(String bucket, String key) throws E {
+        var top = findBucket(bucket);
+        return top.isEmpty() ? Optional.empty() : find(top.get(), key).map(MappedBytes::copy);
+    }
+
+    /** Returns all entries of a small bucket, in key order. */
+    public SequencedMap<String, byte[]> entries(String bucket) throws E {
+        var entries = new LinkedHashMap<String, byte[]>();
+        var top = findBucket(bucket);
+        if (top.isPresent()) {
+            collectEntries(top.get(), entries, 0);
+        }
+        return entries;
+    }
+
+    private void collectEntries(Page page, Map<String, byte[]> entries, int depth) throws E {
+        if (depth == MAX_DEPTH) {
+            throw treeTooDeepError(page);
+        }
+        for (int index = 0; index < page.count(); index++) {
+            if (page.branch()) {
+                collectEntries(fetchPage(page.child(index)), entries, depth + 1);
+            } else {
+                entries.put(MappedBytes.text(page.key(index)), MappedBytes.copy(page.value(index)));
+            }
+        }
+    }
+
+    private Optional<Page> findBucket(String name) throws E {
+        var found = find(fetchPage(meta.rootPage()), name);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        var header = found.get();
+        long root = MappedBytes.littleEndian64(header, 0);
+        return Optional.of(root == 0 ? Page.read(header.asSlice(MetaPage.HEADER), 0, 0) : fetchPage(root));
+    }
+
+    private Optional<MemorySegment> find(Page top, String name) throws E {
+        var wanted = MemorySegment.ofArray(name.getBytes(UTF_8));
+        var page = top;
+        for (int depth = 0; depth < MAX_DEPTH; depth++) {
+            int last = -1;
+            while (last + 1 < page.count() && MappedBytes.compare(page.key(last + 1), wanted) <= 0) {
+                last++;
+            }
+            if (last < 0) {
+                return Optional.empty();
+            }
+            if (!page.branch()) {
+                return MappedBytes.compare(page.key(last), wanted) == 0
+                        ? Optional.of(page.value(last))
+                        : Optional.empty();
+            }
+            page = fetchPage(page.child(last));
+        }
+        throw treeTooDeepError(top);
+    }
+
+    private static CorruptPageException treeTooDeepError(Page top) {
+        return new CorruptPageException(top.number(), 0, "its branches have no end");
+    }
+
+    private Page fetchPage(long number) throws E {
+        long offset = number * meta.pageSize();
+        var bytes = MemorySegment.ofArray(range.fetch(offset, meta.pageSize()));
+        if (bytes.byteSize() < meta.pageSize() || MappedBytes.littleEndian64(bytes, 0) != number) {
+            throw new CorruptPageException(number, offset, "it is another page, or beyond the end of the file");
+        }
+        long overflowPages = MappedBytes.unsigned32(bytes, 12);
+        if (overflowPages > meta.highWater() - number) {
+            throw new CorruptPageException(number, offset, "it spans more pages than the file has");
+        }
+        var allBytes = overflowPages == 0
+                ? bytes
+                : MemorySegment.ofArray(range.fetch(offset, Math.toIntExact((overflowPages + 1) * meta.pageSize())));
+        return Page.read(allBytes, number, offset);
+    }
+}

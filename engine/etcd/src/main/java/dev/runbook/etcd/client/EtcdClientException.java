@@ -1,0 +1,112 @@
+package dev.runbook.etcd.client;
+
+import java.time.Duration;
+import java.util.Locale;
+
+/** Thrown when a request to an etcd member fails. The message is a single line for the operator. */
+public final class EtcdClientException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final transient Reason reason;
+
+    public EtcdClientException(Reason reason) {
+        super(reason.text());
+        this.reason = reason;
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    /** The reason why the request failed. */
+    public sealed interface Reason {
+        /** Returns a one-line description. */
+        String text();
+    }
+
+    /** No process listens at the address, or the connection was lost. */
+    public record Unreachable(String address, String detail) implements Reason {
+        @Override
+        public String text() {
+            return "etcd at " + address + " cannot be reached: " + detail;
+        }
+    }
+
+    /** The client or the server rejected the other's certificate. */
+    public record TlsRefused(String address, String detail) implements Reason {
+        @Override
+        public String text() {
+            return "TLS to etcd at " + address + " failed: " + detail;
+        }
+    }
+
+    /** The client certificate or private key is invalid. */
+    public record BadTlsMaterial(String detail) implements Reason {
+        @Override
+        public String text() {
+            return detail;
+        }
+    }
+
+    /** etcd requires authentication or denies access to this user. */
+    public record Unauthenticated(String detail) implements Reason {
+        @Override
+        public String text() {
+            return "etcd denies access: " + detail;
+        }
+    }
+
+    /** The member is running, but the cluster has no quorum. */
+    public record NoQuorum(String detail) implements Reason {
+        @Override
+        public String text() {
+            return "etcd has no quorum: " + detail;
+        }
+    }
+
+    /**
+     * The request timed out. Typical causes are lost quorum, a slow disk, a hung process or a network failure.
+     *
+     * @param waited the actual duration of the request, which is shorter than the deadline if the member itself
+     *     reported the timeout
+     */
+    public record TimedOut(String address, Duration waited) implements Reason {
+        @Override
+        public String text() {
+            return "etcd at " + address + " did not respond within "
+                    + String.format(Locale.ROOT, "%.1f", waited.toMillis() / 1000.0) + " s";
+        }
+    }
+
+    /** The requested revision has been compacted. */
+    public record Compacted(long revision) implements Reason {
+        @Override
+        public String text() {
+            return "revision " + revision + " is compacted";
+        }
+    }
+
+    /** The requested revision is higher than the current revision. */
+    public record FutureRevision(long revision) implements Reason {
+        @Override
+        public String text() {
+            return "etcd has not reached revision " + revision;
+        }
+    }
+
+    /** The downloaded snapshot is truncated or corrupt, or could not be written. */
+    public record BadDownload(String detail) implements Reason {
+        @Override
+        public String text() {
+            return "the snapshot was not saved: " + detail;
+        }
+    }
+
+    /** etcd returned any other error. */
+    public record Refused(String code, String detail) implements Reason {
+        @Override
+        public String text() {
+            return "etcd returned " + code + ": " + detail;
+        }
+    }
+}

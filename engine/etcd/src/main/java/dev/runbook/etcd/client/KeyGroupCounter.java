@@ -1,0 +1,55 @@
+package dev.runbook.etcd.client;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/** Counts keys grouped by prefix, using two small queries per group. */
+final class KeyGroupCounter {
+    @FunctionalInterface
+    interface RangeReader {
+        RangeResponse read(RangeRequest request) throws EtcdClientException;
+    }
+
+    private final RangeReader ranges;
+    private final long revision;
+
+    KeyGroupCounter(RangeReader ranges, long revision) {
+        this.ranges = ranges;
+        this.revision = revision;
+    }
+
+    SortedMap<ByteString, Long> count(ByteString prefix, UnaryOperator<ByteString> groupPrefix)
+            throws EtcdClientException {
+        SortedMap<ByteString, Long> counts = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+        var end = KeyRanges.prefixRangeEnd(prefix);
+        for (var next = findFirstKey(prefix, end); next.isPresent(); ) {
+            var found = groupPrefix.apply(next.get());
+            var after = KeyRanges.prefixRangeEnd(found);
+            var members = ranges.read(
+                    rangeRequest(next.get(), after).setCountOnly(true).build());
+            counts.merge(found, members.getCount(), Long::sum);
+            next = findFirstKey(after, end);
+        }
+        return counts;
+    }
+
+    private Optional<ByteString> findFirstKey(ByteString from, ByteString end) throws EtcdClientException {
+        var found = ranges.read(
+                rangeRequest(from, end).setKeysOnly(true).setLimit(1).build());
+        return found.getKvsList().stream().map(KeyValue::getKey).findFirst();
+    }
+
+    private RangeRequest.Builder rangeRequest(ByteString from, ByteString end) {
+        return RangeRequest.newBuilder()
+                .setKey(from)
+                .setRangeEnd(end)
+                .setRevision(revision)
+                .setSerializable(true);
+    }
+}

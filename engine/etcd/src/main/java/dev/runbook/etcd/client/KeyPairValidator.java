@@ -1,0 +1,71 @@
+package dev.runbook.etcd.client;
+
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.interfaces.RSAKey;
+import java.util.Optional;
+
+/** Checks that a private key matches a certificate, as Go's tls.X509KeyPair requires. */
+public final class KeyPairValidator {
+    private static final byte[] SAMPLE = "to be signed".getBytes(StandardCharsets.US_ASCII);
+
+    private KeyPairValidator() {}
+
+    /**
+     * Compares a PEM certificate with a PEM key. If there are several certificates, the first one is used.
+     *
+     * @return a clause that explains why the key cannot be used with the certificate, or empty if they match
+     */
+    public static Optional<String> findMismatch(String certificate, String key) {
+        PublicKey publicKey;
+        try {
+            var bytes = new ByteArrayInputStream(certificate.getBytes(StandardCharsets.US_ASCII));
+            var found = CertificateFactory.getInstance("X.509").generateCertificates(bytes);
+            if (found.isEmpty()) {
+                return Optional.of("the certificate beside it has no PEM block with a certificate");
+            }
+            publicKey = found.iterator().next().getPublicKey();
+        } catch (GeneralSecurityException e) {
+            return Optional.of("the certificate beside it cannot be read");
+        }
+        try {
+            var privateKey = PemKey.read(key.getBytes(StandardCharsets.US_ASCII));
+            return keysMatch(privateKey, publicKey)
+                    ? Optional.empty()
+                    : Optional.of("it is not the key of the certificate");
+        } catch (EtcdClientException e) {
+            return Optional.of(String.valueOf(e.getMessage()).replace("the client key", "the key"));
+        }
+    }
+
+    /**
+     * Returns whether the keys form a pair. RSA keys are compared by modulus, as in Go, and other keys by verifying a
+     * signature.
+     */
+    private static boolean keysMatch(PrivateKey privateKey, PublicKey publicKey) {
+        if (privateKey instanceof RSAKey rsaPrivate && publicKey instanceof RSAKey rsaPublic) {
+            return rsaPrivate.getModulus().equals(rsaPublic.getModulus());
+        }
+        var algorithm = switch (privateKey.getAlgorithm()) {
+            case "EC" -> "SHA256withECDSA";
+            case String other -> other;
+        };
+        try {
+            var signing = Signature.getInstance(algorithm);
+            signing.initSign(privateKey);
+            signing.update(SAMPLE);
+            var signature = signing.sign();
+            var verifying = Signature.getInstance(algorithm);
+            verifying.initVerify(publicKey);
+            verifying.update(SAMPLE);
+            return verifying.verify(signature);
+        } catch (GeneralSecurityException otherAlgorithm) {
+            return false;
+        }
+    }
+}

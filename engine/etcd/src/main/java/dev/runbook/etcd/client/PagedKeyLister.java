@@ -1,0 +1,76 @@
+package dev.runbook.etcd.client;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import java.util.function.Consumer;
+
+/**
+ * Lists keys without their values, one page at a time. A member counts all keys in the requested range regardless of
+ * the limit, which takes 0.1 s for 650,000 keys and blocks writes. Each range therefore ends shortly after its page, at
+ * a prefix boundary.
+ */
+final class PagedKeyLister {
+    private static final int PAGE_SIZE = 2000;
+
+    /**
+     * The number of keys in a range above which the next range is narrowed. The next constant is the number below which
+     * the range is widened.
+     */
+    private static final int NARROW_THRESHOLD = 16 * PAGE_SIZE;
+
+    private static final int WIDEN_THRESHOLD = 4 * PAGE_SIZE;
+
+    private final KeyGroupCounter.RangeReader ranges;
+    private final ByteString prefix;
+    private final RangeRequest.Builder request;
+
+    PagedKeyLister(KeyGroupCounter.RangeReader ranges, long revision, ByteString prefix, boolean local) {
+        this.ranges = ranges;
+        this.prefix = prefix;
+        this.request = RangeRequest.newBuilder()
+                .setRevision(revision)
+                .setKeysOnly(true)
+                .setLimit(PAGE_SIZE)
+                .setSerializable(local);
+    }
+
+    /** Visits all keys in byte order at a single revision, and returns that revision. */
+    long visit(Consumer<KeyEntry> visitor) throws EtcdClientException {
+        var from = prefix.isEmpty() ? KeyRanges.FIRST : prefix;
+        var last = KeyRanges.prefixRangeEnd(prefix);
+        // The length of the prefix that all keys in the next range share with its first key.
+        int common = prefix.size();
+        while (true) {
+            var end = KeyRanges.prefixRangeEnd(from.substring(0, Math.min(common, from.size())));
+            var page = ranges.read(request.setKey(from).setRangeEnd(end).build());
+            page.getKvsList().forEach(entry -> visitor.accept(KeyEntry.of(entry)));
+            if (request.getRevision() == 0) {
+                request.setRevision(page.getHeader().getRevision());
+            }
+            if (page.getMore()) {
+                from = KeyRanges.successor(page.getKvs(page.getKvsCount() - 1).getKey());
+                if (page.getCount() > NARROW_THRESHOLD) {
+                    common = commonPrefixLength(page) + 1;
+                }
+            } else if (end.equals(last)) {
+                return request.getRevision();
+            } else {
+                from = end;
+                common = Math.max(
+                        prefix.size(), Math.min(common, end.size()) - (page.getCount() < WIDEN_THRESHOLD ? 1 : 0));
+            }
+        }
+    }
+
+    /** Returns the length of the common prefix of the first and the last key of a page. */
+    private static int commonPrefixLength(RangeResponse page) {
+        var one = page.getKvs(0).getKey();
+        var other = page.getKvs(page.getKvsCount() - 1).getKey();
+        int same = 0;
+        while (same < one.size() && same < other.size() && one.byteAt(same) == other.byteAt(same)) {
+            same++;
+        }
+        return same;
+    }
+}

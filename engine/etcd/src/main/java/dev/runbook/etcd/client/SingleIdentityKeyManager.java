@@ -1,0 +1,77 @@
+package dev.runbook.etcd.client;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key manager for a single client certificate and its key. It avoids a KeyStore, whose password-based key derivation
+ * takes half a second in a new process.
+ */
+final class SingleIdentityKeyManager extends X509ExtendedKeyManager {
+    private static final String ALIAS = "client";
+
+    private final TlsMaterial.Identity identity;
+
+    SingleIdentityKeyManager(TlsMaterial.Identity identity) {
+        this.identity = identity;
+    }
+
+    @Override
+    public @Nullable String chooseEngineClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return Arrays.stream(keyTypes).anyMatch(type -> matches(type, issuers)) ? ALIAS : null;
+    }
+
+    @Override
+    public @Nullable String chooseClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return chooseEngineClientAlias(keyTypes, issuers, null);
+    }
+
+    @Override
+    public String @Nullable [] getClientAliases(String keyType, Principal @Nullable [] issuers) {
+        return matches(keyType, issuers) ? new String[] {ALIAS} : null;
+    }
+
+    /**
+     * Returns whether the certificate matches the key type and the issuers. A member that lists CAs accepts only their
+     * certificates, and a member that lists none decides after receiving the certificate.
+     */
+    private boolean matches(String keyType, Principal @Nullable [] issuers) {
+        // "EC_RSA" denotes an EC key in a certificate that is signed with RSA.
+        boolean typeMatches = keyType.split("_", 2)[0].equals(identity.key().getAlgorithm());
+        return typeMatches
+                && (issuers == null
+                        || issuers.length == 0
+                        || identity.chain().stream()
+                                .map(X509Certificate::getIssuerX500Principal)
+                                .anyMatch(List.of(issuers)::contains));
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        return identity.chain().toArray(X509Certificate[]::new);
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return identity.key();
+    }
+
+    @Override
+    public String @Nullable [] getServerAliases(String keyType, Principal @Nullable [] issuers) {
+        return null;
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return null;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.runbook.etcd.config;
+
+import java.util.Optional;
+
+/**
+ * Thrown when a configuration cannot be read or cannot be changed safely. The message is a single line for the
+ * operator.
+ */
+public final class MemberConfigException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final String hint;
+
+    public MemberConfigException(String message) {
+        this(message, "");
+    }
+
+    /** Creates an exception with a hint, for cases that have a better fix than editing the configuration by hand. */
+    public MemberConfigException(String message, String hint) {
+        super(message);
+        this.hint = hint;
+    }
+
+    /** Returns the hint, or empty if only the operator can decide what to do. */
+    public Optional<String> hint() {
+        return hint.isEmpty() ? Optional.empty() : Optional.of(hint);
+    }
+}

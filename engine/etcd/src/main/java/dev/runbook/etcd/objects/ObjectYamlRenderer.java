@@ -1,0 +1,124 @@
+package dev.runbook.etcd.objects;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Renders stored objects as YAML. JSON objects and built-in Kubernetes kinds are rendered in full. For other protobuf
+ * kinds, the output contains the metadata and the raw bytes under {@code raw-protobuf}. As in kubectl,
+ * {@code managedFields} is omitted.
+ */
+public final class ObjectYamlRenderer {
+    private static final String MASK = "(hidden)";
+    /** The annotation in which kubectl stores the entire applied object, including a Secret's data. */
+    private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
+    private ObjectYamlRenderer() {}
+
+    /** Controls whether Secret values are shown or redacted. */
+    public enum Secrets {
+        HIDDEN,
+        SHOWN
+    }
+
+    /**
+     * Renders an object as YAML with a trailing newline.
+     *
+     * @param value the stored bytes
+     * @throws IOException if a protobuf object is corrupt
+     */
+    public static String toYaml(StoredObject object, byte[] value, Secrets secrets) throws IOException {
+        var tree = ObjectTree.of(object);
+        if (tree.isPresent()) {
+            return toYaml(tree.get(), secrets);
+        }
+        return switch (object) {
+            case StoredObject.Json(var other) -> KubectlYaml.of(other);
+            case StoredObject.Protobuf protobuf -> renderUnknownKind(protobuf, secrets);
+            case StoredObject.Encrypted encrypted ->
+                "# encrypted at rest by provider " + encrypted.provider() + " " + encrypted.version() + " with key "
+                        + encrypted.keyName() + ", " + value.length + " bytes\n";
+            case StoredObject.Other other -> renderRawBytes(value);
+        };
+    }
+
+    /**
+     * Renders an object like {@link #toYaml}, but also redacts any value stored under a Secret's key, regardless of the
+     * value's kind.
+     *
+     * @throws IOException if a protobuf object is corrupt
+     */
+    public static String toYaml(ObjectKey key, StoredObject object, byte[] value, Secrets secrets) throws IOException {
+        boolean opaque = key.resource().equals("secrets") && !object.kind().equals("Secret");
+        return opaque && secrets == Secrets.HIDDEN && !(object instanceof StoredObject.Encrypted)
+                ? "# a value of " + value.length + " bytes under the key of a Secret, hidden\n"
+                : toYaml(object, value, secrets);
+    }
+
+    /**
+     * Renders an object as YAML, preceded by comments that list its undecoded fields. This method modifies the tree.
+     */
+    static String toYaml(ObjectTree tree, Secrets secrets) {
+        ObjectNode fields = tree.fields();
+        if (fields.get("metadata") instanceof ObjectNode metadata) {
+            metadata.remove("managedFields");
+        }
+        if (secrets == Secrets.HIDDEN && tree.stringField("kind").equals("Secret")) {
+            redactSecret(fields);
+        }
+        return undecodedComments(tree.undecoded()) + KubectlYaml.of(fields);
+    }
+
+    static String renderRawBytes(byte[] value) {
+        return KubectlYaml.of(StoredObject.Mappers.JSON.valueToTree(
+                Map.of("raw", Base64.getEncoder().encodeToString(value))));
+    }
+
+    /**
+     * Returns a YAML comment for each undecoded field. Such fields can come from a Kubernetes version that is newer
+     * than the bundled schemas.
+     */
+    private static String undecodedComments(List<String> undecoded) {
+        var comment = new StringBuilder();
+        undecoded.forEach(path -> comment.append("# stored, but unknown to this version: ")
+                .append(path.replaceAll("\\p{Cntrl}", "?"))
+                .append('\n'));
+        return comment.toString();
+    }
+
+    /** Redacts a Secret's data. The type and flags are not sensitive, so they remain visible. */
+    private static void redactSecret(ObjectNode secret) {
+        for (String field : new String[] {"data", "stringData"}) {
+            if (secret.get(field) instanceof ObjectNode data) {
+                data.propertyNames().stream().toList().forEach(name -> data.put(name, MASK));
+            } else if (secret.has(field)) {
+                secret.put(field, MASK);
+            }
+        }
+        if (secret.path("metadata").path("annotations") instanceof ObjectNode annotations
+                && annotations.has(LAST_APPLIED)) {
+            annotations.put(LAST_APPLIED, MASK);
+        }
+    }
+
+    private static String renderUnknownKind(StoredObject.Protobuf object, Secrets secrets) throws IOException {
+        ObjectNode fields = StoredObject.Mappers.JSON.createObjectNode();
+        fields.put("apiVersion", object.apiVersion());
+        fields.put("kind", object.kind());
+        fields.set("metadata", StoredObject.Mappers.JSON.valueToTree(ObjectMeta.of(object.raw())));
+        if (object.kind().equals("Secret") && secrets == Secrets.HIDDEN) {
+            redactSecret(fields);
+        } else {
+            fields.put("raw-protobuf", base64(object.raw()));
+        }
+        return KubectlYaml.of(fields);
+    }
+
+    private static String base64(ByteString bytes) {
+        return Base64.getEncoder().encodeToString(bytes.toByteArray());
+    }
+}

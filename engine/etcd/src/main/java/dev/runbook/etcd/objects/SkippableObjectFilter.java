@@ -1,0 +1,120 @@
+package dev.runbook.etcd.objects;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Identifies the objects in a namespace that do not need to be applied, because a controller recreates them or because
+ * they have finished. Add all objects before querying. Not thread-safe.
+ */
+public final class SkippableObjectFilter {
+    /** The kinds that are applied even if they have an owner, because they may hold the only copy of their data. */
+    private static final Set<String> DATA_KINDS = Set.of("v1 ConfigMap", "v1 Secret", "v1 PersistentVolumeClaim");
+
+    /** Maps each object's UID to its controller's UID, or to an empty string if the object has no controller. */
+    private final Map<String, String> controllers = new HashMap<>();
+
+    private final Set<String> servicesWithSelector = new HashSet<>();
+
+    /** Adds an object from the namespace. An object that cannot be decoded is not considered an owner. */
+    public void add(StoredObject object) {
+        tryDecode(object).ifPresent(tree -> {
+            controllers.put(
+                    tree.metadata().path("uid").asString(""),
+                    tree.controllerUid().orElse(""));
+            if (tree.stringField("kind").equals("Service")
+                    && !tree.fields().path("spec").path("selector").isEmpty()) {
+                servicesWithSelector.add(tree.metadata().path("name").asString(""));
+            }
+        });
+    }
+
+    /** Returns the reason for skipping an object, or empty if the object should be applied. */
+    public Optional<String> skipReason(StoredObject object) {
+        return tryDecode(object).flatMap(this::skipReason);
+    }
+
+    private Optional<String> skipReason(ObjectTree tree) {
+        String kind = tree.stringField("kind");
+        String apiVersion = tree.stringField("apiVersion");
+        String name = tree.metadata().path("name").asString("");
+        if (!DATA_KINDS.contains(apiVersion + " " + kind)
+                && tree.controllerUid().filter(this::isRootOwnerApplied).isPresent()) {
+            return Optional.of("recreated by their controllers");
+        }
+        String group = apiVersion.contains("/") ? apiVersion.substring(0, apiVersion.indexOf('/')) : "";
+        return switch (group + " " + kind) {
+            case " Event", "events.k8s.io Event" -> Optional.of("records of the past");
+            case "coordination.k8s.io Lease" -> Optional.of("acquired anew by their holders");
+            case " Endpoints" ->
+                servicesWithSelector.contains(name) ? Optional.of("recreated by their controllers") : Optional.empty();
+            case "discovery.k8s.io EndpointSlice" ->
+                label(tree, "endpointslice.kubernetes.io/managed-by").endsWith(".k8s.io")
+                        ? Optional.of("recreated by their controllers")
+                        : Optional.empty();
+            case " ConfigMap" ->
+                name.equals("kube-root-ca.crt") ? Optional.of("recreated in every namespace") : Optional.empty();
+            case " Pod" -> podSkipReason(tree);
+            case "batch Job" -> isFinished(tree) ? Optional.of("finished, so they would run again") : Optional.empty();
+            default -> Optional.empty();
+        };
+    }
+
+    /**
+     * Returns whether the chain of owners ends at an object in the namespace. No controller recreates objects whose
+     * owners form a cycle.
+     */
+    private boolean isRootOwnerApplied(String uid) {
+        Set<String> visited = new HashSet<>();
+        String at = uid;
+        while (controllers.containsKey(at) && visited.add(at)) {
+            String next = controllers.getOrDefault(at, "");
+            if (!controllers.containsKey(next)) {
+                return true;
+            }
+            at = next;
+        }
+        return false;
+    }
+
+    private static Optional<String> podSkipReason(ObjectTree tree) {
+        if (tree.metadata().path("annotations").has("kubernetes.io/config.mirror")) {
+            return Optional.of("created from manifests on a node");
+        }
+        String phase = tree.fields().path("status").path("phase").asString("");
+        return phase.equals("Succeeded") || phase.equals("Failed")
+                ? Optional.of("finished, so they would run again")
+                : Optional.empty();
+    }
+
+    private static boolean isFinished(ObjectTree job) {
+        for (JsonNode condition : job.fields().path("status").path("conditions")) {
+            String type = condition.path("type").asString("");
+            if (condition.path("status").asString("").equals("True")
+                    && (type.equals("Complete") || type.equals("Failed"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String label(ObjectTree tree, String name) {
+        return tree.metadata().path("labels").path(name).asString("");
+    }
+
+    /**
+     * Decodes an object. Returns empty if the object is corrupt, which is reported later when the object is written.
+     */
+    private static Optional<ObjectTree> tryDecode(StoredObject object) {
+        try {
+            return ObjectTree.of(object);
+        } catch (IOException damaged) {
+            return Optional.empty();
+        }
+    }
+}

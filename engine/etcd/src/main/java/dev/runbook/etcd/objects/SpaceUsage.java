@@ -1,0 +1,68 @@
+package dev.runbook.etcd.objects;
+
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.metrics.Metric;
+import dev.runbook.etcd.snapshot.StoreView;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+
+/**
+ * The database space used by the objects of one resource in one namespace.
+ *
+ * @param revisions the number of uncompacted revisions, including the current ones
+ * @param bytes the size of the keys and values of all those revisions
+ * @param currentBytes the size of the current revisions, which compaction retains
+ * @param prefix the key prefix that selects exactly these objects, or an empty string if the keys do not belong to
+ *     Kubernetes objects
+ */
+public record SpaceUsage(
+        String resource, String namespace, String prefix, long objects, long revisions, long bytes, long currentBytes) {
+    /** Returns the space usage of each resource and namespace, largest first. */
+    public static List<SpaceUsage> of(StoreView store) throws InvalidSnapshotException {
+        var sums = new HashMap<List<String>, SpaceUsage>();
+        store.forEachRevision(key -> {
+            var object = ObjectKey.of(key.nameText());
+            int present = store.find(key.nameBytes())
+                            .filter(last -> last.modRevision() == key.modRevision())
+                            .isPresent()
+                    ? 1
+                    : 0;
+            var name = key.nameText();
+            var prefix = object.name().equals(name)
+                    ? ""
+                    : name.substring(0, name.length() - object.name().length());
+            sums.merge(
+                    List.of(object.resource(), object.namespace()),
+                    new SpaceUsage(
+                            object.resource(),
+                            object.namespace(),
+                            prefix,
+                            present,
+                            1,
+                            key.size(),
+                            present * key.size()),
+                    SpaceUsage::plus);
+        });
+        return sums.values().stream()
+                .sorted(Comparator.comparingLong(SpaceUsage::bytes).reversed().thenComparing(SpaceUsage::describe))
+                .toList();
+    }
+
+    private SpaceUsage plus(SpaceUsage other) {
+        return new SpaceUsage(
+                resource,
+                namespace,
+                prefix.equals(other.prefix) ? prefix : "",
+                objects + other.objects,
+                revisions + other.revisions,
+                bytes + other.bytes,
+                currentBytes + other.currentBytes);
+    }
+
+    public String describe() {
+        return Metric.format((double) bytes) + " " + (resource.isEmpty() ? "keys of other programs" : resource)
+                + (namespace.isEmpty() ? "" : " in " + namespace) + ": " + revisions + " revisions, of which " + objects
+                + " with " + Metric.format((double) currentBytes) + " are current";
+    }
+}

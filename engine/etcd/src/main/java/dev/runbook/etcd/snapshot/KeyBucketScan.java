@@ -1,0 +1,124 @@
+package dev.runbook.etcd.snapshot;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.runbook.etcd.bbolt.Cursor;
+import dev.runbook.etcd.store.Crc32c;
+import dev.runbook.etcd.store.KeyRevision;
+import dev.runbook.etcd.store.LiveKeyIndex;
+import dev.runbook.etcd.store.OffHeapLongList;
+import dev.runbook.etcd.store.StoredKey;
+import java.lang.foreign.MemorySegment;
+import java.util.BitSet;
+import java.util.OptionalLong;
+
+/**
+ * A single pass over the {@code key} bucket, which holds almost all of a snapshot's data. Which entries survive a
+ * restore is known only at the end, so the scan records each entry's checksum. The checksum of any subset can then be
+ * computed without reading the entries again.
+ */
+final class KeyBucketScan {
+    private static final long KEY = Crc32c.of(MemorySegment.ofArray("key".getBytes(UTF_8)));
+    private static final MemorySegment ENCRYPTED = MemorySegment.ofArray("k8s:enc:".getBytes(US_ASCII));
+    private static final int MAX_RECENT_CREATIONS = 1 << 8;
+
+    private final long compactRevision;
+    private final LiveKeyIndex liveKeyIndex;
+    /** The checksum (high 32 bits) and length (low 32 bits) of each entry. */
+    private final OffHeapLongList entryChecksums;
+
+    private final BitSet tombstonesAtCompactRevision = new BitSet();
+    private int firstAfterCompaction;
+    private int creations;
+
+    /** The ordinals of the entries whose values an API server has encrypted. */
+    final BitSet encrypted = new BitSet();
+    /** The bbolt elements of the most recent entries that created a key, in no particular order. Unused slots are 0. */
+    final long[] recentCreations = new long[MAX_RECENT_CREATIONS];
+    /** The checksum of all entries concatenated. */
+    long checksum;
+
+    long bytes;
+    /** The main revision of the last entry, or 0 if there are no entries. */
+    long lastRevision;
+    /** The main revision of the last bump record. */
+    OptionalLong bump = OptionalLong.empty();
+
+    KeyBucketScan(long compactRevision, LiveKeyIndex liveKeyIndex, OffHeapLongList entryChecksums) {
+        this.compactRevision = compactRevision;
+        this.liveKeyIndex = liveKeyIndex;
+        this.entryChecksums = entryChecksums;
+    }
+
+    /**
+     * Scans all entries under the cursor.
+     *
+     * @param limit the highest revision to include
+     */
+    void read(Cursor cursor, long limit) {
+        while (cursor.advance()) {
+            var revision = KeyRevision.readAt(cursor);
+            lastRevision = revision.main();
+            if (lastRevision <= limit) {
+                add(cursor, revision);
+            }
+        }
+    }
+
+    private void add(Cursor cursor, KeyRevision revision) {
+        int ordinal = entryChecksums.size();
+        var entry = cursor.entry();
+        entryChecksums.add(Crc32c.of(entry) << Integer.SIZE | entry.byteSize());
+        checksum = extendChecksum(checksum, ordinal);
+        bytes += entry.byteSize();
+        if (revision.main() <= compactRevision) {
+            firstAfterCompaction = ordinal + 1;
+            tombstonesAtCompactRevision.set(ordinal, revision.tombstone() && revision.main() == compactRevision);
+        }
+        var key = StoredKey.read(cursor.value(), cursor::corruptionError);
+        liveKeyIndex.put(cursor, ordinal, revision.tombstone(), key.name());
+        if (key.name().byteSize() == 0) {
+            bump = OptionalLong.of(revision.main());
+        } else if (key.createRevision() == revision.main()) {
+            recentCreations[creations++ % MAX_RECENT_CREATIONS] = cursor.elementOffset();
+        }
+        if (key.value().byteSize() > ENCRYPTED.byteSize()
+                && key.value().asSlice(0, ENCRYPTED.byteSize()).mismatch(ENCRYPTED) < 0) {
+            encrypted.set(ordinal);
+        }
+    }
+
+    /** Returns the state of the store after a restore. */
+    RestoredStore toRestoredStore() {
+        var retained = liveKeyIndex.ordinals();
+        // etcd stores earlier bumps under the empty key, and a new bump replaces them.
+        long record = liveKeyIndex.find(MemorySegment.NULL);
+        int bumped = record < 0 ? -1 : liveKeyIndex.ordinal(record);
+        long live = KEY;
+        long unbumped = KEY;
+        for (int entry = 0; entry < entryChecksums.size(); entry++) {
+            boolean isRetained = retained.get(entry);
+            if (isRetained && entry != bumped) {
+                live = extendChecksum(live, entry);
+            }
+            // If there are no live keys, etcd retains every entry except a tombstone at the compact revision.
+            if (entry >= firstAfterCompaction
+                    || isRetained
+                    || (retained.isEmpty() && !tombstonesAtCompactRevision.get(entry))) {
+                unbumped = extendChecksum(unbumped, entry);
+            }
+        }
+        return new RestoredStore(
+                lastRevision, compactRevision, liveKeyIndex.size() - (record < 0 ? 0 : 1), unbumped, live);
+    }
+
+    private long extendChecksum(long before, int entry) {
+        long checksumAndLength = entryChecksums.get(entry);
+        return Crc32c.combine(before, checksumAndLength >>> Integer.SIZE, checksumAndLength & 0xFFFF_FFFFL);
+    }
+
+    int entryCount() {
+        return entryChecksums.size();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.runbook.etcd.store;
+
+import dev.runbook.etcd.bbolt.CorruptPageException;
+import dev.runbook.etcd.bbolt.MappedBytes;
+import java.lang.foreign.MemorySegment;
+import java.util.function.Function;
+
+/** Iterates over the fields of a protobuf message without copying the message. */
+public final class ProtobufFieldReader {
+    private static final int VARINT = 0;
+    private static final int FIXED64 = 1;
+    private static final int BYTES = 2;
+    private static final int FIXED32 = 5;
+
+    private final MemorySegment segment;
+    private final long end;
+    private final Function<String, CorruptPageException> errorFactory;
+    private long position;
+    private int field;
+    private long number;
+    private long start;
+    private long length;
+
+    /**
+     * Creates a reader for a message that fills the entire segment.
+     *
+     * @param errorFactory creates the exception to throw if the message is corrupt
+     */
+    public ProtobufFieldReader(MemorySegment message, Function<String, CorruptPageException> errorFactory) {
+        this(message, 0, message.byteSize(), errorFactory);
+    }
+
+    /** Creates a reader for the message in the given byte range of a segment. */
+    public ProtobufFieldReader(
+            MemorySegment segment, long from, long end, Function<String, CorruptPageException> errorFactory) {
+        this.segment = segment;
+        this.position = from;
+        this.end = end;
+        this.errorFactory = errorFactory;
+    }
+
+    public boolean next() {
+        if (position >= end) {
+            return false;
+        }
+        long tag = readVarint();
+        field = (int) (tag >>> 3);
+        number = 0;
+        length = 0;
+        switch ((int) (tag & 7)) {
+            case VARINT -> number = readVarint();
+            case BYTES -> {
+                length = readVarint();
+                start = position;
+                skip(length);
+            }
+            case FIXED64 -> skip(Long.BYTES);
+            case FIXED32 -> skip(Integer.BYTES);
+            default -> throw errorFactory.apply("a value is not a protocol buffer message");
+        }
+        return true;
+    }
+
+    public int field() {
+        return field;
+    }
+
+    /** Returns the value of the current field if it is a varint, and otherwise 0. */
+    public long number() {
+        return number;
+    }
+
+    /** Returns the value of the current field if it is length-delimited, and otherwise an empty segment. */
+    public MemorySegment bytes() {
+        return length == 0 ? MemorySegment.NULL : segment.asSlice(start, length);
+    }
+
+    private void skip(long bytes) {
+        if (bytes < 0 || bytes > end - position) {
+            throw errorFactory.apply("a protocol buffer field is longer than its message");
+        }
+        position += bytes;
+    }
+
+    private long readVarint() {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE; shift += 7) {
+            if (position >= end) {
+                break;
+            }
+            byte next = MappedBytes.byteAt(segment, position++);
+            value |= (long) (next & 0x7f) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        throw errorFactory.apply("a number in a protocol buffer message does not end");
+    }
+}

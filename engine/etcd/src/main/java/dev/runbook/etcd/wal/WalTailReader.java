@@ -1,0 +1,146 @@
+package dev.runbook.etcd.wal;
+
+import dev.runbook.etcd.bbolt.CorruptPageException;
+import dev.runbook.etcd.bbolt.MappedBytes;
+import dev.runbook.etcd.store.Crc32c;
+import dev.runbook.etcd.store.ProtobufFieldReader;
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+
+/**
+ * Finds the end of a write-ahead log by reading its last segments in chunks of any size. Only the records of the latest
+ * chunk are held in memory.
+ */
+public final class WalTailReader {
+    private byte[] pendingBytes = {};
+    private long memberId;
+    private long clusterId;
+    private long term;
+    private long index;
+    private long votedTerm;
+    private long votedFor;
+    private long commit;
+    private long offset;
+    private long crc;
+    private boolean ended;
+    private boolean damaged;
+
+    /** Prepares to read the next segment from its beginning. */
+    public void nextSegment() {
+        pendingBytes = new byte[0];
+        offset = 0;
+        ended = false;
+        damaged = false;
+    }
+
+    /** Reads the next chunk. Returns false if the segment has no more records. */
+    public boolean read(byte[] chunk) {
+        var bytes = Arrays.copyOf(pendingBytes, pendingBytes.length + chunk.length);
+        System.arraycopy(chunk, 0, bytes, pendingBytes.length, chunk.length);
+        var segment = MemorySegment.ofArray(bytes);
+        int at = 0;
+        while (!ended && bytes.length - at >= Long.BYTES) {
+            long header = MappedBytes.littleEndian64(segment, at);
+            long length = WalFrame.length(header);
+            long end = at + Long.BYTES + length + WalFrame.padding(header);
+            if (header == 0) {
+                ended = true;
+            } else if (length > Integer.MAX_VALUE / 4) {
+                // No etcd request is this large, so the record must be corrupt.
+                ended = true;
+                damaged = true;
+            } else if (end > bytes.length) {
+                break;
+            } else if (processRecord(segment.asSlice(at + Long.BYTES, length))) {
+                offset += end - at;
+                at = (int) end;
+            } else {
+                ended = true;
+                damaged = true;
+            }
+        }
+        pendingBytes = Arrays.copyOfRange(bytes, at, bytes.length);
+        return !ended;
+    }
+
+    public LogEnd end() {
+        return new LogEnd(memberId, clusterId, term, index, votedTerm, votedFor, commit, offset, crc, damaged);
+    }
+
+    /**
+     * Processes a record. Returns false if the checksum is wrong, which means that the record was only partially
+     * written.
+     */
+    private boolean processRecord(MemorySegment message) {
+        try {
+            long type = 0;
+            long storedChecksum = 0;
+            var data = MemorySegment.NULL;
+            for (var fields = fieldReader(message); fields.next(); ) {
+                switch (fields.field()) {
+                    case 1 -> type = fields.number();
+                    case 2 -> storedChecksum = fields.number();
+                    case 3 -> data = fields.bytes();
+                    default -> {}
+                }
+            }
+            if (type == WalFrame.CRC) {
+                crc = storedChecksum;
+                return true;
+            }
+            var dataChecksum = new Crc32c();
+            dataChecksum.update(data);
+            long expected = Crc32c.combine(crc, dataChecksum.value(), data.byteSize());
+            if (expected != storedChecksum) {
+                return false;
+            }
+            crc = expected;
+            applyRecord((int) type, readVarintFields(data));
+            return true;
+        } catch (CorruptPageException incomplete) {
+            return false;
+        }
+    }
+
+    private void applyRecord(int type, long[] numbers) {
+        switch (type) {
+            case WalFrame.METADATA -> {
+                memberId = numbers[1];
+                clusterId = numbers[2];
+            }
+            case WalFrame.ENTRY -> {
+                // A later entry with a lower index overwrites the entries from that index onward.
+                term = numbers[2];
+                index = numbers[3];
+            }
+            case WalFrame.STATE -> {
+                votedTerm = numbers[1];
+                votedFor = numbers[2];
+                commit = numbers[3];
+            }
+            case WalFrame.SNAPSHOT -> {
+                // A snapshot received from the leader replaces all earlier entries.
+                if (numbers[1] > index) {
+                    index = numbers[1];
+                    term = numbers[2];
+                }
+            }
+            default -> {}
+        }
+    }
+
+    /** Returns the first few varint fields of a message, indexed by field number. */
+    private static long[] readVarintFields(MemorySegment message) {
+        var numbers = new long[4];
+        for (var fields = fieldReader(message); fields.next(); ) {
+            if (fields.field() < numbers.length) {
+                numbers[fields.field()] = fields.number();
+            }
+        }
+        return numbers;
+    }
+
+    private static ProtobufFieldReader fieldReader(MemorySegment message) {
+        return new ProtobufFieldReader(message, reason -> new CorruptPageException(0, 0, reason));
+    }
+}

@@ -1,0 +1,150 @@
+package dev.runbook.fleet;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.exception.NotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Labels containers and networks with the process that created them, so that they can be removed if that process is
+ * killed.
+ */
+final class ContainerOwnership {
+    private static final String FLEET = "dev.runbook.fleet";
+    private static final String OWNER = "dev.runbook.fleet.owner";
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(20);
+    private static final String NAMESPACE = processNamespace();
+    private static final Pattern IDENTITY = Pattern.compile("(?<namespace>.*)/(?<pid>[0-9]{1,10})#[0-9]+");
+
+    private ContainerOwnership() {}
+
+    static Map<String, String> labels(String fleetId) {
+        return Map.of(FLEET, fleetId, OWNER, processIdentity(ProcessHandle.current()));
+    }
+
+    /** Removes all containers and networks of a fleet, ignoring any that no longer exist. */
+    static void removeFleet(String fleetId) {
+        remove(Map.of(FLEET, fleetId), owner -> true);
+    }
+
+    /** Waits until another shutdown hook has removed the containers of a fleet. */
+    static void awaitRemoval(String fleetId) {
+        Polling.until(
+                "removal of fleet " + fleetId,
+                REMOVAL_TIMEOUT,
+                () ->
+                        Docker.client()
+                                .listContainersCmd()
+                                .withShowAll(true)
+                                .withLabelFilter(Map.of(FLEET, fleetId))
+                                .exec()
+                                .stream()
+                                .map(container -> "not removed: " + container.getId())
+                                .findFirst()
+                                .orElse(""));
+    }
+
+    /**
+     * Removes the containers and networks of processes that are no longer running, such as killed test runs and crashed
+     * demos.
+     */
+    static void removeOrphans() {
+        remove(Map.of(), owner -> !isAlive(owner));
+    }
+
+    private static void remove(Map<String, String> filter, Predicate<String> ownerFilter) {
+        DockerClient docker = Docker.client();
+        var containers = docker.listContainersCmd().withShowAll(true);
+        var networks = docker.listNetworksCmd();
+        containers = filter.isEmpty() ? containers.withLabelFilter(List.of(FLEET)) : containers.withLabelFilter(filter);
+        List<String> containerIds = containers.exec().stream()
+                .filter(container -> ownerFilter.test(container.getLabels().getOrDefault(OWNER, "")))
+                .map(container -> container.getId())
+                .toList();
+        Parallel.map(containerIds, ContainerOwnership::removeContainer);
+        networks.exec().stream()
+                .filter(network -> {
+                    Map<String, String> labels =
+                            Optional.ofNullable(network.getLabels()).orElse(Map.of());
+                    return labels.containsKey(FLEET)
+                            && filter.entrySet().stream()
+                                    .allMatch(label -> label.getValue().equals(labels.get(label.getKey())))
+                            && ownerFilter.test(labels.getOrDefault(OWNER, ""));
+                })
+                .forEach(network -> removeNetwork(network.getId()));
+    }
+
+    private static boolean removeContainer(String id) {
+        try {
+            Docker.client()
+                    .removeContainerCmd(id)
+                    .withForce(true)
+                    .withRemoveVolumes(true)
+                    .exec();
+            return true;
+        } catch (NotFoundException gone) {
+            return false;
+        }
+    }
+
+    private static void removeNetwork(String id) {
+        try {
+            Docker.client().removeNetworkCmd(id).exec();
+        } catch (NotFoundException gone) {
+            return;
+        }
+    }
+
+    private static String processIdentity(ProcessHandle process) {
+        return NAMESPACE + "/" + process.pid() + "#" + startTime(process);
+    }
+
+    /**
+     * Returns a process's start time in ticks since boot. A wall-clock start time would change whenever the system
+     * clock is set.
+     */
+    private static long startTime(ProcessHandle process) {
+        try {
+            var status = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
+            // The command name is enclosed in parentheses and may contain spaces (proc_pid_stat(5)).
+            return Long.parseLong(status.substring(status.lastIndexOf(')') + 2).split(" ", -1)[19]);
+        } catch (IOException notLinux) {
+            return process.info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
+        }
+    }
+
+    /**
+     * Returns the name of this process's PID namespace, because processes in other namespaces may share the container
+     * engine.
+     */
+    private static String processNamespace() {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
+        } catch (IOException notLinux) {
+            return "";
+        }
+    }
+
+    /**
+     * Returns whether the owning process is still running. The start time is also compared, because PIDs can be reused.
+     * A process in another PID namespace is assumed to be running.
+     */
+    private static boolean isAlive(String owner) {
+        Matcher parts = IDENTITY.matcher(owner);
+        if (!parts.matches() || !parts.group("namespace").equals(NAMESPACE)) {
+            return true;
+        }
+        return ProcessHandle.of(Long.parseLong(parts.group("pid")))
+                .map(process -> processIdentity(process).equals(owner))
+                .orElse(false);
+    }
+}

@@ -1,0 +1,203 @@
+package dev.runbook.cli.apply;
+
+import dev.runbook.cli.inventory.HostNodes;
+import dev.runbook.cli.inventory.SimulatedNodes;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.terminal.ControllerName;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.MutationFlag;
+import dev.runbook.cli.terminal.Prompt;
+import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.Signals;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.execute.Interrupt;
+import dev.runbook.execute.RunExecutor;
+import dev.runbook.execute.RunOutcome;
+import dev.runbook.journal.JournalFile;
+import dev.runbook.journal.RunEvent;
+import dev.runbook.journal.RunState;
+import dev.runbook.load.LoadRequest;
+import dev.runbook.node.Claim;
+import dev.runbook.plan.UnreachableHostPolicy;
+import dev.runbook.report.Timings;
+import dev.runbook.report.line.InvocationLine;
+import dev.runbook.report.page.PlanPage;
+import dev.runbook.saved.SavedPlan;
+import dev.runbook.step.RunIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Implements the {@code apply} workflow: prepares a plan, shows it, asks for confirmation, and executes it. */
+public final class ApplyWorkflow {
+    private final ReportCollector reporting;
+    private final Terminal terminal;
+    private final Clock clock;
+    private final RunStore store;
+    private final HostNodes.Opener opener;
+
+    public ApplyWorkflow(ReportCollector reporting, Clock clock, RunStore store) {
+        this(reporting, clock, store, HostNodes::open);
+    }
+
+    /** Creates a runner whose nodes are opened by the given opener. */
+    public ApplyWorkflow(ReportCollector reporting, Clock clock, RunStore store, HostNodes.Opener opener) {
+        this.opener = opener;
+        this.reporting = reporting;
+        this.terminal = reporting.terminal();
+        this.clock = clock;
+        this.store = store;
+    }
+
+    /**
+     * The settings of a run.
+     *
+     * @param yes whether to apply the plan without asking for confirmation
+     * @param timings whether to print the duration of each step after the run
+     * @param details whether to show every action of the plan
+     * @param strict whether to reject a run that would skip optional hosts or members
+     */
+    public record Settings(boolean yes, boolean timings, boolean showPlan, boolean details, boolean strict) {
+        public Settings(boolean yes, boolean timings, boolean showPlan) {
+            this(yes, timings, showPlan, false, false);
+        }
+    }
+
+    public ExitCode apply(LoadRequest request, ConnectionOptions connections, Settings settings)
+            throws UsageException, IOException {
+        return apply(request, RunIdentities.create(store, clock), connections, settings);
+    }
+
+    ExitCode apply(LoadRequest request, RunIdentity run, ConnectionOptions connections, Settings settings)
+            throws UsageException, IOException {
+        var prepared = prepare(request, run, connections, settings);
+        if (!(prepared instanceof PlanPreparer.Result.MissingInput(var first, var file, var _))) {
+            return confirmAndExecute(prepared, settings);
+        }
+        terminal.line("No " + first.input().name() + " is given, so "
+                + first.request().runbook() + " is applied first, to write one; then " + request.runbook() + ".");
+        var code = confirmAndExecute(prepare(first.requestForOutput(file), run, connections, settings), settings);
+        if (code != ExitCode.DONE) {
+            terminal.note(request.runbook() + " was not begun, because it needs what "
+                    + first.request().runbook() + " writes.");
+            return code;
+        }
+        terminal.line("");
+        terminal.line("Now " + request.runbook() + ", with " + first.input().name() + "=" + file);
+        var value = new LoadRequest.InputArgument(first.input().name() + "=" + file, "from");
+        return confirmAndExecute(
+                prepare(request.with(value), RunIdentities.create(store, clock), connections, settings), settings);
+    }
+
+    private PlanPreparer.Result prepare(
+            LoadRequest request, RunIdentity run, ConnectionOptions connections, Settings settings)
+            throws UsageException {
+        HostNodes.Opener opening = (hosts, password, options) -> {
+            JournalFile.warmUp();
+            return opener.open(hosts, password, options);
+        };
+        return new PlanPreparer(reporting, clock, opening, settings.strict()).prepare(request, connections, run);
+    }
+
+    /** Applies a saved plan. A saved plan can be applied only once. */
+    public ExitCode apply(SavedPlan saved, List<Path> inventories, ConnectionOptions connections, Settings settings)
+            throws UsageException, IOException {
+        return confirmAndExecute(
+                new SavedPlanPreparer(reporting, clock, store).prepare(saved, inventories, connections), settings);
+    }
+
+    private ExitCode confirmAndExecute(PlanPreparer.Result prepared, Settings settings)
+            throws UsageException, IOException {
+        return switch (prepared) {
+            case PlanPreparer.Result.Stopped(var code) -> code;
+            case PlanPreparer.Result.MissingInput lacking -> PlanPreparer.rejectInput(reporting, lacking.problems());
+            case PlanPreparer.Result.Ready ready -> {
+                try (var _ = ready.fleet()) {
+                    var outage = DowntimeEstimate.of(ready.plan(), store);
+                    var impact = new RestoreImpact(ready);
+                    if (settings.showPlan()) {
+                        impact.startComparison(terminal, reporting.writesPages());
+                        terminal.printPlan(
+                                ready.plan(),
+                                () -> {
+                                    outage.show(terminal);
+                                    impact.show(terminal, settings.details());
+                                },
+                                settings.details());
+                    }
+                    reporting.setPlanPageContext(new PlanPage.Context(
+                            ready.call(), outage.forecast(), impact.detailLines(), Optional.empty()));
+                    if (!settings.yes()
+                            && !terminal.confirm(
+                                    "Apply this plan to " + ready.plan().hosts().size() + " hosts?")) {
+                        terminal.emit(
+                                new InvocationLine.Refused("the plan was not confirmed", ExitCode.BAD_INPUT.number()));
+                        terminal.note("Nothing was changed.");
+                        yield ExitCode.BAD_INPUT;
+                    }
+                    var code = execute(ready, outage, settings);
+                    if (code == ExitCode.DONE) {
+                        impact.printFollowUpTasks(terminal);
+                    }
+                    yield code;
+                }
+            }
+        };
+    }
+
+    private ExitCode execute(PlanPreparer.Result.Ready ready, DowntimeEstimate outage, Settings settings)
+            throws UsageException, IOException {
+        var plan = ready.plan();
+        var run = plan.run().id();
+        var time = SimulatedNodes.clock(ready.fleet(), clock);
+        store.create(plan.run());
+        var events = Collections.synchronizedList(new ArrayList<RunEvent>());
+        var view = new RunView(terminal, plan.steps().size(), outage.forecast()).withListener(event -> {
+            events.add(event);
+            reporting.accept(event);
+        });
+        var interrupt = new Interrupt();
+        var superseded = new SupersededRuns(store, UnreachableHostPolicy.declaredUnreachable(plan.warnings()));
+        try (var lock = RunLock.tryAcquire(store, run, clock).orElseThrow(() -> RunLock.alreadyHeldError(run));
+                var journal = JournalFile.open(store.journalPath(run));
+                var _ = Signals.watch(interrupt, terminal, view::phase)) {
+            lock.watchForStopRequest(interrupt, terminal);
+            var executor = new RunExecutor(
+                    ready.fleet(),
+                    journal,
+                    view,
+                    time,
+                    interrupt,
+                    new Claim(run, 1, ControllerName.owner(), time.instant()),
+                    RunState.initial(),
+                    superseded::canReleaseLock,
+                    new Prompt(terminal, settings.yes()));
+            MutationFlag.mark();
+            RunOutcome outcome;
+            try (var _ = view.startLiveDisplay(ready.fleet(), time)) {
+                outcome = lock.adjustForTakeover(
+                        executor.apply(plan, ready.call(), new PreApplyCheck(ready, time, view)));
+            }
+            view.setLockedHosts(executor.lockedHosts());
+            reporting.finish(outcome);
+            DowntimeEstimate.saveMeasurement(run, List.copyOf(events), store);
+            if (settings.timings()) {
+                Timings.render(List.copyOf(events)).forEach(terminal::line);
+            }
+            var code = view.finish(run, outcome);
+            view.showSkipped(UnreachableHostPolicy.filterSkipWarnings(plan.warnings()));
+            if (code == ExitCode.DONE) {
+                view.showFollowUpSteps(
+                        UnreachableHostPolicy.listFollowUpTasks(plan.warnings()), superseded.markSupersededBy(run));
+            }
+            new DecryptedFiles(store, clock).release(run, terminal::note);
+            SimulatedNodes.reportAssumptions(ready.fleet(), terminal);
+            return code;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package dev.runbook.cli.apply;
+
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.journal.RunEvent;
+import dev.runbook.plan.Plan;
+import dev.runbook.report.line.OutageLineMapper;
+import dev.runbook.report.outage.MeasuredOutage;
+import dev.runbook.report.outage.OutageForecast;
+import dev.runbook.report.outage.OutageText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The estimated API downtime of a plan, based on the most recent run on the same hosts if the controller has that run's
+ * journal.
+ */
+record DowntimeEstimate(Optional<OutageForecast> forecast) {
+    /** The maximum number of recent runs to search, because the controller may have run many unrelated runbooks. */
+    private static final int MAX_RUNS_TO_SEARCH = 20;
+
+    private static final String STOP_API_SERVER_STEP = "stop-apiserver";
+
+    static DowntimeEstimate of(Plan plan, RunStore store) {
+        var withoutJournals = OutageForecast.of(plan, Optional.empty());
+        return new DowntimeEstimate(
+                withoutJournals.isEmpty()
+                        ? withoutJournals
+                        : OutageForecast.of(
+                                plan, findPreviousMeasurement(plan.run().id(), new HashSet<>(plan.hosts()), store)));
+    }
+
+    /** Estimates the downtime of a recorded run from the runs that preceded it. */
+    static DowntimeEstimate of(List<RunEvent> events, RunStore store) {
+        var run = events.stream()
+                .filter(RunEvent.RunBegan.class::isInstance)
+                .map(event -> ((RunEvent.RunBegan) event).run())
+                .findFirst();
+        return new DowntimeEstimate(events.stream()
+                .filter(RunEvent.RunPlanned.class::isInstance)
+                .map(event -> ((RunEvent.RunPlanned) event).plan())
+                .findFirst()
+                .flatMap(plan -> OutageForecast.of(plan, Optional.empty())
+                        .flatMap(_ -> OutageForecast.of(
+                                plan, run.flatMap(id -> findPreviousMeasurement(id, hosts(events), store))))));
+    }
+
+    /** Prints the downtime estimate below the plan. */
+    void show(Terminal terminal) {
+        forecast.ifPresent(predicted -> {
+            terminal.emit(OutageLineMapper.of(predicted));
+            if (!terminal.json()) {
+                terminal.line(OutageText.format(predicted));
+            }
+        });
+    }
+
+    /** Saves the measured downtime of a run, for use by the next plan for the same hosts. */
+    static void saveMeasurement(String run, List<RunEvent> events, RunStore store) {
+        var measured = MeasuredOutage.of(run, events);
+        if (measured.isPresent()) {
+            try {
+                Files.writeString(store.downtimePath(run), measured.get().serialize());
+            } catch (IOException notStored) {
+                // This file is only a cache. The next plan falls back to the journal, and the run's result is
+                // unaffected.
+                return;
+            }
+        }
+    }
+
+    private static Optional<MeasuredOutage> findPreviousMeasurement(
+            String currentRun, Set<String> hosts, RunStore store) {
+        boolean simulated = RunIdentities.isSimulated(currentRun);
+        try {
+            for (var run : store.listRuns().stream()
+                    .filter(run -> RunIdentities.isSimulated(run) == simulated && run.compareTo(currentRun) < 0)
+                    .limit(MAX_RUNS_TO_SEARCH)
+                    .toList()) {
+                var measured = readMeasurement(store, run);
+                if (measured.filter(outage -> outage.hosts().equals(hosts)).isPresent()) {
+                    return measured;
+                }
+            }
+        } catch (IOException unreadable) {
+            // Fall back to the figures measured on other clusters.
+            return Optional.empty();
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<MeasuredOutage> readMeasurement(RunStore store, String run) throws IOException {
+        if (Files.exists(store.downtimePath(run))) {
+            var measured = MeasuredOutage.parse(run, Files.readString(store.downtimePath(run)));
+            if (measured.isPresent()) {
+                return measured;
+            }
+        }
+        try {
+            // Most runs are backups, and searching for the step type is faster than parsing the journal.
+            return Files.readString(store.journalPath(run), StandardCharsets.ISO_8859_1)
+                            .contains(STOP_API_SERVER_STEP)
+                    ? MeasuredOutage.of(run, store.readEvents(run).orElse(List.of()))
+                    : Optional.empty();
+        } catch (UsageException damaged) {
+            // The commands that need this journal report the corruption.
+            return Optional.empty();
+        }
+    }
+
+    private static Set<String> hosts(List<RunEvent> events) {
+        var hosts = new HashSet<String>();
+        events.forEach(event -> {
+            if (event instanceof RunEvent.RunBegan began) {
+                hosts.addAll(began.hosts());
+            }
+        });
+        return hosts;
+    }
+}

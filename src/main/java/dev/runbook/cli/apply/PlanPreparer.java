@@ -1,0 +1,384 @@
+package dev.runbook.cli.apply;
+
+import dev.runbook.cli.inventory.BackupStoreCheck;
+import dev.runbook.cli.inventory.FactGatheringDisplay;
+import dev.runbook.cli.inventory.HostNodes;
+import dev.runbook.cli.inventory.Passwords;
+import dev.runbook.cli.inventory.SimulatedNodes;
+import dev.runbook.cli.inventory.VaultPasswordLoader;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.LocalFileHash;
+import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.facts.ClusterFacts;
+import dev.runbook.facts.Fingerprint;
+import dev.runbook.journal.RunEvent;
+import dev.runbook.kubeadm.KubeadmConfigUpdate;
+import dev.runbook.lint.Linter;
+import dev.runbook.load.LoadRequest;
+import dev.runbook.load.LoadResult;
+import dev.runbook.load.Loader;
+import dev.runbook.load.SourceRunbook;
+import dev.runbook.load.inventory.Host;
+import dev.runbook.load.inventory.HostList;
+import dev.runbook.load.inventory.InventoryFingerprint;
+import dev.runbook.model.Problem;
+import dev.runbook.model.Secret;
+import dev.runbook.node.Node;
+import dev.runbook.node.NodeSet;
+import dev.runbook.plan.Plan;
+import dev.runbook.plan.Planner;
+import dev.runbook.plan.StepRequirements;
+import dev.runbook.plan.UnreachableHostPolicy;
+import dev.runbook.report.line.InvocationLine;
+import dev.runbook.step.FactLevel;
+import dev.runbook.step.LocalFiles;
+import dev.runbook.step.Renewal;
+import dev.runbook.step.RunIdentity;
+import dev.runbook.steps.StepTypes;
+import dev.runbook.survey.ClusterFactCollector;
+import dev.runbook.survey.DataCopyFactCollector;
+import dev.runbook.survey.DirectoryFactCollector;
+import dev.runbook.survey.LocalFileReader;
+import dev.runbook.survey.SiteFactCollector;
+import dev.runbook.survey.SnapshotLibrary;
+import dev.runbook.survey.UnreachableMemberCheck;
+import dev.runbook.survey.VersionFactCollector;
+import dev.runbook.survey.certificates.CertificateRenewer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+
+/**
+ * Prepares a plan from a command line: loads the runbook, connects to the hosts, gathers facts, and builds the plan.
+ * Prints all problems and changes nothing.
+ */
+public final class PlanPreparer {
+    /** The result of preparing a plan. */
+    public sealed interface Result {
+        /**
+         * A plan that is ready to be applied. The caller must close the nodes.
+         *
+         * @param fingerprints the fingerprints of the hosts that the plan was built from
+         * @param snapshots the snapshots that were read during planning
+         */
+        record Ready(
+                NodeSet fleet,
+                Plan plan,
+                RunEvent.Invocation call,
+                SequencedMap<String, Fingerprint> fingerprints,
+                Supplier<SortedMap<String, String>> inventory,
+                SnapshotLibrary snapshots,
+                boolean saved)
+                implements Result {}
+
+        record Stopped(ExitCode code) implements Result {}
+
+        /**
+         * The only missing input is a file that another runbook can create.
+         *
+         * @param file the file to create, in the directory of the requested run
+         * @param problems the problems to report if the other runbook cannot be run first
+         */
+        record MissingInput(SourceRunbook source, Path file, List<Problem> problems) implements Result {}
+    }
+
+    private final ReportCollector reporting;
+    private final Clock clock;
+    private final HostNodes.Opener opener;
+    private LocalFiles files = new LocalFileReader();
+    private final boolean strict;
+    private SnapshotLibrary snapshots = new SnapshotLibrary();
+    private boolean downloads = true;
+    private ConnectionOptions connections = new ConnectionOptions();
+
+    public PlanPreparer(ReportCollector reporting, Clock clock) {
+        this(reporting, clock, HostNodes::open, false);
+    }
+
+    /**
+     * Creates a plan preparer.
+     *
+     * @param strict whether unavailable hosts and members block a run that could otherwise skip them
+     */
+    public PlanPreparer(ReportCollector reporting, Clock clock, HostNodes.Opener opener, boolean strict) {
+        this.reporting = reporting;
+        this.clock = clock;
+        this.opener = opener;
+        this.strict = strict;
+    }
+
+    public Result prepare(LoadRequest request, ConnectionOptions options, RunIdentity run) throws UsageException {
+        if (request.inventories().isEmpty()) {
+            throw new UsageException("no inventory given; try -i FILE");
+        }
+        connections = options;
+        var remote = request.environment().remote();
+        downloads = remote.downloadsDatabases();
+        snapshots = new SnapshotLibrary(remote);
+        files = new LocalFileReader(remote);
+        SnapshotPrefetcher.prefetch(request, snapshots, reporting.terminal());
+        return switch (new Loader(StepTypes.ALL)
+                .load(request.with(Passwords.sudoPasswordStatus(connections))
+                        .with(new VaultPasswordLoader(connections)))) {
+            case LoadResult.Failed failed -> {
+                var inputFileProblems =
+                        failed.partialResult().map(this::checkInputFiles).orElse(List.of());
+                var source = SourceRunbook.findRequired(request, failed);
+                if (inputFileProblems.isEmpty() && source.isPresent()) {
+                    yield handleMissingInput(source.get(), failed, run);
+                }
+                var all = new ArrayList<>(failed.problems());
+                all.addAll(inputFileProblems);
+                yield abort(all, ExitCode.BAD_INPUT);
+            }
+            case LoadResult.Ok loaded -> {
+                var lint = new Linter(StepTypes.ALL).lint(loaded);
+                var files = checkInputFiles(loaded);
+                if (lint.hasErrors()) {
+                    reporting
+                            .terminal()
+                            .note("`runbook validate --explain RULE` explains a rule and how to allow an exception.");
+                }
+                if (lint.hasErrors() || !files.isEmpty()) {
+                    var all = new ArrayList<>(lint.problems());
+                    all.addAll(files);
+                    yield abort(all, ExitCode.BAD_INPUT);
+                }
+                reporting.reportProblems(lint.problems());
+                var fleet = new NodeSet(
+                        opener.open(targetHosts(loaded), Passwords.readSudoPassword(connections), connections));
+                SimulatedNodes.announce(fleet, reporting.terminal());
+                yield plan(
+                        request,
+                        loaded,
+                        fleet,
+                        SimulatedNodes.isSimulated(fleet) ? RunIdentities.markSimulated(run) : run);
+            }
+        };
+    }
+
+    private Result handleMissingInput(SourceRunbook source, LoadResult.Failed failed, RunIdentity run)
+            throws UsageException {
+        var readable = failed.partialResult().orElseThrow();
+        var lint = new Linter(StepTypes.ALL).lint(readable);
+        if (lint.hasErrors()) {
+            return abort(lint.problems(), ExitCode.BAD_INPUT);
+        }
+        var targetRun = SimulatedNodes.shouldSimulate(targetHosts(readable), connections)
+                ? RunIdentities.markSimulated(run)
+                : run;
+        var file = targetRun.artifacts().resolve(source.input().name() + ".db");
+        return new Result.MissingInput(source, file, failed.problems());
+    }
+
+    /**
+     * Checks the input files before connecting to any host, because a missing or compressed snapshot is a usage error
+     * rather than a host problem.
+     */
+    private List<Problem> checkInputFiles(LoadResult.Ok loaded) {
+        var problems = StepRequirements.findFileProblems(loaded, snapshots, files);
+        boolean restoresFromAStore = !snapshots.remoteOnlyBackups().isEmpty()
+                && loaded.steps().stream()
+                        .anyMatch(step -> step.call().type().name().equals("restore"));
+        return downloads || restoresFromAStore || !problems.isEmpty()
+                ? problems
+                : List.of(Problem.onCommandLine(
+                        "not-downloaded",
+                        "--no-download is for a restore of a backup in S3, and this is none",
+                        "leave it out"));
+    }
+
+    private Result plan(LoadRequest request, LoadResult.Ok loaded, NodeSet opened, RunIdentity run)
+            throws UsageException {
+        var groups = HostNodes.hostsByGroup(loaded.inventory());
+        var fleet = SimulatedNodes.withoutHosts(opened, loaded.unreachable(), groups);
+        var needed = loaded.steps().stream()
+                .map(step -> step.call().requiredFacts(loaded.inputs()))
+                .reduce(FactLevel.LOGIN, FactLevel::max);
+        return switch (FactGatheringDisplay.gatherFacts(reporting.terminal(), fleet, groups, clock, needed)) {
+            case ClusterFactCollector.Result.Unreachable(var problems, var others) ->
+                plan(request, loaded, fleet, run, others, problems);
+            case ClusterFactCollector.Result.Collected(var facts) ->
+                plan(request, loaded, fleet, run, facts, List.of());
+        };
+    }
+
+    private Result plan(
+            LoadRequest request,
+            LoadResult.Ok loaded,
+            NodeSet fleet,
+            RunIdentity run,
+            ClusterFacts reached,
+            List<Problem> unreachable)
+            throws UsageException {
+        return switch (UnreachableHostPolicy.decide(loaded, reached, unreachable, strict)) {
+            case UnreachableHostPolicy.Decision.Refused(var problems) ->
+                abort(fleet, withInventoryWarnings(loaded, problems));
+            case UnreachableHostPolicy.Decision.Proceed(var facts, var skippedHostWarnings) ->
+                buildPlan(
+                        request,
+                        loaded,
+                        retainReachableNodes(fleet, facts),
+                        run,
+                        UnreachableMemberCheck.check(fleet, facts),
+                        skippedHostWarnings);
+        };
+    }
+
+    private Result buildPlan(
+            LoadRequest request,
+            LoadResult.Ok loaded,
+            NodeSet fleet,
+            RunIdentity run,
+            ClusterFacts facts,
+            List<Problem> skippedHostWarnings)
+            throws UsageException {
+        var all = DirectoryFactCollector.addTo(
+                DataCopyFactCollector.addTo(facts, fleet, StepRequirements.memberDataLocations(loaded)),
+                fleet,
+                StepRequirements.hostDirectories(loaded, facts));
+        var renewal = StepRequirements.findRenewal(loaded);
+        if (renewal.isPresent()) {
+            try {
+                all = new CertificateRenewer(renewal.get(), run.planned())
+                        .addTo(all, fleet, SimulatedNodes.isSimulated(fleet));
+            } catch (IOException e) {
+                return abort(
+                        fleet,
+                        List.of(Problem.onCommandLine(
+                                "no-authority-key", "certificates cannot be signed: " + e.getMessage(), "")));
+            }
+        }
+        all = VersionFactCollector.addTo(
+                all, fleet, StepRequirements.probes(loaded, all), StepRequirements.needsKubeletVersions(loaded));
+
+        var remote = request.environment().remote();
+        var site = new SiteFactCollector(fleet, all, snapshots, remote::readHostArchives, remote::writePrivateFile)
+                .collect(StepRequirements.requestedHosts(loaded));
+        return switch (Planner.plan(loaded, all, site, run, snapshots, files, skippedHostWarnings)) {
+            case Planner.Result.Refused(var problems) -> abort(fleet, problems);
+            case Planner.Result.Planned(var runbookPlan) -> {
+                var plan = KubeadmConfigUpdate.addTo(
+                        runbookPlan, renewal.map(Renewal::sans).orElse(List.of()), fleet);
+                var stores = SimulatedNodes.isSimulated(fleet)
+                        ? List.<Problem>of()
+                        : BackupStoreCheck.findProblems(plan, connections);
+                if (!stores.isEmpty()) {
+                    yield abort(fleet, stores);
+                }
+                if (strict
+                        && !UnreachableHostPolicy.filterSkipWarnings(plan.warnings())
+                                .isEmpty()) {
+                    yield abort(fleet, UnreachableHostPolicy.promoteSkipsToErrors(plan.warnings()));
+                }
+                reporting.reportProblems(plan.warnings());
+                reporting.recordPlan(plan);
+                yield new Result.Ready(
+                        fleet,
+                        plan,
+                        describeInvocation(request, loaded, plan),
+                        Fingerprint.forAllHosts(plan.facts()),
+                        () -> InventoryFingerprint.of(loaded.inventory()),
+                        snapshots,
+                        false);
+            }
+        };
+    }
+
+    /**
+     * Adds the inventory warnings to the connection problems, because an ignored setting may be the reason why a host
+     * is unreachable.
+     */
+    private static List<Problem> withInventoryWarnings(LoadResult.Ok loaded, List<Problem> unreachable) {
+        var all = new ArrayList<>(loaded.warnings());
+        all.addAll(unreachable);
+        return all;
+    }
+
+    /** Returns the reachable nodes, and closes the others. */
+    private static NodeSet retainReachableNodes(NodeSet fleet, ClusterFacts reached) {
+        var nodes = new LinkedHashMap<String, Node>();
+        fleet.nodes().forEach((name, node) -> {
+            if (reached.hosts().containsKey(name)) {
+                nodes.put(name, node);
+            } else {
+                node.close();
+            }
+        });
+        return new NodeSet(nodes);
+    }
+
+    private Result abort(NodeSet fleet, List<Problem> problems) {
+        fleet.close();
+        return abort(problems, ExitCode.PREFLIGHT);
+    }
+
+    private Result abort(List<Problem> problems, ExitCode code) {
+        return abort(reporting, problems, code);
+    }
+
+    /** Reports the problems of an invalid command, and returns the exit code. */
+    public static ExitCode rejectInput(ReportCollector reporting, List<Problem> problems) {
+        abort(reporting, problems, ExitCode.BAD_INPUT);
+        return ExitCode.BAD_INPUT;
+    }
+
+    /** Reports the problems that block the run. */
+    static Result abort(ReportCollector reporting, List<Problem> problems, ExitCode code) {
+        reporting.reportProblems(problems);
+        reporting.terminal().emit(new InvocationLine.Refused(formatBlockedMessage(problems), code.number()));
+        reporting.terminal().note("Nothing was changed.");
+        return new Result.Stopped(code);
+    }
+
+    private static String formatBlockedMessage(List<Problem> problems) {
+        long errors = problems.stream().filter(Problem::isError).count();
+        return (errors == 1 ? "1 problem blocks" : errors + " problems block") + " the run; nothing was changed";
+    }
+
+    /**
+     * Returns the invocation to record in the journal. The record has enough detail to reach the same hosts again, but
+     * contains no secrets.
+     */
+    private static RunEvent.Invocation describeInvocation(LoadRequest request, LoadResult.Ok loaded, Plan plan)
+            throws UsageException {
+        Map<String, String> inputs = new LinkedHashMap<>();
+        loaded.inputs().forEach((name, value) -> {
+            if (!(value instanceof Secret)) {
+                inputs.put(name, value.toString());
+            }
+        });
+        var workingDirectory = request.environment().workingDirectory();
+        return new RunEvent.Invocation(
+                workingDirectory.resolve(request.runbook()).toString(),
+                request.inventories().stream()
+                        .map(path -> HostList.toAbsoluteArgument(path, request.environment()))
+                        .toList(),
+                inputs,
+                plan.run().artifacts().toString(),
+                Optional.of(LocalFileHash.sha256(workingDirectory.resolve(request.runbook()))),
+                LocalFileHash.hashFiles(request.inventories().stream()
+                        .map(workingDirectory::resolve)
+                        .toList()));
+    }
+
+    /** Returns the hosts of all steps, in inventory order. */
+    private static List<Host> targetHosts(LoadResult.Ok loaded) {
+        var hostNames = new LinkedHashSet<String>();
+        loaded.steps().forEach(step -> loaded.hostsOf(step).forEach(host -> hostNames.add(host.name())));
+        return loaded.inventory().hosts().stream()
+                .filter(host -> hostNames.contains(host.name()))
+                .toList();
+    }
+}

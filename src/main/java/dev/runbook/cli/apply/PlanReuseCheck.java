@@ -1,0 +1,60 @@
+package dev.runbook.cli.apply;
+
+import dev.runbook.execute.RunOutcome;
+import dev.runbook.execute.Takeover;
+import dev.runbook.model.Failure;
+import dev.runbook.model.Problem;
+import dev.runbook.node.NodeSet;
+import dev.runbook.node.NodeUnreachableException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Checks whether a run has already started on the nodes, possibly from another controller. Each node stores the plan
+ * before its first action.
+ */
+final class PlanReuseCheck {
+    private PlanReuseCheck() {}
+
+    static List<Problem> findProblems(NodeSet fleet, String run) {
+        var problems = new ArrayList<Problem>();
+        NodeSet.runInParallel(fleet.nodes().keySet(), host -> checkHost(fleet, host, run))
+                .values()
+                .forEach(problem -> problem.ifPresent(problems::add));
+        return problems;
+    }
+
+    /**
+     * Repeats the check as part of the pre-apply check, while the locks prevent other controllers from starting the
+     * run.
+     */
+    static List<RunOutcome.UnresolvedAction> reportPlanReuse(NodeSet fleet, String run) {
+        var reasons = new ArrayList<RunOutcome.UnresolvedAction>();
+        NodeSet.runInParallel(fleet.nodes().keySet(), host -> checkHost(fleet, host, run))
+                .forEach((host, problem) -> problem.ifPresent(found -> reasons.add(new RunOutcome.UnresolvedAction(
+                        host,
+                        "pre-apply check",
+                        "begin the plan",
+                        Failure.of(found.summary() + "; " + found.next())))));
+        return reasons;
+    }
+
+    private static Optional<Problem> checkHost(NodeSet fleet, String host, String run) {
+        try {
+            return Takeover.readStoredPlan(fleet, host, run).isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(reportPlanReuse(host, run, "this host has its plan"));
+        } catch (IOException e) {
+            return Optional.of(reportPlanReuse(host, run, "its journal on this host is damaged: " + e.getMessage()));
+        } catch (NodeUnreachableException e) {
+            return Optional.of(Problem.onHost(host, "unreachable", e.messageWithoutHost(host), e.advice()));
+        }
+    }
+
+    private static Problem reportPlanReuse(String host, String run, String reason) {
+        return Problem.onHost(
+                host, "plan-was-used", "this plan was already applied, as run " + run + ": " + reason, "plan again");
+    }
+}

@@ -1,0 +1,164 @@
+package dev.runbook.cli.apply;
+
+import dev.runbook.cli.inventory.FactGatheringDisplay;
+import dev.runbook.cli.inventory.HostNodes;
+import dev.runbook.cli.inventory.Passwords;
+import dev.runbook.cli.inventory.SimulatedNodes;
+import dev.runbook.cli.inventory.VaultPasswordLoader;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.TargetOptions;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.LocalFileHash;
+import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.journal.RunEvent;
+import dev.runbook.load.Loader;
+import dev.runbook.load.inventory.Inventory;
+import dev.runbook.load.inventory.InventoryFingerprint;
+import dev.runbook.model.Problem;
+import dev.runbook.node.NodeSet;
+import dev.runbook.plan.Plan;
+import dev.runbook.plan.StalePlanCheck;
+import dev.runbook.saved.SavedPlan;
+import dev.runbook.survey.ClusterFactCollector;
+import dev.runbook.survey.LocalFileReader;
+import dev.runbook.survey.SnapshotLibrary;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Prepares a saved plan for execution. Reports everything that has changed since the plan was created, and changes
+ * nothing.
+ */
+final class SavedPlanPreparer {
+    private final ReportCollector reporting;
+    private final Clock clock;
+    private final RunStore store;
+
+    SavedPlanPreparer(ReportCollector reporting, Clock clock, RunStore store) {
+        this.reporting = reporting;
+        this.clock = clock;
+        this.store = store;
+    }
+
+    /**
+     * Checks the plan against its files and hosts.
+     *
+     * @param providedInventories the inventories from the command line, or empty to use the inventories that the plan
+     *     was created with
+     */
+    PlanPreparer.Result prepare(SavedPlan saved, List<Path> providedInventories, ConnectionOptions connections)
+            throws UsageException, IOException {
+        var plan = saved.plan();
+        // A plan for simulated nodes must not run on real hosts, and vice versa.
+        if (connections.simulate() && !RunIdentities.isSimulated(plan.run().id())) {
+            throw new UsageException(
+                    "this plan was made for real hosts, not for simulated nodes; try `runbook plan --simulate`");
+        }
+        connections.simulate(RunIdentities.isSimulated(plan.run().id()));
+        var inventories = providedInventories.isEmpty()
+                ? saved.call().inventories().stream().map(Path::of).toList()
+                : providedInventories;
+        var loaded = Loader.loadInventory(TargetOptions.inventoryRequest(inventories)
+                .with(Passwords.sudoPasswordStatus(connections))
+                .with(new VaultPasswordLoader(connections)));
+        var problems = new ArrayList<Problem>(loaded.problems());
+        problems.addAll(checkNotAlreadyApplied(plan));
+        problems.addAll(checkRunbookUnchanged(saved.call()));
+        problems.addAll(saved.findChangedFiles(new LocalFileReader()));
+        if (loaded.problems().stream().noneMatch(Problem::isError)) {
+            problems.addAll(checkInventoryUnchanged(saved, loaded.inventory()));
+        }
+        var hosts = loaded.inventory().hosts().stream()
+                .filter(host -> plan.hosts().contains(host.name()))
+                .toList();
+        problems.addAll(Loader.connectionProblems(hosts));
+        if (problems.stream().anyMatch(Problem::isError)) {
+            return PlanPreparer.abort(reporting, problems, ExitCode.BAD_INPUT);
+        }
+        reporting.reportProblems(plan.warnings());
+        reporting.reportProblems(problems.stream()
+                .filter(problem -> !plan.warnings().contains(problem))
+                .toList());
+        reporting.recordPlan(plan);
+        var fleet = new NodeSet(HostNodes.open(hosts, Passwords.readSudoPassword(connections), connections));
+        SimulatedNodes.announce(fleet, reporting.terminal());
+        return checkHosts(saved, fleet);
+    }
+
+    private PlanPreparer.Result checkHosts(SavedPlan saved, NodeSet fleet) {
+        var plan = saved.plan();
+        var problems = switch (FactGatheringDisplay.gatherFacts(
+                reporting.terminal(), fleet, plan.facts().groups(), clock, PreApplyCheck.requiredFacts(plan))) {
+            case ClusterFactCollector.Result.Unreachable(var unreachable, var _) -> unreachable;
+            case ClusterFactCollector.Result.Collected(var now) -> {
+                var found = new ArrayList<Problem>(
+                        PlanReuseCheck.findProblems(fleet, plan.run().id()));
+                StalePlanCheck.findChanges(plan, saved.fingerprints(), now)
+                        .forEach(change -> found.add(Problem.onHost(
+                                change.host(),
+                                "plan-is-stale",
+                                change.description() + " since the plan was made",
+                                "plan again")));
+                yield found;
+            }
+        };
+        if (problems.isEmpty()) {
+            return new PlanPreparer.Result.Ready(
+                    fleet, plan, saved.call(), saved.fingerprints(), saved::inventory, new SnapshotLibrary(), true);
+        }
+        fleet.close();
+        return PlanPreparer.abort(reporting, problems, ExitCode.PREFLIGHT);
+    }
+
+    private List<Problem> checkNotAlreadyApplied(Plan plan) throws UsageException {
+        return store.readEvents(plan.run().id()).isEmpty()
+                ? List.of()
+                : List.of(Problem.onCommandLine(
+                        "plan-was-used",
+                        "this plan was already applied, as run " + plan.run().id(),
+                        "`runbook runs show " + plan.run().id() + "` shows its result; plan again"));
+    }
+
+    /**
+     * Reports a problem if the runbook has changed. A missing runbook is not a problem, because the saved plan is
+     * sufficient.
+     */
+    private static List<Problem> checkRunbookUnchanged(RunEvent.Invocation call) throws UsageException {
+        var file = Path.of(call.runbookFile());
+        if (call.runbookSha256().isEmpty()
+                || !Files.exists(file)
+                || call.runbookSha256().get().equals(LocalFileHash.sha256(file))) {
+            return List.of();
+        }
+        return List.of(Problem.onCommandLine(
+                "plan-is-stale",
+                file + " has changed since the plan was made",
+                "plan again, or restore the runbook as it was"));
+    }
+
+    /** Reports inventory changes, because the plan might have to stop a host that was since added to a group. */
+    private static List<Problem> checkInventoryUnchanged(SavedPlan saved, Inventory inventory) {
+        var plan = saved.plan();
+        var problems = new ArrayList<Problem>();
+        plan.hosts().stream()
+                .filter(host -> inventory.host(host).isEmpty())
+                .forEach(host -> problems.add(Problem.onCommandLine(
+                        "unknown-host",
+                        "the plan is for " + host + ", which is not in the inventory",
+                        "try -i with the inventory of the plan")));
+        if (problems.isEmpty()
+                && !HostNodes.hostsByGroup(inventory).equals(plan.facts().groups())) {
+            problems.add(Problem.onCommandLine(
+                    "plan-is-stale", "the inventory's groups have changed since the plan was made", "plan again"));
+        }
+        if (problems.isEmpty()) {
+            problems.addAll(saved.findInventoryChanges(InventoryFingerprint.of(inventory)));
+        }
+        return problems;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.runbook.cli.apply;
+
+import dev.runbook.cli.terminal.ProgressTicker;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.load.LoadRequest;
+import dev.runbook.step.Snapshots;
+import dev.runbook.text.Sizes;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Reads the input snapshot in the background while the runbook and inventory load, because reading gigabytes takes
+ * several seconds.
+ */
+final class SnapshotPrefetcher {
+    /** The name of the snapshot input in all shipped runbooks. */
+    private static final String INPUT_PREFIX = "snapshot=";
+
+    private SnapshotPrefetcher() {}
+
+    /** Starts reading the snapshot in the background. Errors are reported later, when a step requests the file. */
+    static void prefetch(LoadRequest request, Snapshots snapshots, Terminal terminal) {
+        request.values().stream()
+                .map(LoadRequest.InputArgument::text)
+                .filter(text -> text.startsWith(INPUT_PREFIX))
+                .map(text -> request.environment().resolve(text.substring(INPUT_PREFIX.length())))
+                .filter(Files::isRegularFile)
+                .forEach(path -> Thread.ofPlatform()
+                        .daemon()
+                        .name("snapshot-ahead")
+                        // The step that requests the file hits the same error and reports it.
+                        .uncaughtExceptionHandler((_, _) -> {})
+                        .start(() -> prefetch(path, snapshots, terminal)));
+    }
+
+    private static void prefetch(Path path, Snapshots snapshots, Terminal terminal) {
+        try (var _ = ProgressTicker.start(
+                terminal,
+                () -> "Reading " + path + ", " + Sizes.format(path.toFile().length()))) {
+            snapshots.read(path);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.runbook.cli.backups;
+
+import dev.runbook.backup.BackupCheck;
+import dev.runbook.backup.BackupManifest;
+import dev.runbook.backup.catalogue.Backup;
+import dev.runbook.backup.catalogue.BackupPart;
+import dev.runbook.report.line.BackupLine;
+import dev.runbook.report.line.LineVocabulary.BackupState;
+import dev.runbook.report.line.LineVocabulary.CheckKind;
+import java.util.List;
+import java.util.Optional;
+
+/** Formats backups as text for operators and as JSON Lines for scripts. */
+final class BackupFormatter {
+    private BackupFormatter() {}
+
+    static BackupLine toJsonLine(String cluster, Backup backup) {
+        return new BackupLine.Backup(
+                cluster,
+                backup.name().stem(),
+                backup.name().taken(),
+                backup.name().revision(),
+                backup.size(),
+                switch (backup.condition()) {
+                    case INCOMPLETE -> BackupState.INCOMPLETE;
+                    case CHECK_FAILED -> BackupState.CHECK_FAILED;
+                    case COMPLETE -> BackupState.COMPLETE;
+                    case VERIFIED -> BackupState.VERIFIED;
+                },
+                backup.problem(),
+                backup.parts().stream().map(BackupPart::name).toList(),
+                backup.futureDated());
+    }
+
+    static BackupLine toJsonLine(BackupCheck check) {
+        return new BackupLine.BackupCheck(
+                check.backup(),
+                switch (check.kind()) {
+                    case VERIFIED -> CheckKind.VERIFIED;
+                    case DRILLED -> CheckKind.DRILLED;
+                },
+                check.at(),
+                check.passed(),
+                check.result(),
+                check.recovery().map(time -> time.toMillis() / 1000.0));
+    }
+
+    static BackupLine toJsonLine(BackupManifest manifest, boolean signed) {
+        var stored = manifest.stored();
+        return new BackupLine.BackupPart(
+                manifest.backup(),
+                manifest.part(),
+                stored.object(),
+                stored.size(),
+                stored.plainSize(),
+                stored.plainSha256(),
+                !stored.recipients().isEmpty(),
+                signed,
+                switch (manifest.content()) {
+                    case BackupManifest.Snapshot snapshot -> snapshot.host();
+                    case BackupManifest.Files files -> files.host();
+                },
+                switch (manifest.content()) {
+                    case BackupManifest.Snapshot snapshot ->
+                        snapshot.objects().entrySet().stream()
+                                .map(count -> new BackupLine.ObjectCount(count.getKey(), count.getValue()))
+                                .toList();
+                    case BackupManifest.Files _ -> List.of();
+                });
+    }
+
+    /** Returns a short description of a backup's state, with the reason if the backup is unusable. */
+    static String describeState(Backup backup) {
+        return (backup.futureDated() ? "dated in the future; " : "")
+                + switch (backup.condition()) {
+                    case INCOMPLETE -> "incomplete: " + backup.problem().orElse("");
+                    case CHECK_FAILED -> "check failed: " + checkResult(backup.lastCheck());
+                    case COMPLETE -> "complete, never checked";
+                    case VERIFIED ->
+                        describeCheckKind(
+                                backup.lastCheck().map(BackupCheck::kind).orElse(BackupCheck.Kind.VERIFIED));
+                };
+    }
+
+    static String describeCheckKind(BackupCheck.Kind kind) {
+        return switch (kind) {
+            case VERIFIED -> "verified";
+            case DRILLED -> "drilled";
+        };
+    }
+
+    private static String checkResult(Optional<BackupCheck> check) {
+        return check.map(BackupCheck::result).orElse("");
+    }
+}

@@ -1,0 +1,57 @@
+package dev.runbook.cli.discovery;
+
+import dev.runbook.load.inventory.AnsibleSettings;
+import dev.runbook.load.inventory.Host;
+import dev.runbook.load.inventory.HostConnection;
+import dev.runbook.load.source.InvocationEnvironment;
+import dev.runbook.load.ssh.SshArguments;
+import dev.runbook.load.ssh.SshConfigFile;
+import dev.runbook.model.Connection;
+import dev.runbook.model.Position;
+import dev.runbook.yaml.YamlValue.Scalar;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A connection setting of a host, together with its source.
+ *
+ * @param name the name of the setting in its source
+ * @param source the source: a file, with the line number if known, or an environment variable
+ */
+record ConnectionSetting(String name, String value, String source) {
+    /**
+     * Returns a host's connection settings: first the Ansible variables and settings, and then the values that the SSH
+     * configuration files provide for the rest.
+     */
+    static List<ConnectionSetting> listFor(Host host, InvocationEnvironment surroundings) {
+        List<ConnectionSetting> collected = new ArrayList<>();
+        AnsibleSettings.connectionVariables(host, surroundings).forEach((name, value) -> {
+            if (name.startsWith("ansible_") && value instanceof Scalar scalar && !scalar.isOpaque()) {
+                collected.add(new ConnectionSetting(name, scalar.text(), formatSource(scalar.position())));
+            }
+        });
+        if (host.connectionSettings() instanceof HostConnection.Usable(Connection.Ssh ssh, var _)
+                && !ssh.arguments().isEmpty()) {
+            addSshConfigSettings(ssh.arguments(), surroundings, collected);
+        }
+        return collected;
+    }
+
+    private static String formatSource(Position position) {
+        return position.file().startsWith("$") ? position.file() : position.toString();
+    }
+
+    private static void addSshConfigSettings(
+            List<String> arguments, InvocationEnvironment surroundings, List<ConnectionSetting> collected) {
+        var configFile =
+                SshArguments.of(arguments.subList(0, arguments.size() - 1)).configuration();
+        SshConfigFile.readAll(configFile.map(surroundings::resolve), surroundings.home())
+                .forEach((file, settings) -> {
+                    settings.settingsFor(arguments.getLast()).forEach((name, values) -> {
+                        if (SshConfigFile.CONNECTION_SETTINGS.contains(name)) {
+                            values.forEach(value -> collected.add(new ConnectionSetting(name, value, file.toString())));
+                        }
+                    });
+                });
+    }
+}

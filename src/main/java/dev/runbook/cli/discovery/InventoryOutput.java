@@ -1,0 +1,54 @@
+package dev.runbook.cli.discovery;
+
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.report.line.InvocationLine;
+import dev.runbook.report.line.LineVocabulary;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes a discovered inventory to a new file or to standard output. */
+record InventoryOutput(Terminal terminal, Optional<Path> file) {
+    /** Checks the output options before any host is queried. An existing file is rejected. */
+    void check() throws UsageException {
+        if (file.isPresent() && Files.exists(file.get())) {
+            throw alreadyExistsError(file.get());
+        }
+        if (file.isEmpty() && terminal.json()) {
+            throw new UsageException("an inventory is no JSON: give --to FILE too");
+        }
+    }
+
+    /**
+     * Writes the inventory.
+     *
+     * @param hosts the host names to report to the operator
+     */
+    void write(String text, List<String> hosts) throws UsageException {
+        if (file.isEmpty()) {
+            terminal.printDocument(text);
+            return;
+        }
+        var path = file.get();
+        try {
+            Files.writeString(path, text, StandardOpenOption.CREATE_NEW);
+        } catch (FileAlreadyExistsException e) {
+            throw alreadyExistsError(path);
+        } catch (IOException e) {
+            throw new UsageException(path + " cannot be written ("
+                    + e.getClass().getSimpleName() + "); check its folder and permissions");
+        }
+        terminal.emit(new InvocationLine.Written(path.toString(), LineVocabulary.Content.INVENTORY));
+        terminal.note(path + ": " + String.join(", ", hosts)
+                + "; compare it with the cluster at any time: `runbook inventory" + " check -i " + path + "`");
+    }
+
+    private static UsageException alreadyExistsError(Path path) {
+        return new UsageException(path + " already exists; try another name, or move it away");
+    }
+}

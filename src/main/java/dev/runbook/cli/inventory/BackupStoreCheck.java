@@ -1,0 +1,39 @@
+package dev.runbook.cli.inventory;
+
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.model.BackupTarget;
+import dev.runbook.model.Problem;
+import dev.runbook.model.action.BackupAction;
+import dev.runbook.plan.Plan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A pre-flight check of the backup stores that a plan writes to. */
+public final class BackupStoreCheck {
+    private BackupStoreCheck() {}
+
+    /** Returns the problems that would make the plan's backups fail. */
+    public static List<Problem> findProblems(Plan plan, ConnectionOptions options) throws UsageException {
+        var problems = new ArrayList<Problem>();
+        for (var target : backupTargets(plan)) {
+            try {
+                Connections.createBackupWriter(options).check(target);
+            } catch (IOException e) {
+                problems.add(Problem.onCommandLine(
+                        "store-refuses", "the backup " + target + " could not be written: " + e.getMessage(), ""));
+            }
+        }
+        return problems;
+    }
+
+    private static List<BackupTarget> backupTargets(Plan plan) {
+        return plan.steps().stream()
+                .flatMap(step -> step.hosts().values().stream())
+                .flatMap(host -> host.actions().stream())
+                .filter(BackupAction.class::isInstance)
+                .map(action -> ((BackupAction) action).target())
+                .toList();
+    }
+}

@@ -1,0 +1,36 @@
+package dev.runbook.cli.inventory;
+
+import dev.runbook.cli.terminal.LiveDisplay;
+import dev.runbook.cli.terminal.SteadyClock;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.node.NodeSet;
+import dev.runbook.report.live.PendingHostsProgress;
+import dev.runbook.step.FactLevel;
+import dev.runbook.survey.ClusterFactCollector;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+
+/** Gathers facts from hosts while displaying which hosts have not responded yet. */
+public final class FactGatheringDisplay {
+    private FactGatheringDisplay() {}
+
+    /** Returns the facts of all hosts, or the reasons why some facts could not be gathered. */
+    public static ClusterFactCollector.Result gatherFacts(
+            Terminal terminal, NodeSet fleet, Map<String, List<String>> groups, Clock clock) {
+        return gatherFacts(terminal, fleet, groups, clock, FactLevel.CONTROL_PLANE);
+    }
+
+    /** Gathers only the facts that a plan depends on, while displaying progress. */
+    public static ClusterFactCollector.Result gatherFacts(
+            Terminal terminal, NodeSet fleet, Map<String, List<String>> groups, Clock clock, FactLevel needed) {
+        if (SimulatedNodes.isSimulated(fleet)) {
+            return ClusterFactCollector.collect(fleet, groups, SimulatedNodes.clock(fleet, clock), needed, _ -> {});
+        }
+        var wait =
+                new PendingHostsProgress(new SteadyClock(clock), fleet.nodes().keySet());
+        try (var _ = LiveDisplay.start(terminal, wait)) {
+            return ClusterFactCollector.collect(fleet, groups, clock, needed, wait::markFinished);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.runbook.cli.inventory;
+
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.TargetOptions;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.load.Loader;
+import dev.runbook.load.inventory.Host;
+import dev.runbook.load.inventory.Inventory;
+import dev.runbook.model.Problem;
+import dev.runbook.node.NodeSet;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Opens inventory hosts by name, for commands that have no runbook. */
+public record InventoryHostOpener(Terminal terminal, List<Path> inventories, ConnectionOptions connections) {
+    /**
+     * Prepares connections to the given hosts without connecting yet.
+     *
+     * @return the nodes, or empty if a host is not in the inventory or has no usable connection, in which case the
+     *     problems have been printed
+     */
+    public Optional<NodeSet> open(Collection<String> names) throws UsageException {
+        var inventory = loadInventory();
+        if (inventory.isEmpty()) {
+            return Optional.empty();
+        }
+        var unknown = new ArrayList<Problem>();
+        for (var name : names) {
+            if (inventory.get().host(name).isEmpty()) {
+                unknown.add(Problem.onCommandLine(
+                        "unknown-host",
+                        "host " + name + " is not in the inventory",
+                        "try -i with an inventory that has it"));
+            }
+        }
+        if (!unknown.isEmpty()) {
+            terminal.printProblems(unknown);
+            return Optional.empty();
+        }
+        return openNodes(inventory.get().hosts().stream()
+                .filter(host -> names.contains(host.name()))
+                .toList());
+    }
+
+    /** Returns the given hosts that are not in the inventory, or all of them if the inventory cannot be read. */
+    public List<String> findMissingHosts(Collection<String> names) throws UsageException {
+        if (inventories.isEmpty()) {
+            return List.copyOf(names);
+        }
+        var loaded = Loader.loadInventory(TargetOptions.inventoryRequest(inventories));
+        return names.stream()
+                .filter(name -> loaded.inventory().host(name).isEmpty())
+                .sorted()
+                .toList();
+    }
+
+    /** Prepares connections to all hosts of the inventory. */
+    public Optional<NodeSet> openAll() throws UsageException {
+        var inventory = loadInventory();
+        if (inventory.isPresent() && inventory.get().hosts().isEmpty()) {
+            terminal.printProblems(List.of(
+                    Problem.onCommandLine("no-hosts", "the inventory has no hosts", "give one that has them with -i")));
+            return Optional.empty();
+        }
+        return inventory.isEmpty()
+                ? Optional.empty()
+                : openNodes(inventory.get().hosts());
+    }
+
+    private Optional<NodeSet> openNodes(List<Host> hosts) throws UsageException {
+        var problems = Loader.connectionProblems(hosts);
+        terminal.printProblems(problems);
+        return problems.stream().anyMatch(Problem::isError)
+                ? Optional.empty()
+                : Optional.of(new NodeSet(HostNodes.open(hosts, Passwords.readSudoPassword(connections), connections)));
+    }
+
+    private Optional<Inventory> loadInventory() throws UsageException {
+        if (inventories.isEmpty()) {
+            throw new UsageException("no inventory given; try -i FILE");
+        }
+        var loaded = Loader.loadInventory(TargetOptions.inventoryRequest(inventories)
+                .with(Passwords.sudoPasswordStatus(connections))
+                .with(new VaultPasswordLoader(connections)));
+        terminal.printProblems(loaded.problems());
+        if (loaded.problems().stream().anyMatch(Problem::isError)) {
+            return Optional.empty();
+        }
+        return Optional.of(loaded.inventory());
+    }
+}

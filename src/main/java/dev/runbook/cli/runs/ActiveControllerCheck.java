@@ -1,0 +1,91 @@
+package dev.runbook.cli.runs;
+
+import dev.runbook.cli.apply.RunLock;
+import dev.runbook.cli.apply.RunStore;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.model.Problem;
+import dev.runbook.report.NextSteps;
+import dev.runbook.report.RunPosition;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Detects another local process that is currently executing a run. A run can have only one controller at a time. */
+record ActiveControllerCheck(Terminal terminal, Clock clock, RunStore store) {
+    /**
+     * How long to wait for the other process to stop. By then, a running action has used up its grace period and
+     * unreachable nodes have been abandoned.
+     */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
+
+    /** The result of checking whether this process may continue the run. */
+    sealed interface Result {
+        /**
+         * No other process is executing the run.
+         *
+         * @param lock the lock on the run directory, if it was taken over from another process
+         */
+        record Free(Optional<RunLock> lock) implements Result {}
+
+        record Stopped(ExitCode code) implements Result {}
+    }
+
+    /** Checks whether another process is executing the run. If so, either reports that process or asks it to stop. */
+    Result checkOrTakeOver(String run, boolean takeOver, boolean assumeYes) throws UsageException, IOException {
+        var holder = RunLock.findHolder(store, run);
+        if (holder.isEmpty()) {
+            return new Result.Free(Optional.empty());
+        }
+        var active = runIsActiveProblem(store, run, holder.get());
+        if (!takeOver) {
+            terminal.printProblems(List.of(active));
+            return new Result.Stopped(ExitCode.PREFLIGHT);
+        }
+        terminal.note("Run " + active.summary().substring("run ".length()) + ".");
+        if (!assumeYes && !terminal.confirm("Ask that process to stop where it is, and take run " + run + " over?")) {
+            return new Result.Stopped(ExitCode.BAD_INPUT);
+        }
+        terminal.note("Waiting up to " + STOP_TIMEOUT.toSeconds() + " s for that process to stop.");
+        var lock = RunLock.takeOver(store, run, clock, STOP_TIMEOUT);
+        if (lock.isPresent()) {
+            return new Result.Free(lock);
+        }
+        terminal.printProblems(List.of(Problem.onCommandLine(
+                "run-is-active",
+                "the process that carries out run " + run + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s: "
+                        + holder.get(),
+                "it may be paused; end it on its machine with kill -9 and its process number, then the same without"
+                        + " --take-over: a run is resumed after the sudden death of its controller, too")));
+        return new Result.Stopped(ExitCode.PREFLIGHT);
+    }
+
+    /** Returns the problem to report when another process is executing the run. */
+    static Problem runIsActiveProblem(RunStore store, String run, String holder) {
+        return Problem.onCommandLine(
+                "run-is-active",
+                "run " + run + " is being carried out by " + holder + ", " + describePosition(store, run),
+                "wait for it to end, or interrupt it there; " + commandsToTakeOver(store, run)
+                        + " asks it to stop first");
+    }
+
+    private static String commandsToTakeOver(RunStore store, String run) {
+        try {
+            return new NextSteps(run, store.readEvents(run).orElse(List.of())).commandsToFinish(" --take-over");
+        } catch (UsageException e) {
+            // The problem's summary already reports the unreadable journal.
+            return "`runbook resume " + run + " --take-over --from-node HOST -i INVENTORY`";
+        }
+    }
+
+    private static String describePosition(RunStore store, String run) {
+        try {
+            return store.readEvents(run).map(RunPosition::describe).orElse("at its beginning");
+        } catch (UsageException e) {
+            return "at a step that its journal does not tell: " + e.getMessage();
+        }
+    }
+}

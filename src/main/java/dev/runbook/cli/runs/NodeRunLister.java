@@ -1,0 +1,92 @@
+package dev.runbook.cli.runs;
+
+import dev.runbook.cli.inventory.InventoryHostOpener;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.execute.Takeover;
+import dev.runbook.journal.RunEvent;
+import dev.runbook.model.Problem;
+import dev.runbook.node.NodeSet;
+import dev.runbook.node.NodeUnreachableException;
+import dev.runbook.report.RunText;
+import dev.runbook.report.line.LineVocabulary;
+import dev.runbook.report.line.RunLine;
+import dev.runbook.report.line.RunLineMapper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Lists the runs recorded on a host, for an operator whose machine does not have the journals of those runs. */
+record NodeRunLister(Terminal terminal, InventoryHostOpener hosts) {
+    ExitCode list(String host) throws UsageException {
+        var opened = hosts.open(List.of(host));
+        if (opened.isEmpty()) {
+            return ExitCode.BAD_INPUT;
+        }
+        try (var fleet = opened.get()) {
+            var runs = fleet.node(host).runs();
+            for (var run : runs.reversed()) {
+                printRun(fleet, host, run);
+            }
+            if (runs.isEmpty()) {
+                terminal.line("No run has left anything on " + host + ".");
+            }
+            return ExitCode.DONE;
+        } catch (NodeUnreachableException e) {
+            terminal.printProblems(List.of(Problem.onHost(
+                    host,
+                    "unreachable",
+                    e.messageWithoutHost(host),
+                    e.advice() + ", or name another host of the run")));
+            return ExitCode.PREFLIGHT;
+        }
+    }
+
+    private void printRun(NodeSet fleet, String host, String run) throws NodeUnreachableException {
+        var journal = fleet.node(host).readJournal(run);
+        var holder = journal.holder().filter(claim -> claim.run().equals(run));
+        var events = new ArrayList<RunEvent>();
+        try {
+            Takeover.readStoredPlan(fleet, host, run)
+                    .ifPresent(stored -> events.addAll(List.of(stored.began(), stored.planned())));
+        } catch (IOException e) {
+            terminal.printProblems(List.of(Problem.onHost(
+                    host,
+                    "unreadable-journal",
+                    "the plan of run " + run + " cannot be used: " + e.getMessage(),
+                    "name another host of the run")));
+        }
+        if (holder.isEmpty() && !events.isEmpty() && Takeover.hasRollbackStarted(journal)) {
+            events.add(new RunEvent.RunEnded(events.getFirst().at(), RunEvent.ExitState.ROLLED_BACK));
+        }
+        // A host does not record whether the final steps succeeded, either locally or on the other hosts.
+        boolean ended = holder.isEmpty() && RunText.findExitState(events).isEmpty() && !events.isEmpty();
+        boolean committed = Takeover.hasCommitRecord(journal);
+        var line = RunLineMapper.of(run, events);
+        var status = committed ? LineVocabulary.RunStatus.COMMITTED : LineVocabulary.RunStatus.ENDED;
+        terminal.emit(ended ? new RunLine.Run(run, status, line.began(), line.runbook(), line.hosts()) : line);
+        if (terminal.json()) {
+            return;
+        }
+        terminal.line(
+                events.isEmpty()
+                        ? "%-24s %-12s %s".formatted(run, "not begun", "(it stored no plan here: it changed nothing)")
+                        : ended
+                                ? RunText.renderSummary(run, committed ? "committed" : "ended", events)
+                                        + (journal.records().isEmpty() ? " (it changed nothing here)" : "")
+                                : RunText.renderSummary(run, events));
+        if (holder.isPresent() && !events.isEmpty()) {
+            var takeoverArguments = run + " --from-node " + host + " -i "
+                    + hosts.inventories().stream().map(String::valueOf).collect(Collectors.joining(" -i "));
+            terminal.line("  its lock is held by " + holder.get().owner() + " since "
+                    + holder.get().since()
+                    + (journal.connected() ? ", which is connected" : ", which is not connected"));
+            terminal.line("  next: runbook resume " + takeoverArguments);
+            if (!committed) {
+                terminal.line("    or: runbook rollback " + takeoverArguments);
+            }
+        }
+    }
+}

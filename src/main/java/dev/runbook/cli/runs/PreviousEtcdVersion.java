@@ -1,0 +1,70 @@
+package dev.runbook.cli.runs;
+
+import dev.runbook.cli.options.ShippedFiles;
+import dev.runbook.journal.RunPlan;
+import dev.runbook.model.Probe;
+import dev.runbook.model.StartupRequirement;
+import dev.runbook.model.action.Await;
+import dev.runbook.model.action.Direction;
+import dev.runbook.steps.shared.EtcdVersion;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The etcd version that the members ran before a run restarted them, taken from the probes in the plan's rollback
+ * actions.
+ *
+ * @param image the container image, if the members run as static pods
+ * @param upgraded whether the run installed a later version
+ */
+record PreviousEtcdVersion(String version, Optional<String> image, boolean upgraded) {
+    /**
+     * Returns the previous version, or empty if the run did not change the version or the members ran different
+     * versions.
+     */
+    static Optional<PreviousEtcdVersion> of(List<RunPlan.Step> steps) {
+        var waits = steps.stream()
+                .filter(step -> step.type().equals("upgrade-etcd"))
+                .flatMap(step -> step.actions().values().stream())
+                .flatMap(List::stream)
+                .filter(Await.class::isInstance)
+                .map(Await.class::cast)
+                .toList();
+        var before = awaitedVersions(waits, Direction.BACKWARD);
+        if (before.size() != 1 || before.equals(awaitedVersions(waits, Direction.FORWARD))) {
+            return Optional.empty();
+        }
+        var image = waits.stream()
+                .flatMap(wait -> wait.probe() instanceof Probe.CanStart(var needs) ? needs.stream() : Stream.empty())
+                .flatMap(need ->
+                        need instanceof StartupRequirement.Image found ? Stream.of(found.name()) : Stream.empty())
+                .filter(name -> name.contains(before.getFirst().toString()))
+                .findFirst();
+        return Optional.of(new PreviousEtcdVersion(
+                before.getFirst().toString(),
+                image,
+                before.getFirst()
+                        .isBefore(awaitedVersions(waits, Direction.FORWARD).getFirst())));
+    }
+
+    private static List<EtcdVersion> awaitedVersions(List<Await> waits, Direction direction) {
+        return waits.stream()
+                .filter(wait -> wait.direction() == direction)
+                .flatMap(wait -> wait.probe() instanceof Probe.MemberRuns runs
+                        ? EtcdVersion.find(runs.version()).stream()
+                        : Stream.empty())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the bundled runbook that returns the cluster to this version. */
+    Path runbook() {
+        return ShippedFiles.runbook(upgraded ? "downgrade-etcd" : "upgrade-etcd");
+    }
+
+    List<String> inputs(String run) {
+        return List.of("version=" + version, image.map(name -> "image=" + name).orElse("retained_by=" + run));
+    }
+}

@@ -1,0 +1,104 @@
+package dev.runbook.cli.schedule;
+
+import dev.runbook.cli.options.TargetOptions;
+import dev.runbook.cli.terminal.UsageException;
+import dev.runbook.load.InputDeclaration;
+import dev.runbook.load.LoadRequest;
+import dev.runbook.load.LoadResult;
+import dev.runbook.step.ValueType;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Builds the arguments of a scheduled command from the current command line. The arguments must work from any directory
+ * and must not contain secrets.
+ */
+final class ScheduledCommandLine {
+    private ScheduledCommandLine() {}
+
+    static String toAbsolute(Path path) {
+        // A comma-separated host list is not a file path.
+        return path.toString().contains(",")
+                ? path.toString()
+                : TargetOptions.processEnvironment().resolve(path.toString()).toString();
+    }
+
+    /**
+     * Validates a schedule name. CronJob names have the strictest length limit, because Kubernetes appends 11
+     * characters to them.
+     */
+    static String validateName(String name) throws UsageException {
+        if (!name.matches("[a-z0-9](?:[a-z0-9-]{0,50}[a-z0-9])?")) {
+            throw new UsageException(
+                    "--name " + name + " is not made of up to 52 lowercase letters, digits and dashes");
+        }
+        return name;
+    }
+
+    /** Derives a schedule name from the file names, such as {@code runbook-backup-prod} for backup.yml and prod.yml. */
+    static String buildName(Path runbook, Optional<Path> inventory) {
+        var files = Stream.concat(Stream.of(runbook), inventory.stream());
+        return buildName(files.map(file -> String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", ""))
+                .collect(Collectors.joining("-")));
+    }
+
+    /**
+     * Returns {@code runbook-} followed by the given suffix, reduced to the characters that every scheduler allows in
+     * names.
+     */
+    static String buildName(String suffix) {
+        var name = ("runbook-" + suffix).toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+        return name.substring(0, Math.min(52, name.length())).replaceFirst("-$", "");
+    }
+
+    /** Returns the options for {@code apply} other than the runbook, the inventories and the input values. */
+    static List<String> buildOptions(LoadRequest request, boolean strict) {
+        var arguments = new ArrayList<String>();
+        request.limit().ifPresent(limit -> arguments.addAll(List.of("--limit", limit)));
+        request.unreachable().ifPresent(hosts -> arguments.addAll(List.of("--unreachable", hosts)));
+        if (!request.tags().isEmpty()) {
+            arguments.addAll(List.of(
+                    "--tags", String.join(",", request.tags().stream().sorted().toList())));
+        }
+        if (strict) {
+            arguments.add("--strict");
+        }
+        return arguments;
+    }
+
+    static List<String> resolveValues(List<String> provided, LoadResult.Ok loaded) throws UsageException {
+        var resolved = new ArrayList<String>();
+        for (var text : provided) {
+            resolved.add(resolveValue(text.strip(), loaded));
+        }
+        return resolved;
+    }
+
+    private static String resolveValue(String text, LoadResult.Ok loaded) throws UsageException {
+        if (text.startsWith("@")) {
+            return "@" + toAbsolute(Path.of(text.substring(1)));
+        }
+        var name = text.split("=", 2)[0].strip();
+        var type = loaded.runbook().inputs().stream()
+                .filter(input -> input.name().equals(name))
+                .map(InputDeclaration::type)
+                .findFirst();
+        // Treat every mapping and every Ansible password variable as secret, because their content is not declared.
+        boolean secret = text.startsWith("{")
+                || name.matches("ansible_.*pass.*")
+                || type.filter(ValueType.SECRET::equals).isPresent();
+        if (secret) {
+            throw new UsageException(
+                    "a schedule can be read by everyone, so " + (text.startsWith("{") ? "a mapping" : name)
+                            + " must not be in it: write it into a file that only the run can read, and give -e @FILE");
+        }
+        return type.filter(ValueType.PATH::equals).isPresent()
+                ? name + "=" + loaded.inputs().get(name)
+                : text;
+    }
+}

@@ -1,0 +1,29 @@
+package dev.runbook.cli.snapshot;
+
+import dev.runbook.cli.terminal.UsageException;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * Creates output files for snapshot content. The files are readable only by their owner, because they may contain
+ * secrets, and existing files are never overwritten.
+ */
+final class SnapshotOutputFile {
+    private SnapshotOutputFile() {}
+
+    static void create(Path path) throws IOException, UsageException {
+        try {
+            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        } catch (FileAlreadyExistsException e) {
+            throw new UsageException(path + " already exists; try another name, or move it away");
+        }
+    }
+
+    static UsageException writeError(Path path, Exception failure) {
+        return new UsageException(
+                path + " cannot be written: " + failure.getClass().getSimpleName() + ": " + failure.getMessage());
+    }
+}

@@ -1,0 +1,177 @@
+package dev.runbook.cli.terminal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A private directory for decrypted data. It is cleaned up when it is closed, and when the process exits or receives a
+ * signal.
+ *
+ * <p>The process holds a lock on a file in the directory. The operating system releases that lock when the process is
+ * killed, which lets the next process {@linkplain #removeIfAbandoned remove the directory}.
+ */
+public final class ScratchDirectory implements AutoCloseable {
+    private static final String PREFIX = ".runbook-scratch-";
+    private static final String LOCK = ".lock";
+
+    /** Another thread can still add a file while a shutdown hook deletes the directory. */
+    private static final int DELETE_ATTEMPTS = 5;
+
+    /** Closing any channel of a file releases the lock of the process, so our own lock files are never opened twice. */
+    private static final Set<Path> OWNED = ConcurrentHashMap.newKeySet();
+
+    private final Path path;
+    private final Cleanup cleanup;
+    private @Nullable FileChannel lock;
+    private boolean closed;
+
+    /** Deletes the directory, or only the files in it that are no longer needed. */
+    @FunctionalInterface
+    public interface Cleanup {
+        void run(Path directory) throws IOException;
+    }
+
+    /** Describes a directory that does not exist until {@link #ensureExists} is called. */
+    public ScratchDirectory(Path path, Cleanup cleanup) {
+        this.path = path;
+        this.cleanup = cleanup;
+    }
+
+    /** Creates a scratch directory in the system's temporary directory. */
+    public static ScratchDirectory create() throws IOException {
+        var directory = new ScratchDirectory(newPathIn(systemDirectory()), ScratchDirectory::delete);
+        directory.ensureExists();
+        return directory;
+    }
+
+    public static Path systemDirectory() {
+        return Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
+    }
+
+    /** Returns an unpredictable path for a scratch directory. */
+    public static Path newPathIn(Path parent) {
+        return parent.toAbsolutePath().resolve(PREFIX + UUID.randomUUID());
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Creates and locks the directory on the first call, and returns its path. */
+    public synchronized Path ensureExists() throws IOException {
+        if (closed) {
+            throw new IOException(path + " was removed, because the process is exiting");
+        }
+        if (lock == null) {
+            OWNED.add(path);
+            Runtime.getRuntime()
+                    .addShutdownHook(Thread.ofPlatform().name("scratch").unstarted(this::closeAtExit));
+            Files.createDirectories(
+                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            // The lock file gets its name only once it is locked. Otherwise another process could find it unlocked.
+            var pending = path.resolve(LOCK + ".new");
+            lock = FileChannel.open(pending, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            lock.lock();
+            Files.move(pending, path.resolve(LOCK), StandardCopyOption.ATOMIC_MOVE);
+        }
+        return path;
+    }
+
+    private void closeAtExit() {
+        try {
+            close();
+        } catch (IOException e) {
+            System.err.println(
+                    "runbook: cannot remove " + path + " (" + e + "). Remove it, because it may hold secrets.");
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        var held = lock;
+        lock = null;
+        closed = true;
+        if (held != null) {
+            try (held) {
+                cleanup.run(path);
+            } finally {
+                OWNED.remove(path);
+            }
+        }
+    }
+
+    /** Returns whether a live process, including this one, uses the directory or is about to lock it. */
+    public static boolean isInUse(Path directory) throws IOException {
+        if (OWNED.contains(directory) || Files.exists(directory.resolve(LOCK + ".new"))) {
+            return true;
+        }
+        try (var channel = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.READ)) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Removes the path if it is a scratch directory of this user whose process has ended. Returns whether it was
+     * removed.
+     */
+    public static boolean removeIfAbandoned(Path directory) throws IOException {
+        boolean abandoned = String.valueOf(directory.getFileName()).startsWith(PREFIX)
+                && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+                && Files.exists(directory.resolve(LOCK))
+                && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)
+                        .getName()
+                        .equals(System.getProperty("user.name"))
+                && !isInUse(directory);
+        if (abandoned) {
+            delete(directory);
+        }
+        return abandoned;
+    }
+
+    /**
+     * Deletes a directory with everything in it. The lock file goes last, so that an interrupted deletion is repeated.
+     */
+    public static void delete(Path directory) throws IOException {
+        for (int attempt = 1; Files.exists(directory); attempt++) {
+            try {
+                deleteContents(directory, Set.of());
+                Files.deleteIfExists(directory.resolve(LOCK));
+                Files.deleteIfExists(directory);
+            } catch (DirectoryNotEmptyException | NoSuchFileException changedMeanwhile) {
+                if (attempt == DELETE_ATTEMPTS) {
+                    throw changedMeanwhile;
+                }
+            }
+        }
+    }
+
+    /** Deletes everything in a directory except the lock file and the given files. */
+    public static void deleteContents(Path directory, Set<Path> retained) throws IOException {
+        try (var paths = Files.walk(directory)) {
+            for (var path : paths.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+                if (!path.equals(directory.resolve(LOCK))
+                        && retained.stream().noneMatch(file -> file.startsWith(path))) {
+                    Files.deleteIfExists(path);
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.runbook.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.ControlPlane;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The predicted result of a restore, for comparison with what the members report afterwards.
+ *
+ * @param memberIds the member IDs by node name
+ */
+public record ExpectedRestoreState(Map<String, String> memberIds, String clusterId, long revision) {
+    private static final Pattern PREDICTION = Pattern.compile(
+            "(?m)^ +(\\S+): the member at \\S+ is ([0-9a-f]+) in cluster ([0-9a-f]+), revision >= (\\d+)");
+
+    /** Parses the verified values that apply prints at the end, which are the values that the plan predicted. */
+    public static ExpectedRestoreState parse(String stdout) {
+        Map<String, String> members = new HashMap<>();
+        Set<String> clusters = new LinkedHashSet<>();
+        Set<String> revisions = new LinkedHashSet<>();
+        PREDICTION.matcher(stdout).results().forEach(found -> {
+            members.put(found.group(1), found.group(2));
+            clusters.add(found.group(3));
+            revisions.add(found.group(4));
+        });
+        assertThat(clusters).as("one cluster is predicted in%n%s", stdout).hasSize(1);
+        assertThat(revisions).as("one revision is predicted").hasSize(1);
+        return new ExpectedRestoreState(
+                members,
+                clusters.iterator().next(),
+                Long.parseLong(revisions.iterator().next()));
+    }
+
+    public void assertMatches(ControlPlane controlPlane) {
+        assertThat(controlPlane.memberIds()).isEqualTo(memberIds);
+        assertThat(controlPlane.clusterIds()).isEqualTo(controlPlane.sameForAllNodes(clusterId));
+        assertThat(Set.copyOf(controlPlane.hashes(revision).values()))
+                .as("HashKV at revision %d: %s", revision, controlPlane.hashes(revision))
+                .hasSize(1);
+        if (controlPlane.isStacked()) {
+            assertThat(controlPlane.readiness()).isEqualTo(controlPlane.sameForAllNodes("ok"));
+        }
+    }
+}

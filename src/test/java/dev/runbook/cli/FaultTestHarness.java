@@ -1,0 +1,105 @@
+package dev.runbook.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliProcess;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlaneState;
+import dev.runbook.cli.testing.RunbookText;
+import dev.runbook.fleet.Login;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/**
+ * A test harness that injects faults into restores on one control plane, and checks that a failed restore leaves the
+ * state unchanged.
+ */
+public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String before, String after) {
+    private static final AtomicInteger SNAPSHOT_COUNT = new AtomicInteger(20_000);
+
+    /** Takes a snapshot, and then writes a marker object that a restore would remove. */
+    public static FaultTestHarness create(ControlPlane controlPlane, Path directory) {
+        controlPlane.awaitSettled();
+        var before = controlPlane.writeUniqueObject("before");
+        var snapshot = controlPlane.backUp(
+                new CliRunner(directory.resolve("backup")), directory.resolve("backup.db"), Login.ROOT);
+        return new FaultTestHarness(controlPlane, snapshot, before, controlPlane.writeUniqueObject("after"));
+    }
+
+    /** Returns the shipped runbook with a unique flag value, so that the run changes every host. */
+    public RunbookText runbook() {
+        return RunbookText.shipped(controlPlane.restoreRunbook())
+                .replace(
+                        "        initial-cluster-state: existing\n",
+                        "        initial-cluster-state: existing\n        snapshot-count: \""
+                                + SNAPSHOT_COUNT.incrementAndGet() + "\"\n");
+    }
+
+    public void assertFailsAndRollsBack(InjectedFault fault, Path directory) {
+        var node = controlPlane.fleet().node(fault.host());
+        controlPlane.awaitSettled();
+        var runbook = fault.runbook().apply(runbook()).writeTo(directory);
+        var state = ControlPlaneState.of(controlPlane);
+        fault.prepare().accept(node);
+        CliResult result;
+        try {
+            result = new CliRunner(directory.resolve("state"))
+                    .start(controlPlane.applyArguments(runbook, Login.ROOT, "snapshot=" + snapshot, "--timings"))
+                    .awaitResult(CliRunner.TIMEOUT);
+        } finally {
+            fault.repair().accept(node);
+        }
+        result.expect(ExitCode.ROLLED_BACK);
+        assertThat(result.stdout().substring(result.stdout().indexOf("Rolled back.")))
+                .contains(fault.step(), "on " + fault.host())
+                .contains(fault.expectedOutput());
+        state.assertUnchanged(controlPlane);
+        assertThat(controlPlane.objectPresence(after)).isEqualTo(controlPlane.sameForAllNodes(true));
+    }
+
+    /** Asserts that a restore rolls back after external interference, which is timed by the run's events. */
+    public void assertRollsBack(RunbookText runbook, Path directory, Consumer<CliProcess> interference) {
+        controlPlane.awaitSettled();
+        var state = ControlPlaneState.of(controlPlane);
+
+        runWithInterference(runbook, interference, ExitCode.ROLLED_BACK, directory);
+
+        state.assertUnchanged(controlPlane);
+    }
+
+    /**
+     * Asserts that a restore succeeds despite interference. The restore must remove the marker object, which is then
+     * written again.
+     */
+    public void assertCompletes(RunbookText runbook, Path directory, Consumer<CliProcess> interference) {
+        controlPlane.awaitSettled();
+
+        runWithInterference(runbook, interference, ExitCode.DONE, directory);
+
+        assertRestored();
+    }
+
+    /**
+     * Asserts that the members have the snapshot's data and are unlocked. Rewrites the marker object for the next test.
+     */
+    public void assertRestored() {
+        controlPlane.awaitHealthy();
+        assertThat(controlPlane.objectPresence(before)).isEqualTo(controlPlane.sameForAllNodes(true));
+        assertThat(controlPlane.objectPresence(after)).isEqualTo(controlPlane.sameForAllNodes(false));
+        assertThat(ControlPlaneState.readLocks(controlPlane)).isEqualTo(controlPlane.sameForAllNodes(""));
+        controlPlane.write(after);
+    }
+
+    public CliResult runWithInterference(
+            RunbookText runbook, Consumer<CliProcess> interference, ExitCode expected, Path directory) {
+        var running = new CliRunner(directory.resolve("state"))
+                .start(controlPlane.applyArguments(
+                        runbook.writeTo(directory), Login.ROOT, "snapshot=" + snapshot, "--json"));
+        interference.accept(running);
+        return running.awaitResult(CliRunner.TIMEOUT).expect(expected);
+    }
+}

@@ -1,0 +1,66 @@
+package dev.runbook.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlanes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Tests that a journal written by an earlier version of runbook is rejected with an explanation and does not hide other
+ * runs.
+ */
+@ResourceLock(ControlPlanes.NO_FLEET)
+@Tag("slow")
+class OldJournalFormatTest {
+    private static final String OLD_RUN_ID = "20261121-093144-2b0c";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void rejectsVersion1JournalButStillListsOtherRuns() throws IOException {
+        var program = new CliRunner(directory);
+        var backup = program.run(List.of(
+                "apply",
+                CliRunner.shippedRunbook("backup.yml").toString(),
+                "-i",
+                CliRunner.home().resolve("inventory/simulated.yml").toString(),
+                "-e",
+                "to=" + directory.resolve("snapshot.db"),
+                "-y"));
+        assertThat(backup.exitCode()).as(backup.stderr()).isZero();
+        var journal = directory.resolve("runs").resolve(OLD_RUN_ID).resolve("journal.jsonl");
+        Files.createDirectories(journal.getParent());
+        try (var recorded = OldJournalFormatTest.class.getResourceAsStream("/formats/journal-1.jsonl")) {
+            Files.write(journal, Objects.requireNonNull(recorded).readAllBytes());
+        }
+        var before = Files.readAllBytes(journal);
+
+        var runs = program.run("runs");
+        assertThat(runs.exitCode()).as(runs.stderr()).isZero();
+        assertThat(runs.stdout()).contains("-sim", "succeeded");
+        assertThat(runs.stderr())
+                .contains(OLD_RUN_ID, "has format 1", "reads format 2", "the version of runbook that began it");
+        for (var command : List.of(
+                List.of("runs", "show", OLD_RUN_ID),
+                List.of("resume", OLD_RUN_ID, "-y"),
+                List.of("rollback", OLD_RUN_ID, "-y"),
+                List.of("runs", "clean", OLD_RUN_ID, "-y"))) {
+            var refused = program.run(command);
+            assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(2);
+            assertThat(refused.stderr()).as(command.toString()).contains(OLD_RUN_ID, "has format 1", "that began it");
+        }
+        assertThat(program.run("runs", "clean", "--older-than", "0s", "-y").exitCode())
+                .isZero();
+        assertThat(Files.readAllBytes(journal)).isEqualTo(before);
+    }
+}

@@ -1,0 +1,217 @@
+package dev.runbook.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.RunbookText;
+import dev.runbook.cli.testing.SimulatedBackup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** End-to-end tests of every command on simulated nodes, without real hosts. */
+@ResourceLock(ControlPlanes.NO_FLEET)
+@SuppressWarnings("NullAway.Init") // set before every test
+@Tag("slow")
+class SimulatedNodesTest {
+    private static final String STACKED =
+            CliRunner.home().resolve("inventory/stacked.yml").toString();
+    private static final String SIMULATED =
+            CliRunner.home().resolve("inventory/simulated.yml").toString();
+
+    private CliRunner program;
+    private Path snapshot;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void backUp() throws IOException {
+        program = new CliRunner(directory.resolve("state"));
+        snapshot = SimulatedBackup.writeTo(directory.resolve("snapshot.db"));
+    }
+
+    private CliResult restore(String command, String runbook, String inventory, String... extraArguments) {
+        var arguments = new java.util.ArrayList<>(java.util.List.of(
+                command, CliRunner.shippedRunbook(runbook).toString(), "-i", inventory, "-e", "snapshot=" + snapshot));
+        arguments.addAll(java.util.List.of(extraArguments));
+        return program.run(arguments);
+    }
+
+    @Test
+    void simulatesRealInventoryWithoutConnecting() {
+        var planned = restore("plan", "restore.yml", STACKED, "--simulate");
+        assertThat(planned.exitCode()).as(planned.stderr()).isZero();
+        assertThat(planned.stderr()).contains("SIMULATED: cp1, cp2, cp3");
+        var applied = restore("apply", "restore.yml", STACKED, "--simulate", "-y");
+        assertThat(applied.exitCode()).as(applied.stderr()).isZero();
+        assertThat(applied.stdout())
+                .contains(
+                        "HashKV",
+                        "-sim succeeded",
+                        "The API will be away for about",
+                        "as measured on other clusters",
+                        "The API was away for",
+                        "when the last API server served a request with rights");
+        assertThat(restore("plan", "restore.yml", STACKED, "--simulate").stdout())
+                .containsPattern("The API will be away for about \\d+ s: .* as in run .*-sim on these hosts");
+        assertThat(applied.stderr()).contains("SIMULATED: no host was connected to.");
+        assertThat(program.run("runs").stdout()).contains("-sim");
+    }
+
+    @Test
+    void readsCompressedSnapshotDirectly() throws IOException {
+        var compressed = directory.resolve("snapshot.db.gz");
+        try (var out = new java.util.zip.GZIPOutputStream(Files.newOutputStream(compressed))) {
+            Files.copy(snapshot, out);
+        }
+        var status = program.run("snapshot", "status", snapshot.toString()).stdout();
+        assertThat(program.run("snapshot", "status", compressed.toString()).stdout())
+                .isEqualTo(status);
+        snapshot = compressed;
+        var applied = restore("apply", "restore.yml", STACKED, "--simulate", "-y");
+        assertThat(applied.exitCode()).as(applied.stderr()).isZero();
+        assertThat(applied.stdout()).contains("send snapshot.db to", "-sim succeeded");
+    }
+
+    /** A copy of member/snap/db is a snapshot without the trailing 32-byte hash. */
+    @Test
+    void restoresCopiedDatabaseWithSuggestedOption() throws IOException {
+        var bytes = Files.readAllBytes(snapshot);
+        var copy = Files.write(directory.resolve("db"), java.util.Arrays.copyOf(bytes, bytes.length - 32));
+        assertThat(program.run("snapshot", "status", copy.toString()).stdout())
+                .contains("restore it with -e skip_hash_check=true", "WAL");
+        snapshot = copy;
+        var refused = restore("plan", "restore.yml", STACKED, "--simulate");
+        assertThat(refused.exitCode()).isEqualTo(5);
+        assertThat(refused.stderr()).contains("error[no-hash]", "-e skip_hash_check=true", "WAL");
+        var applied =
+                restore("apply", "restore.yml", STACKED, "--simulate", "-y", "--details", "-e", "skip_hash_check=true");
+        assertThat(applied.exitCode()).as(applied.stderr()).isZero();
+        assertThat(applied.stdout()).contains("--skip-hash-check");
+    }
+
+    @Test
+    void runsRestoreDrillUnlessBackupIsCorrupt() throws IOException {
+        var drill = restore("apply", "drill.yml", STACKED, "--simulate", "-y");
+        assertThat(drill.exitCode()).as(drill.stderr()).isZero();
+        assertThat(drill.stdout())
+                .contains("HashKV", " keys at ")
+                .containsPattern("cp\\d: recovered in \\d+\\.\\d s, from the begin of the transfer to the proof");
+        var bytes = Files.readAllBytes(snapshot);
+        bytes[bytes.length - 1] ^= 1;
+        snapshot = Files.write(directory.resolve("damaged.db"), bytes);
+        var refused = restore("apply", "drill.yml", STACKED, "--simulate", "-y");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.stderr()).contains("error[snapshot-hash-mismatch]", "Nothing was changed.");
+    }
+
+    /** The runbook that creates a missing input file runs first, but only if the main runbook is valid. */
+    @Test
+    void appliesPrerequisiteRunbookToCreateMissingFile() throws IOException {
+        var inventory = CliRunner.home().resolve("inventory/simulated-lost-quorum.yml");
+        var runbook = CliRunner.shippedRunbook("restore-lost-quorum.yml");
+        var applied = program.run("apply", runbook.toString(), "-i", inventory.toString(), "-y");
+        assertThat(applied.exitCode()).as(applied.stderr()).isZero();
+        assertThat(applied.stdout()).contains("salvage.yml is applied first", "HashKV");
+
+        Files.copy(CliRunner.shippedRunbook("salvage.yml"), directory.resolve("salvage.yml"));
+        var invalid = Files.writeString(
+                directory.resolve("invalid.yml"),
+                Files.readString(runbook).replaceFirst("hosts: \\w+", "hosts: nowhere"));
+        var refused = program.run("apply", invalid.toString(), "-i", inventory.toString(), "-y");
+        assertThat(refused.exitCode()).as(refused.stdout()).isEqualTo(2);
+        assertThat(refused.stderr()).contains("unknown-host", "the input snapshot has no value");
+        assertThat(refused.stdout()).doesNotContain("is applied first");
+    }
+
+    @Test
+    void simulatesExternalEtcdFromInventoryGroups() throws IOException {
+        var inventory = Files.writeString(directory.resolve("external.yml"), """
+            all:
+              children:
+                etcd:
+                  hosts:
+                    e1: {ansible_host: 192.0.2.11}
+                    e2: {ansible_host: 192.0.2.12}
+                    e3: {ansible_host: 192.0.2.13}
+                kube_control_plane:
+                  hosts:
+                    k1: {ansible_host: 192.0.2.14}
+            """);
+        var applied = restore("apply", "restore-external.yml", inventory.toString(), "--simulate", "-y");
+        assertThat(applied.exitCode()).as(applied.stderr()).isZero();
+        assertThat(applied.stdout()).contains("etcd.service", "k1: https://192.0.2.14:6443/readyz answers 200");
+    }
+
+    @Test
+    void revertsCommittedRunThatCannotBeRolledBack() {
+        restore("apply", "restore.yml", STACKED, "--simulate", "-y");
+        var run = program.run("runs").stdout().lines().findFirst().orElseThrow().split("\\s+", 2)[0];
+        var refused = program.run("rollback", run, "-y");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.stderr()).contains("cannot be rolled back", "runbook revert " + run);
+        var reverted = program.run("revert", run, "-y");
+        assertThat(reverted.exitCode()).as(reverted.stderr()).isZero();
+        assertThat(reverted.stdout()).contains("everything written since then is lost");
+        assertThat(reverted.stderr()).contains("SIMULATED");
+    }
+
+    @Test
+    void rollsBackWhenTimeoutIsTooShort() {
+        var runbook = RunbookText.shipped("restore.yml")
+                .replace("      grace: 1s\n", "      grace: 1s\n      keep_kubelet: true\n")
+                .replace("    start-etcd:\n", "    start-etcd:\n    timeout: 2s\n")
+                .writeTo(directory);
+        var applied = program.run("apply", runbook.toString(), "-i", SIMULATED, "-e", "snapshot=" + snapshot, "-y");
+        assertThat(applied.exitCode()).isEqualTo(1);
+        assertThat(applied.stdout()).contains("waited 2 s", "Rolled back.");
+    }
+
+    @Test
+    void backupDoesNotOverwriteExistingFile() throws IOException {
+        var before = Files.readAllBytes(snapshot);
+        var repeated = program.run(
+                "apply",
+                CliRunner.shippedRunbook("backup.yml").toString(),
+                "-i",
+                SIMULATED,
+                "-e",
+                "to=" + snapshot,
+                "-y");
+        assertThat(repeated.exitCode()).isEqualTo(2);
+        assertThat(repeated.stderr()).contains(snapshot + " is there already, and a snapshot replaces no file");
+        assertThat(snapshot).hasBinaryContent(before);
+    }
+
+    @Test
+    void rejectsMixOfRealAndSimulatedHosts() throws IOException {
+        var inventory = Files.writeString(directory.resolve("mixed.yml"), """
+            all:
+              children:
+                kube_control_plane:
+                  hosts:
+                    cp1: {ansible_connection: simulated}
+                    cp2: {ansible_host: 192.0.2.12}
+                etcd: {children: {kube_control_plane: }}
+            """);
+        var planned = restore("plan", "restore.yml", inventory.toString());
+        assertThat(planned.exitCode()).isEqualTo(2);
+        assertThat(planned.stderr()).contains("cp1 are simulated and cp2 are not");
+    }
+
+    @Test
+    void demoShowsThatRestoreRemovesNewerObject() {
+        var demo = program.run("demo", "--simulate");
+        assertThat(demo.exitCode()).as(demo.toString()).isZero();
+        assertThat(demo.stdout().lines().filter(line -> line.contains("no longer has what was written after it")))
+                .hasSize(3);
+    }
+}

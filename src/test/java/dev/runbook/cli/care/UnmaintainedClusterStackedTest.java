@@ -1,0 +1,105 @@
+package dev.runbook.cli.care;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.SecretScan;
+import dev.runbook.fleet.Fleet;
+import dev.runbook.fleet.Login;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Tests a control plane that was not maintained for a year: its certificates have expired and its database is full. */
+@Tag("fleet")
+@Tag("kubernetes")
+@ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.STACKED_FLEET)
+class UnmaintainedClusterStackedTest {
+    /** A script that expires all certificates except the CAs, and then restarts the processes as a reboot would. */
+    private static final String EXPIRE_CERTIFICATES_SCRIPT = """
+        set -eu
+        cd /etc/kubernetes/pki
+        expired() { openssl x509 -CA "$1.crt" -CAkey "$1.key" -set_serial 7 -days 0; }
+        for file in *.crt etcd/*.crt; do
+            case $file in *ca.crt) continue ;; *etcd*) ca=etcd/ca ;; front*) ca=front-proxy-ca ;; *) ca=ca ;; esac
+            text=$(expired $ca <"$file")
+            echo "$text" >"$file"
+        done
+        for file in $(grep -l client-certificate-data ../*.conf); do
+            text=$(sed -n 's/.*client-certificate-data: //p' "$file" | base64 -d | expired ca | base64 -w0)
+            sed -i "s#client-certificate-data: .*#client-certificate-data: $text#" "$file"
+        done
+        sed -i 's/^\\( *- \\)etcd$/&\\n\\1--quota-backend-bytes=16777216/' ../manifests/etcd.yaml
+        pkill -KILL '^(etcd|kube-)'
+        """;
+
+    private static final String FILL_DATABASE_SCRIPT = """
+        cd /etc/kubernetes/pki/etcd
+        printf '{"key":"%s","value":"%s"}' "$(printf /registry/widgets/shop/noisy | base64)" "$(head -c 900000 /dev/zero | base64 -w0)" >/run/event
+        for _ in $(seq 60); do
+            curl -sS --cacert ca.crt --cert peer.crt --key peer.key -d @/run/event https://127.0.0.1:2379/v3/kv/put | grep 'space exceeded' && exit
+        done
+        """;
+
+    @Test
+    void renewsExpiredCertificatesAndFreesDatabaseSpace(@TempDir Path directory) throws IOException {
+        var members = new ControlPlane(Fleet.startStacked(3), "restore.yml");
+        try (var fleet = members.fleet()) {
+            var program = new CliRunner(directory.resolve("state"));
+            var kept = members.writeUniqueObject("kept");
+            members.mapNodes(
+                    node -> node.exec(EXPIRE_CERTIFICATES_SCRIPT).requireSuccess("let the certificates expire"));
+            assertRenewsCertificates(members, program);
+
+            var first = fleet.nodes().getFirst();
+            first.exec(FILL_DATABASE_SCRIPT).requireSuccess("fill the database");
+            assertThat(fleet.kubectl("create", "configmap", "refused").stderr()).contains("database space exceeded");
+            var room = program.run(
+                            members.applyArguments(CliRunner.shippedRunbook("make-room.yml"), Login.OPS, "quota_mib=0"))
+                    .expect(ExitCode.DONE);
+
+            assertThat(room.stdout()).containsPattern("MiB widgets in shop: \\d+ revisions, of which 1 ");
+            assertThat(members.objectPresence(members.writeUniqueObject("accepted")))
+                    .containsValue(true);
+            assertThat(members.objectPresence(kept)).isEqualTo(members.sameForAllNodes(true));
+        }
+    }
+
+    private static void assertRenewsCertificates(ControlPlane members, CliRunner program) throws IOException {
+        var list = Stream.concat(
+                        Stream.of("inventory", "certificates", "--within", "1d"),
+                        members.connectionArguments(Login.OPS).stream())
+                .toList();
+        assertThat(program.run(list).expect(ExitCode.CHANGES).stdout())
+                .containsPattern("expired +/etc/kubernetes/admin.conf");
+
+        var first = members.fleet().nodes().getFirst();
+        var keys = first.exec("cd /etc/kubernetes; sed -n 3p pki/ca.key; sed -n 's/.*client-key-data: //p' admin.conf")
+                .requireSuccess("read keys")
+                .lines()
+                .toList();
+        var renewed = program.run(members.applyArguments(
+                        CliRunner.shippedRunbook("renew-certificates.yml"), Login.OPS, "days=20", "--details"))
+                .expect(ExitCode.DONE);
+        try (var scan = new SecretScan(keys)) {
+            scan.scan("output", renewed.toString());
+            scan.scan(program.state());
+            assertThat(scan.leakLocations()).isEmpty();
+        }
+        assertThat(members.readiness()).isEqualTo(members.sameForAllNodes("ok"));
+        assertThat(first.exec("kubeadm certs check-expiration --kubeconfig /none")
+                        .requireSuccess("ask kubeadm"))
+                .contains(" 19d ")
+                .doesNotContain("invalid");
+    }
+}

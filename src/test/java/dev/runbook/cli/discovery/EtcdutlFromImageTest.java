@@ -1,0 +1,82 @@
+package dev.runbook.cli.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.etcd.snapshot.SnapshotFile;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.FleetImages;
+import dev.runbook.model.ActionResult;
+import dev.runbook.model.Attributes;
+import dev.runbook.model.Connection.Become;
+import dev.runbook.model.EtcdTool;
+import dev.runbook.model.MemberSpec;
+import dev.runbook.model.action.EtcdDataAction;
+import dev.runbook.node.Batch;
+import dev.runbook.node.Claim;
+import dev.runbook.node.etcd.JetcdMemberDialer;
+import dev.runbook.node.local.LocalTransport;
+import dev.runbook.node.shell.ShellNode;
+import dev.runbook.node.shell.script.ShellSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Tests that when the kubelet uses Docker's images, etcdutl runs from the member's own image without network access.
+ */
+@Tag("fleet")
+@ResourceLock(ControlPlanes.NO_FLEET)
+class EtcdutlFromImageTest {
+    /** The etcd image that the stacked test nodes are built with. */
+    private static final String IMAGE = "registry.k8s.io/etcd:3.5.16-0";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void restoresSnapshotWithDocker() throws Exception {
+        FleetImages.ensureEtcdImage(DebianSuite.TRIXIE, _ -> {});
+        var snapshot = directory.resolve("snapshot.db");
+        try (var compressed = Objects.requireNonNull(getClass().getResourceAsStream("/snapshot/namespace.db.gz"));
+                var decompressed = new GZIPInputStream(compressed)) {
+            Files.write(snapshot, decompressed.readAllBytes());
+        }
+        var settings = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(3));
+        try (var node =
+                new ShellNode("cp1", "root", new Become.No(), LocalTransport::new, settings, new JetcdMemberDialer())) {
+            node.claim(new Claim("r1", 1, "me@here", Instant.EPOCH));
+            var url = "https://10.0.0.1:2380";
+            var member = new MemberSpec(
+                    "cp1", List.of(url), "cp1=" + url, "t", OptionalLong.empty(), "1", "1", 1, OptionalLong.empty());
+            var restore = new EtcdDataAction.RestoreData(
+                    new EtcdTool.ByClient("etcdutl", IMAGE, "docker"),
+                    snapshot.toString(),
+                    directory + "/data",
+                    Optional.empty(),
+                    member,
+                    Attributes.PRIVATE_DIRECTORY,
+                    false,
+                    Duration.ofMinutes(1));
+
+            var result = node.execute(new Batch("r1", 1, 1, List.of(restore)), (_, _) -> {});
+
+            assertThat(result.results()).singleElement().isInstanceOf(ActionResult.Done.class);
+        }
+        try (var restored = SnapshotFile.open(directory.resolve("data/member/snap/db"))) {
+            assertThat(restored.summarize().members())
+                    .singleElement()
+                    .satisfies(member -> assertThat(member.name()).isEqualTo("cp1"));
+        }
+    }
+}

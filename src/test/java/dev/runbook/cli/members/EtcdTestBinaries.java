@@ -1,0 +1,42 @@
+package dev.runbook.cli.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.fleet.DebianSuite;
+import dev.runbook.fleet.FleetImages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Test helpers for the etcd binaries on the controller and on the hosts of a fleet. */
+final class EtcdTestBinaries {
+    private EtcdTestBinaries() {}
+
+    /** Copies the binaries of an etcd version into a new directory, laid out as in the release archive. */
+    static Path extract(DebianSuite suite, Path directory) throws IOException {
+        var binaries = Files.createDirectory(directory.resolve("etcd-" + suite.etcdVersion()));
+        var image = FleetImages.ensureExternalImage(suite, _ -> {});
+        var log = directory.resolve("copy.log");
+        var copied = new ProcessBuilder("sh", "-euc", """
+            container=$(docker create "$1" unused)
+            for program in etcd etcdctl etcdutl; do
+                docker cp "$container:/usr/bin/$program" "$0/" || [ "$program" = etcdutl ]
+            done
+            docker rm "$container"
+            """, binaries.toString(), image)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        assertThat(copied.onExit().join().exitValue()).as(Files.readString(log)).isZero();
+        return binaries;
+    }
+
+    /** Returns the etcd version installed on each host. */
+    static Map<String, String> readVersions(ControlPlane members) {
+        return members.mapNodes(node -> node.exec("/usr/bin/etcd --version | sed -n 's/^etcd Version: //p'")
+                .requireSuccess("see the release of " + node.name())
+                .strip());
+    }
+}

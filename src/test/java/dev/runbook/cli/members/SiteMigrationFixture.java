@@ -1,0 +1,191 @@
+package dev.runbook.cli.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliResult;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ObjectStorage;
+import dev.runbook.cli.testing.SecretScan;
+import dev.runbook.cli.testing.SigningKey;
+import dev.runbook.fleet.Fleet;
+import dev.runbook.fleet.FleetNode;
+import dev.runbook.fleet.Login;
+import dev.runbook.fleet.Parallel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** A test fixture with an old site, its encrypted backup in S3, and bare hosts in another subnet. */
+final class SiteMigrationFixture implements AutoCloseable {
+    static final String CONFIG_MAPS = "/registry/configmaps/";
+
+    private final Path directory;
+    private final SigningKey signer;
+    private final ObjectStorage storage;
+    private final Map<String, String> environment;
+    private final SecretScan scan;
+    private final Fleet oldSite;
+    private final Fleet newSite;
+    private final List<String> configMaps;
+
+    SiteMigrationFixture(Path directory, int newHosts) throws Exception {
+        this.directory = directory;
+        signer = SigningKey.create(directory);
+        storage = ObjectStorage.start(directory.resolve("s3"));
+        var age = new X25519KeyPairGenerator().generateKeyPair();
+        environment = new HashMap<>(storage.environment());
+        environment.put(
+                "RUNBOOK_AGE_IDENTITY",
+                Files.writeString(directory.resolve("key.txt"), age.getPrivate() + "\n")
+                        .toString());
+        oldSite = Fleet.startStacked(1);
+        var first = oldSite.nodes().getFirst();
+        scan = new SecretScan(first.exec("cd /etc/kubernetes/pki; sed -sn 3p ca.key sa.key etcd/ca.key")
+                .requireSuccess("read keys")
+                .lines()
+                .toList());
+        oldSite.kubectl("create", "configmap", "monitoring", "--from-literal=target=" + first.address())
+                .requireSuccess("create a ConfigMap");
+        configMaps = listKeys(oldSite, first, CONFIG_MAPS);
+        run(new ControlPlane(oldSite, "restore.yml")
+                        .applyArguments(
+                                CliRunner.shippedRunbook("backup-offsite.yml"),
+                                Login.ROOT,
+                                "to=" + storage.url("prod"),
+                                "-e",
+                                "encrypt_to=" + age.getPublic(),
+                                "-e",
+                                "sign_with=" + signer.privateKey()))
+                .expect(ExitCode.DONE);
+        newSite = Fleet.startUnconfigured(newHosts);
+        newSite.nodes().forEach(host -> resolveEndpoint(host, newSite.nodes().getFirst()));
+    }
+
+    static List<String> listKeys(Fleet fleet, FleetNode node, String prefix) {
+        return fleet.etcdctl(node, "get", prefix, "--prefix", "--keys-only")
+                .requireSuccess("list keys")
+                .lines()
+                .filter(key -> !key.isEmpty())
+                .toList();
+    }
+
+    /** Points the cluster endpoint's host name at another node, on one host, to simulate a DNS change. */
+    static void resolveEndpoint(FleetNode host, FleetNode target) {
+        host.exec("others=$(grep -v api.example /etc/hosts); printf '%s\\n' \"$others\" '" + target.address()
+                        + " api.example' >/etc/hosts")
+                .requireSuccess("resolve the endpoint");
+    }
+
+    Fleet newSite() {
+        return newSite;
+    }
+
+    String backupUrl() {
+        return storage.url("prod/latest");
+    }
+
+    void destroyOldSite() {
+        oldSite.close();
+    }
+
+    /** Applies a runbook with an inventory that contains the given new hosts. */
+    CliResult apply(Path runbook, List<FleetNode> hosts, String... values) throws IOException {
+        var inventory = new StringBuilder("[all:vars]\n"
+                + "ansible_user=ops\n"
+                + "ansible_become=true\n"
+                + "ansible_ssh_private_key_file="
+                + newSite.directory().resolve("id_ed25519") + "\n[kube_control_plane:children]\netcd\n[etcd]\n");
+        hosts.forEach(host -> inventory.append(host.name() + " ansible_host=" + host.address() + "\n"));
+        var arguments = new ArrayList<>(List.of(
+                "apply",
+                runbook.toString(),
+                "-y",
+                "-i",
+                Files.writeString(directory.resolve("hosts.ini"), inventory).toString()));
+        arguments.addAll(List.of(
+                "--known-hosts", newSite.directory().resolve("known_hosts").toString()));
+        arguments.addAll(List.of("--allowed-signers", signer.publicKey().toString()));
+        Stream.of(values).forEach(value -> arguments.addAll(List.of("-e", value)));
+        return run(arguments);
+    }
+
+    CliResult run(List<String> arguments) {
+        var result = new CliRunner(directory.resolve("state")).run(directory, environment, arguments);
+        scan.scan("output", result.toString());
+        return result;
+    }
+
+    /**
+     * Asserts that the hosts serve the old objects, that no file refers to the old site, and that the report lists the
+     * remaining work.
+     */
+    void assertRestored(List<FleetNode> hosts, CliResult report) throws IOException {
+        var subnet = oldSite.nodes().getFirst().address().replaceFirst("\\d+$", "");
+        for (var host : hosts) {
+            assertThat(newSite.sendApiRequest(host, "GET", "/readyz", "").stdout())
+                    .isEqualTo("ok");
+            assertThat(host.exec("""
+                set -e; cd /etc/kubernetes
+                cat manifests/* /var/lib/kubelet/config.yaml; grep -v -e -data: ./*.conf
+                for each in pki/*.crt pki/etcd/*.crt; do openssl x509 -noout -text -in "$each"; done
+                """).requireSuccess("read files"))
+                    .contains(host.address())
+                    .doesNotContain(subnet, "cp1");
+        }
+        assertThat(listKeys(newSite, hosts.getFirst(), CONFIG_MAPS)).containsAll(configMaps);
+        assertThat(newSite.kubectl("get", "nodes", "-l", "node-role.kubernetes.io/control-plane", "-o", "name")
+                        .requireSuccess("list the nodes")
+                        .lines())
+                .containsExactlyElementsOf(
+                        hosts.stream().map(host -> "node/" + host.name()).toList());
+        assertThat(report.stdout())
+                .containsPattern("next: keys with an old address: .*/registry/configmaps/default/monitoring")
+                .contains("next: workers: worker1;");
+        assertNoPrivateKeyLeaked();
+    }
+
+    void assertNoPrivateKeyLeaked() throws IOException {
+        scan.scan(directory.resolve("state"));
+        assertThat(scan.leakLocations()).isEmpty();
+    }
+
+    /**
+     * Returns the state of each host: the files outside run directories, any files with private keys, and the running
+     * containers and kubelet.
+     */
+    List<String> captureHostState() {
+        return Parallel.map(newSite.nodes(), host -> host.exec("""
+            find /etc/kubernetes /var/lib/etcd /var/lib/kubelet/*.* -type f ! -path '*runbook-*'
+            grep -rlE 'PRIVATE KEY|key-data' /etc/kubernetes /var/lib/runbook
+            /usr/local/lib/fleet/crictl ps -q; systemctl is-active kubelet | cut -c -5
+            """).stdout());
+    }
+
+    /** Lists every file in the store with its size and modification time. */
+    List<String> listStoredFiles() throws IOException {
+        try (var files = Files.walk(directory.resolve("s3/data"))) {
+            return files.filter(Files::isRegularFile)
+                    .map(file -> file + " " + file.toFile().length() + " "
+                            + file.toFile().lastModified())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (storage;
+                scan;
+                oldSite) {
+            newSite.close();
+        }
+    }
+}

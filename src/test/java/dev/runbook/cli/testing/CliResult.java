@@ -1,0 +1,31 @@
+package dev.runbook.cli.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import java.time.Duration;
+import java.util.regex.Pattern;
+
+/** The exit code and the output of a CLI invocation. */
+public record CliResult(int exitCode, String stdout, String stderr, Duration elapsed) {
+    private static final Pattern RUN = Pattern.compile("\\b\\d{8}-\\d{6}-[0-9a-f]{4}\\b");
+
+    /** Asserts the exit code. The failure message includes the complete output. */
+    public CliResult expect(ExitCode expected) {
+        assertThat(exitCode).as("exit code of%n%s", this).isEqualTo(expected.number());
+        return this;
+    }
+
+    /** Returns the run ID that appears in the output. */
+    public String runId() {
+        var matcher = RUN.matcher(stdout + stderr);
+        assertThat(matcher.find()).as("a run is named in%n%s", this).isTrue();
+        return matcher.group();
+    }
+
+    @Override
+    public String toString() {
+        return "--- exit code %d after %d ms%n--- stdout%n%s--- stderr%n%s"
+                .formatted(exitCode, elapsed.toMillis(), stdout, stderr);
+    }
+}

@@ -1,0 +1,133 @@
+package dev.runbook.cli.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.Main;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Runs the CLI in a separate process with the test class path, in the same way as {@code ./runbook}.
+ *
+ * @param state the directory in which runs are stored
+ */
+public record CliRunner(Path state) {
+    /** The timeout for one process. On a busy machine, a restore that normally takes seconds can take minutes. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+    /** Returns the project directory, which contains the bundled runbooks. */
+    public static Path home() {
+        return Path.of("..").toAbsolutePath().normalize();
+    }
+
+    public static Path shippedRunbook(String runbook) {
+        return home().resolve("runbooks").resolve(runbook);
+    }
+
+    /** Runs the CLI and waits for it to exit. */
+    public CliResult run(List<String> arguments) {
+        return start(arguments).awaitResult(TIMEOUT);
+    }
+
+    public CliResult run(String... arguments) {
+        return run(List.of(arguments));
+    }
+
+    public CliProcess start(List<String> arguments) {
+        return start(Main.class, arguments);
+    }
+
+    /** Runs the CLI and kills it after it has written the given number of journal records. */
+    public CliResult runAndKillAfter(int record, List<String> arguments) {
+        var result = startWithCrashPoint(record, "kill", arguments).awaitResult(TIMEOUT);
+        assertThat(result.exitCode())
+                .as("exit code after kill -9 of%n%s", result)
+                .isEqualTo(128 + 9);
+        return result;
+    }
+
+    /**
+     * Runs the CLI until it has written the given number of journal records. The process then pauses until
+     * {@link CliProcess#proceed} is called.
+     */
+    public CliProcess startAndPauseAfter(int record, List<String> arguments) {
+        return startWithCrashPoint(record, "hold", arguments).awaitLine(TIMEOUT, CrashPointMain.HELD);
+    }
+
+    private CliProcess startWithCrashPoint(int record, String action, List<String> arguments) {
+        var allArguments = new ArrayList<>(List.of(Integer.toString(record), action));
+        allArguments.addAll(arguments);
+        return start(CrashPointMain.class, allArguments);
+    }
+
+    /** Runs the CLI in the given working directory with additional environment variables. */
+    public CliResult run(Path directory, Map<String, String> environment, List<String> arguments) {
+        return start(Main.class, arguments, builder -> {
+                    builder.directory(directory.toFile());
+                    builder.environment().putAll(environment);
+                })
+                .awaitResult(TIMEOUT);
+    }
+
+    /** Runs the CLI through a wrapper command that execs it. */
+    public CliResult runUnder(List<String> wrapper, List<String> arguments) {
+        return start(Main.class, arguments, builder -> {
+                    var command = new ArrayList<>(wrapper);
+                    command.addAll(
+                            builder.command().subList(2, builder.command().size()));
+                    builder.command(command);
+                })
+                .awaitResult(TIMEOUT);
+    }
+
+    /**
+     * Starts the program on a pseudo terminal, where it can ask for confirmation, and writes its process ID to a file.
+     */
+    public CliProcess startOnTerminal(Path pidFile, List<String> arguments) {
+        return start(
+                Main.class,
+                arguments,
+                builder -> builder.command(
+                        "script",
+                        "-qefc",
+                        "echo $$ >'" + pidFile + "'; exec '" + String.join("' '", builder.command()) + "'",
+                        "/dev/null"));
+    }
+
+    private CliProcess start(Class<?> main, List<String> arguments) {
+        return start(main, arguments, _ -> {});
+    }
+
+    private CliProcess start(Class<?> main, List<String> arguments, Consumer<ProcessBuilder> customizer) {
+        // Reset the signals, because a build that runs as a background job of a script would pass an ignored SIGINT to
+        // the CLI.
+        var command = new ArrayList<>(List.of("env", "--default-signal=INT,TERM,HUP"));
+        command.addAll(PackagedCli.command());
+        command.add(main.getName());
+        command.addAll(arguments);
+        var builder = new ProcessBuilder(command);
+        builder.environment().put("RUNBOOK_STATE", state.toString());
+        if (arguments.contains("browse") || arguments.contains("undelete")) {
+            builder.environment().put("RUNBOOK_CACHE", state.resolve("cache").toString());
+        }
+        builder.environment().put("RUNBOOK_HOME", home().toString());
+        builder.environment()
+                .keySet()
+                .removeAll(List.of("SSH_AUTH_SOCK", "RUNBOOK_BECOME_PASSWORD", "RUNBOOK_BECOME_PASSWORD_COMMAND"));
+        // Hide the variables of the CI server that runs these tests, because some tests simulate a CI server of their
+        // own.
+        builder.environment().keySet().removeIf(name -> name.startsWith("GITHUB_"));
+        customizer.accept(builder);
+        try {
+            return new CliProcess(builder.start());
+        } catch (IOException e) {
+            throw new UncheckedIOException("the program cannot be started", e);
+        }
+    }
+}
