@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154
-# For all that builds the checkout in $here: finds a JDK 25 or newer and Maven, and installs them on Debian as root.
+# Shared by all scripts that build the checkout in $here. Finds Maven and JDK 25 or newer, and installs them when
+# running as root on Debian.
 
 is_new_enough() {
     [ -x "$1/bin/javac" ] && [ -f "$1/release" ] || return 1
@@ -18,7 +19,8 @@ find_jdk() {
     java=$(command -v java) && java=$(readlink -f "$java") && is_new_enough "${java%/bin/java}" && printf '%s\n' "${java%/bin/java}"
 }
 
-# require_build_tools: exports JAVA_HOME, and has mvn on the PATH; else says what to install, and exits with 2.
+# Exports JAVA_HOME and ensures that mvn is on the PATH. If a tool is unavailable, prints what to install and exits with
+# status 2.
 require_build_tools() {
     missing=
     find_jdk >/dev/null || missing=openjdk-25-jdk-headless
@@ -40,7 +42,7 @@ require_build_tools() {
     export JAVA_HOME
 }
 
-# java_options: the options of every start, the version and the commit among them.
+# Prints the JVM options that are used at every start, including the version and the commit.
 java_options() {
     cat "$here/src/dist/java.options"
     echo "-Drunbook.version=$("$here/src/dist/version")"

@@ -1,4 +1,4 @@
-# Who has this node. The lock is a folder with its owner's name in it, put in place by one rename.
+# The node lock. The lock is a directory that contains the name of its owner, and is acquired with a single rename.
 
 rb_read_holder() { # [file]
     {
@@ -13,20 +13,22 @@ rb_write_holder() { # file run epoch owner since
     printf '%s\n' "$2" "$3" "$4" "$5" >"$1"
 }
 
-# Which process on this node works for the owner: it ends with the connection. In place, so that a full disk does not matter.
+# Records which process on this node works for the lock owner. That process exits when the connection closes. The file
+# is overwritten in place, so the write succeeds on a full disk.
 rb_write_shell() { # folder
     if rb_birth $$; then printf '%-40s\n' "$$ $rb_born" 1<>"$1/shell"; fi
 }
 
-# Another one after every start of the host; a container has the kernel of its host, but a first process of its own.
+# Sets rb_booted to an ID that changes every time the host boots. The ID includes the start time of PID 1, because a
+# container shares the kernel of its host but has its own PID 1.
 rb_boot() {
     rb_booted=
     { read -r rb_booted </proc/sys/kernel/random/boot_id; } 2>/dev/null || :
     if rb_birth 1; then rb_booted="$rb_booted $rb_born"; fi
 }
 
-# Everything that a full disk must not refuse later is made and allocated now. The journal is blank, and as long as all records of the plan,
-# with room for repetitions.
+# Creates and preallocates all files that must remain writable if the disk fills up later. The journal is blank, and is
+# large enough for all records of the plan, with extra space for retries.
 rb_make_run() { # run records
     rb_made=$rb_root/runs/$1
     # shellcheck disable=SC2059 # the width
@@ -39,13 +41,14 @@ rb_make_run() { # run records
         printf '%-80s\n' - >"$rb_made/inflight"
 }
 
-# What a claim of a free node takes. Each step only when the one before it has succeeded.
+# Acquires the lock on an unlocked node. Each step runs only if the previous step succeeded.
 rb_take_free() { # run epoch owner since records [name text]
     [ ! -e "$rb_root/lock/owner" ] || return 1
     rb_new=$rb_root/runs/$1/lock
     rb_text=$rb_root/runs/$1/${6:-journal}
-    # The last file of a run is "inflight". One process syncs all that must be there once the lock is. Of two runs that rename at once, the
-    # second one finds a folder that is not empty.
+    # "inflight" is the last file that is created for a run. A single sync process flushes everything that must exist
+    # once the lock exists. If two runs rename at the same time, the second rename fails because the target directory is
+    # not empty.
     mkdir -p -- "$rb_new" &&
         { [ -e "$rb_root/runs/$1/inflight" ] || rb_make_run "$1" "$5"; } &&
         rb_write_holder "$rb_new/owner" "$@" &&
@@ -56,7 +59,8 @@ rb_take_free() { # run epoch owner since records [name text]
         mv -T -- "$rb_new" "$rb_root/lock"
 }
 
-# The shell's own printf calls a full disk an input/output error.
+# Refuses the action if the disk is not writable. The test writes through cat, because the shell's built-in printf
+# reports a full disk as an I/O error.
 rb_require_room() {
     rb_why=$({ printf '%4096s' '' | cat >"$rb_root/room"; } 2>&1) || {
         rm -f -- "$rb_root/room"
@@ -72,14 +76,14 @@ rb_held() {
     exit 0
 }
 
-# Keeps a text in the run's folder, too, if one is given.
+# Acquires the lock on this node. If a text is given, also stores the text in the run directory.
 rb_claim() { # run epoch owner since records [name text]
     if rb_take_free "$@"; then
         sync "$rb_root" || rb_refuse "the lock of this node cannot be written to its disk"
         return 0
     fi
     if [ ! -e "$rb_root/lock/owner" ]; then
-        # On a full disk its folder is of no use, and may be the last straw.
+        # On a full disk, the incomplete run directory is useless and may take up the last free space.
         [ -e "$rb_root/runs/$1/inflight" ] || rm -rf -- "$rb_root/runs/$1"
         rb_require_room
         exit 1
@@ -87,7 +91,7 @@ rb_claim() { # run epoch owner since records [name text]
     exec 8<"$rb_root"
     flock -w 10 8 || rb_refuse "another claim on this node does not end"
     if [ ! -e "$rb_root/lock/owner" ]; then
-        # It was released just now.
+        # The lock has just been released.
         rb_claim "$@"
         return 0
     fi
@@ -105,14 +109,16 @@ rb_claim() { # run epoch owner since records [name text]
     mv -T -- "$rb_root/lock/owner.new" "$rb_root/lock/owner"
     rb_write_shell "$rb_root/lock"
     sync "$rb_root/lock"
-    # The older controller's shell stops at its next action or look; only then is the node ours.
+    # The shell of the previous controller stops at its next action or poll. The takeover of the node is complete only
+    # after that shell has stopped.
     rb_run=$rb_root/runs/$1
     printf '%s\n' - 1<>"$rb_run/session"
     rb_end_leftover "$rb_run"
     flock -w 20 "$rb_run/inflight" true || rb_refuse "an action of epoch $rb_holder_epoch has not ended on this node"
 }
 
-# The old lock is moved into the run's folder: one rename, and it still tells who had it.
+# Releases the lock by moving it into the run directory. This takes a single rename and preserves the record of who held
+# the lock.
 rb_release() { # run epoch
     exec 8<"$rb_root" || return 0
     flock -w 10 8 || rb_refuse "another claim on this node does not end"
@@ -129,7 +135,8 @@ rb_note() { # line
     rb_append "note $1"
 }
 
-# Keeps a text beside the journal, whole or not at all; readable by root alone, as all that this shell makes.
+# Stores a text atomically in a file next to the journal. Like all files that this shell creates, the file is readable
+# only by root.
 rb_keep() { # run epoch name text
     rb_run_id=$1
     rb_epoch=$2
@@ -140,7 +147,7 @@ rb_keep() { # run epoch name text
     sync "$rb_root/runs/$1"
 }
 
-# Called through another shell while a batch runs.
+# Cancels a running batch. This function is called from a second shell.
 rb_cancel() { # run batch
     rb_run=$rb_root/runs/$1
     [ -d "$rb_run" ] || return 0

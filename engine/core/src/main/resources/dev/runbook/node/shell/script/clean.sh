@@ -1,14 +1,16 @@
-# The retained artifacts of a finished run on this node: their size, what still uses them, and their removal.
+# Measures the artifacts that a finished run retained on this node, checks whether they are in use, and removes them.
 
-# Sets rb_user to what still needs the folder; status 1 when nothing does. A member that is stopped needs its data, too. The folder's name
-# has the run's id in it, so whatever has that name means this folder, by whatever path, link or mount it gets there.
+# Sets rb_user to the file, link or process that still needs the directory. Returns 1 if the directory is unused. A
+# stopped member still needs its data. The directory name contains the run ID, so any occurrence of the name refers to
+# this directory, regardless of the path, link or mount that leads to it.
 rb_needed() { # folder; the run is rb_told
     rb_name=${1##*/}
     case $rb_name in .*) rb_name=/$rb_name ;; esac
     rb_is_in_settings || rb_is_behind_link || rb_has_process
 }
 
-# The settings of a member may lie anywhere: what units, the kubelet and containers name is read too, and what that names in turn.
+# Searches configuration files for the directory name. A member's configuration can be anywhere, so the search also
+# covers the files that units, the kubelet and containers refer to, and the files that those files refer to.
 rb_is_in_settings() {
     rb_settings=$(find -L /etc /run/systemd /usr/local/lib/systemd /usr/lib/systemd /var/lib/kubelet/config.yaml \
         /var/lib/rancher/*/agent/pod-manifests /var/lib/docker/containers/*/hostconfig.json \
@@ -22,7 +24,8 @@ rb_is_in_settings() {
     return 1
 }
 
-# The run's own retained artifacts have the name in them too, and are removed with it.
+# Searches the files in rb_settings for the directory name. The run's own retained artifacts are ignored, because they
+# also contain the name and are removed together with the directory.
 rb_is_in_these() {
     rb_user=$(rb_grep_these -lsF -e "$rb_name" | grep -vF "runbook-$rb_told/" | head -n 1) || :
     [ -n "$rb_user" ]
@@ -32,7 +35,8 @@ rb_grep_these() { # option...
     printf '%s\n' "$rb_settings" | tr '\n' '\000' | xargs -0 -r grep "$@" -- /dev/null
 }
 
-# Of paths, a line each, those of files, and the files in folders that are named as settings are.
+# Reads one path per line. Prints each path that is a file. For each directory, prints the files that have the extension
+# of a configuration file.
 rb_list_settings() {
     while IFS= read -r rb_path; do
         for rb_file in "$rb_path" "$rb_path"/*.yaml "$rb_path"/*.yml "$rb_path"/*.json "$rb_path"/*.conf "$rb_path"/*.env; do
@@ -41,7 +45,8 @@ rb_list_settings() {
     done
 }
 
-# A data folder may be a link to where the data is.
+# Searches for symbolic links to the directory, because a data directory may be a link to the actual location of the
+# data.
 rb_is_behind_link() {
     rb_user=$(find / -maxdepth 5 \( -path /proc -o -path /sys -o -path /run -o -path '/var/lib/containerd' -o -path /var/lib/docker \
         -o -path /var/lib/kubelet/pods -o -name "*runbook-$rb_told" \) -prune -o -type l -lname "*$rb_name*" -print 2>/dev/null |
@@ -49,16 +54,17 @@ rb_is_behind_link() {
     [ -n "$rb_user" ]
 }
 
-# One that has something in it open or mounted, in whatever container, or was told its name.
+# Searches all containers and the host for a process that has something in the directory open or mounted, or that has
+# the directory name in its arguments or environment.
 rb_has_process() {
     rb_user=$({
-        # Processes that end meanwhile are errors.
+        # Ignore the errors caused by processes that exit during the search.
         find /proc/[0-9]*/fd /proc/[0-9]*/cwd -lname "*$rb_name*" || :
         # shellcheck disable=SC2062 # these are files
         printf '%s\n' "$rb_name" | grep -lsF -f - /proc/[0-9]*/mountinfo /proc/[0-9]*/cmdline /proc/[0-9]*/environ
     } 2>/dev/null | while IFS=/ read -r _ _ rb_pid _; do
         { read -r rb_each <"/proc/$rb_pid/comm"; } 2>/dev/null || continue
-        # Another search like this one.
+        # Skip processes that belong to another search for the same directory.
         case $rb_each in find | grep | xargs) continue ;; esac
         printf 'process %s' "$rb_pid"
         break
@@ -66,7 +72,7 @@ rb_has_process() {
     [ -n "$rb_user" ]
 }
 
-# Only what carries the run's name in its own, and no link to elsewhere.
+# Succeeds only for a directory whose name contains the run ID and that is not a symbolic link.
 rb_is_kept_by() { # run folder
     case ${2##*/} in
         "runbook-$1" | ".runbook-$1" | *".runbook-$1") ;;
@@ -113,7 +119,7 @@ rb_clean() { # run folder...
         rb_parent "$rb_each"
         sync "$rb_folder"
     done
-    # The node's own record of the run goes last: until then a clean that was broken off can be done again.
+    # Remove the node's record of the run last, so that an interrupted cleanup can be repeated.
     if [ -n "$rb_all" ] && [ -d "$rb_root/runs/$rb_told" ]; then
         rm -rf --one-file-system -- "$rb_root/runs/$rb_told"
         sync "$rb_root/runs"

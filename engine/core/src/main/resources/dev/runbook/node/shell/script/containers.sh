@@ -1,10 +1,11 @@
-# Containers of the kubelet's runtime, through crictl where it is, else through containerd's ctr.
+# Manages the containers of the kubelet's container runtime. Uses crictl if it is installed, and containerd's ctr
+# otherwise.
 
 rb_runtime() {
     if rb_has crictl; then
         rb_client=crictl
         if [ ! -e /etc/crictl.yaml ]; then
-            # Docker brings a containerd along, which the kubelet does not use then.
+            # Try cri-dockerd first. Docker installs its own containerd, which the kubelet does not use in that case.
             for rb_socket in /run/cri-dockerd.sock /run/containerd/containerd.sock /run/crio/crio.sock; do
                 [ -S "$rb_socket" ] || continue
                 CONTAINER_RUNTIME_ENDPOINT=unix://$rb_socket
@@ -19,13 +20,13 @@ rb_runtime() {
     fi
 }
 
-# By itself, crictl gives the runtime 2 s for an answer, which takes longer on a busy node.
+# By default, crictl waits 2 s for the runtime to respond, which is too short on a busy node.
 rb_crictl() {
     timeout 15 crictl --timeout 20s "$@"
 }
 
-# Running ones only: exited containers of the same name stay listed for long. Sets rb_ids. A runtime that does not
-# answer is a failure, never an empty list.
+# Sets rb_ids to the IDs of the running containers with the given name. Exited containers are excluded, because they
+# stay listed for a long time. If the runtime does not respond, the function fails instead of returning an empty list.
 rb_find_containers() { # name
     rb_ids=
     rb_runtime || {
@@ -44,7 +45,7 @@ rb_find_containers() { # name
     done
 }
 
-# Sets rb_tasks, with a blank on either side of each.
+# Sets rb_tasks to the IDs of the running tasks, with a space before and after each ID.
 rb_running_tasks() {
     rb_list=$(timeout 15 ctr -n k8s.io tasks ls) || return 1
     rb_tasks=$(printf '%s\n' "$rb_list" | while read -r rb_id _ rb_status; do
@@ -52,13 +53,14 @@ rb_running_tasks() {
     done)
 }
 
-# The same for several names: sets rb_ids to all of them, and rb_alive to the names that have one.
+# Finds the running containers for several names. Sets rb_ids to all container IDs, and rb_alive to the names that have
+# a running container.
 rb_find_all() { # name...
     rb_found=
     rb_alive=
     rb_runtime || rb_client=
     if [ "$rb_client" = crictl ]; then
-        # Each question starts a program: where nothing runs, one is enough.
+        # Each query starts a process. If none of the containers is running, this single query is enough.
         rb_pattern=$(IFS='|' && printf '^(%s)$' "$*")
         rb_ids=$(rb_crictl ps --name "$rb_pattern" --state Running -q) || return 1
         [ -n "$rb_ids" ] || return 0
@@ -72,7 +74,7 @@ rb_find_all() { # name...
     rb_ids=$rb_found
 }
 
-# Stops the kubelet, so that it brings nothing back, and then the containers of parked manifests.
+# Stops the kubelet so that it cannot restart anything, and then stops the containers whose manifests were moved aside.
 rb_stop_containers() { # kubelet grace name...
     rb_kubelet=$1
     rb_grace=$2
@@ -90,7 +92,7 @@ rb_stop_containers() { # kubelet grace name...
     esac
     [ -n "$rb_alive" ] || return 0
     rb_tell_begun "told to stop, and killed after $rb_grace s"
-    # Whether it succeeded is seen below.
+    # Ignore errors here. The next query checks whether the containers have stopped.
     (rb_stop_found "$rb_grace" "$@") 4>/dev/null || :
     rb_find_all "$@" || rb_fail "the container runtime does not answer any more"
     [ -n "$rb_alive" ] || return 0
@@ -98,7 +100,8 @@ rb_stop_containers() { # kubelet grace name...
     rb_still_runs
 }
 
-# Stops the containers in rb_ids, all at the same moment. crictl stops several one after the other, so each has its own.
+# Stops the containers in rb_ids in parallel. Each container gets its own crictl process, because crictl stops multiple
+# containers one at a time.
 rb_stop_found() { # grace name...
     rb_grace=$1
     shift
@@ -111,7 +114,7 @@ rb_stop_found() { # grace name...
     fi
     rb_signal=SIGTERM
     rb_now
-    # One more, since whole seconds are compared: the grace is never cut short.
+    # Add 1 s because whole seconds are compared, so that the grace period is never cut short.
     rb_until=$((rb_uptime + rb_grace + 1))
     rb_begin_pauses
     while [ -n "$rb_ids" ]; do
@@ -132,7 +135,7 @@ rb_stop_found() { # grace name...
     done
 }
 
-# The commands that end a container by hand.
+# Prints the commands that stop a container manually.
 rb_by_hand() { # name
     if [ "$rb_client" = crictl ]; then
         printf '%s' "crictl ps --label io.kubernetes.container.name=$1, then crictl stop --timeout 30 ID"
@@ -141,7 +144,8 @@ rb_by_hand() { # name
     fi
 }
 
-# Sets rb_alive to the names of those that still run, and rb_overdue to those that have outlived their patience.
+# Sets rb_alive to the names of the containers that are still running, and rb_overdue to the names of the containers
+# that have exceeded their timeout.
 rb_look_for() { # name patience...
     rb_alive=
     rb_overdue=
@@ -150,15 +154,16 @@ rb_look_for() { # name patience...
         rb_find_containers "$1" || return 1
         if [ -n "$rb_ids" ]; then
             rb_alive="$rb_alive $1"
-            # One more, since whole seconds are compared.
+            # The comparison allows one extra second, because the times are in whole seconds.
             [ $((rb_uptime - rb_begun)) -le "$2" ] || rb_overdue="$rb_overdue $1"
         fi
         shift 2
     done
 }
 
-# Waits until the kubelet has ended the containers of parked manifests. What has outlived its patience it will not end: it
-# was started while no API server answered, and removes nothing until one does.
+# Waits until the kubelet has stopped the containers whose manifests were moved aside. If a container exceeds its
+# timeout, the kubelet is not going to stop it. In that case, the kubelet was started while no API server was
+# responding, and removes nothing until an API server responds.
 rb_end_containers() { # kubelet grace name patience...
     rb_kubelet=$1
     rb_grace=$2
@@ -179,7 +184,7 @@ rb_end_containers() { # kubelet grace name patience...
         rb_waited=yes
         rb_tell_begun "the kubelet does not end$rb_alive, so $rb_kubelet is stopping and the runtime ends it"
         rb_bounded 100 systemctl stop -- "$rb_kubelet"
-        # Whether it succeeded is seen below; a failure here must not leave the kubelet stopped.
+        # The result is checked below. A failure to stop the containers must not leave the kubelet stopped.
         # shellcheck disable=SC2086 # one word a name
         (rb_find_all $rb_alive && { [ -z "$rb_alive" ] || rb_stop_found "$rb_grace" $rb_alive; }) 4>/dev/null || :
     fi
@@ -199,8 +204,8 @@ rb_end_containers() { # kubelet grace name patience...
     [ -n "$rb_waited" ] || rb_already
 }
 
-# Whether there is nothing to wait for any more: all have ended, or one is overdue. Nothing is known, and so nothing done,
-# while the runtime does not answer.
+# Succeeds if the wait is over, because all containers have stopped or one has exceeded its timeout. While the runtime
+# is not responding, the state of the containers is unknown, so no action is taken.
 rb_settled() { # name patience...
     if rb_look_for "$@" 2>/dev/null; then
         [ -z "$rb_alive" ] || [ -n "$rb_overdue" ]

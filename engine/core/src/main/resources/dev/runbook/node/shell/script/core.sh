@@ -1,11 +1,14 @@
-# Marks, refusals and programs with a deadline. The shell's own standard input is descriptor 3, marks go to 4.
+# Protocol marks, error reporting, and running commands with a timeout. File descriptor 3 is the shell's own standard
+# input. Marks are written to file descriptor 4.
 
-# A line that only this shell can print: the nonce came in over standard input and is in no environment.
+# Prints a mark, which is a protocol line that starts with the nonce. Only this shell can print a mark, because the
+# nonce arrived on standard input and is not in the environment of any process.
 rb_mark() {
     printf '\n%s %s\n' "$rb_nonce" "$*" >&4
 }
 
-# A sentence to be shown, whatever bytes are in it, then the mark that says what it is.
+# Prints a message for the user, followed by a mark that gives the type of the message. The message may contain any
+# bytes.
 rb_say() {
     rb_mark text
     rb_word=$1
@@ -14,32 +17,34 @@ rb_say() {
     rb_mark "$rb_word"
 }
 
-# What the journal shall say of the action besides that it was begun; in place, so that a full disk does not matter.
+# Records the status of the current action, which the journal needs in addition to the start record. The file is
+# overwritten in place, so the write succeeds on a full disk.
 rb_judge() { # begun | already | refused | done | failed
     if [ -z "$rb_run" ] || [ "$rb_number" = - ]; then return 0; fi
     printf '%s\n' "$rb_number $1 $rb_epoch $$.$rb_attempt" 1<>"$rb_run/verdict"
 }
 
-# The node is as it was: what was asked for does not fit what is there.
+# Refuses the action because the request does not match the state of the node. The node is unchanged.
 rb_refuse() {
     rb_judge refused
     rb_say refused "$*"
     exit 1
 }
 
-# Nothing was touched, whatever state the node is in: it is not ours to act on it now.
+# Rejects the action because this shell is not allowed to act on the node now, regardless of the node's state. Nothing
+# was changed.
 rb_bar() {
     rb_say barred "$*"
     exit 1
 }
 
-# The lock of this node is not this controller's any more: it stops altogether.
+# Reports that this controller no longer holds the lock on this node. The controller then stops completely.
 rb_fenced() {
     rb_say fenced "$*"
     exit 1
 }
 
-# It was tried, and part of it may be there.
+# Reports that the action was attempted and failed. The action may have had a partial effect.
 rb_fail() {
     rb_say failed "$*"
     exit 1
@@ -51,7 +56,7 @@ rb_already() {
     exit 0
 }
 
-# Present, a dangling link included.
+# Succeeds if the path exists, even as a dangling symbolic link.
 rb_there() {
     [ -e "$1" ] || [ -L "$1" ]
 }
@@ -61,7 +66,8 @@ rb_parent() {
     rb_folder=${rb_folder:-/}
 }
 
-# Whole seconds since boot, without a process of its own and without the jumps of the wall clock.
+# Sets rb_uptime to the whole seconds since boot. Reading the uptime starts no process and is not affected by jumps of
+# the wall clock.
 rb_now() {
     read -r rb_uptime _ </proc/uptime
     rb_uptime=${rb_uptime%%.*}
@@ -71,8 +77,9 @@ rb_has() {
     command -v "$1" >/dev/null 2>&1
 }
 
-# In place of the program. Rust's coreutils sync what is named only with -d: without it they wait for all that anybody has written, and
-# report no error. With GNU's, -d would leave a renamed file behind on some older kernels.
+# Wraps the sync binary. The Rust coreutils sync the named files only with -d. Without -d, they wait for all pending
+# writes on the system and report no errors. With GNU coreutils, -d would leave a renamed file unsynced on some older
+# kernels.
 # shellcheck disable=SC2032 # find runs the program, with the same option
 sync() { # path...
     if [ "$rb_datasync" = unknown ]; then
@@ -83,7 +90,8 @@ sync() { # path...
     command sync $rb_datasync "$@"
 }
 
-# When a process started, so that its number used again is not taken for it.
+# Sets rb_born to the start time of a process, so that a later process with the same PID is not mistaken for that
+# process.
 rb_birth() {
     rb_born=
     { read -r rb_fields <"/proc/$1/stat"; } 2>/dev/null || return 1
@@ -93,13 +101,13 @@ rb_birth() {
     rb_born=${20}
 }
 
-# Overwritten in place, without truncation, so that a full disk does not matter. Only the first line counts: what an earlier,
-# longer one leaves behind it is never read.
+# Records the running process. The file is overwritten in place, without truncation, so the write succeeds on a full
+# disk. Only the first line is read, so the remainder of an earlier, longer line does no harm.
 rb_remember() {
     [ -n "$rb_run" ] || return 0
     rb_birth "$1" || return 0
     printf '%s\n' "$rb_number $1 $rb_born" 1<>"$rb_run/running"
-    # A cancel that came just before found nothing to end.
+    # A cancellation that arrived just before the process was recorded found no process to terminate.
     if rb_cancelled; then kill -TERM "$1" || :; fi
 }
 
@@ -108,7 +116,8 @@ rb_forget() {
     printf '%s\n' '- - -' 1<>"$rb_run/running"
 }
 
-# Whether something that an action began still runs: sets rb_live and rb_live_number.
+# Succeeds if a process that an action started is still running. Sets rb_live to the PID and rb_live_number to the
+# action number.
 rb_leftover() {
     rb_live=
     rb_live_number=
@@ -117,12 +126,13 @@ rb_leftover() {
     rb_live=$rb_pid
 }
 
-# Ends what rb_leftover found, and all that it started: timeout passes that on, and kills after 5 s.
+# Terminates the process that rb_leftover found, and its child processes. The timeout command forwards the signal, and
+# sends SIGKILL after 5 s.
 rb_end_live() {
     kill -TERM "$rb_live" 2>/dev/null || :
 }
 
-# Ends what an earlier shell left behind.
+# Terminates the process that an earlier shell left running, if there is one.
 rb_end_leftover() {
     rb_leftover "$1" || return 0
     rb_end_live
@@ -139,9 +149,9 @@ rb_end_leftover() {
     done
 }
 
-# Between two looks of a wait, which calls rb_begin_pauses first. Looks cost a node processor time that it may need for
-# what is waited for: so they are rarer after the first two seconds, and rare after 20 s, and the pause is at least twice
-# as long as the look before it took.
+# Sleeps between two polls of a wait loop. The loop must call rb_begin_pauses first. Polling uses CPU time that the node
+# may need for the awaited operation, so the interval grows after 2 s and again after 20 s. The pause is also at least
+# twice as long as the previous poll took, up to a limit of 1 s.
 rb_pause() {
     rb_pauses=$((rb_pauses + 1))
     if [ "$rb_pauses" -le 20 ]; then rb_rest=10; elif [ "$rb_pauses" -le 80 ]; then rb_rest=30; else rb_rest=100; fi
@@ -159,14 +169,15 @@ rb_begin_pauses() {
     rb_hundredths
 }
 
-# Sets rb_looked: since boot, in hundredths of a second.
+# Sets rb_looked to the time since boot, in hundredths of a second.
 rb_hundredths() {
     read -r rb_looked _ </proc/uptime
     rb_looked=${rb_looked%%.*}${rb_looked#*.}
 }
 
-# What a wait has found so far, for whoever watches: what is new, every two seconds at first, and rarer in a long wait, so
-# that a pipe which is not read never fills. It is no part of the wait: one whose connection is lost continues.
+# Reports the progress of a wait, if the text has changed. Reports are sent at most every 2 s at first, and less often
+# during a long wait, so that an unread pipe never fills up. A failed report does not affect the wait, which continues
+# if the connection is lost.
 rb_tell() { # text...
     [ "$*" != "${rb_told:-}" ] || return 0
     rb_now
@@ -184,13 +195,14 @@ rb_tell() { # text...
     ) 2>/dev/null || :
 }
 
-# The same of what begins now.
+# Reports immediately that an operation is starting, without the rate limit of rb_tell.
 rb_tell_begun() { # text...
     rb_next_tell=0
     rb_tell "$@"
 }
 
-# Runs a program of the node with a deadline on the node itself; it can be ended from another shell meanwhile.
+# Runs a command with a timeout that is enforced on the node itself. Another shell can terminate the command while it
+# runs.
 rb_bounded() { # seconds program...
     rb_limit=$1
     shift

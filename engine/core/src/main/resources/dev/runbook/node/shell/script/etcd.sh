@@ -1,16 +1,17 @@
-# Snapshots. A partial result never has the final name.
+# Saves and restores snapshots. A partial result never has the final file name.
 
-# etcdctl's variables are there for people who log in. It refuses a flag beside its variable, and some change what it prints.
+# Unsets the ETCDCTL_* variables, which are meant for interactive users. etcdctl rejects a flag if the corresponding
+# variable is also set, and some variables change its output.
 rb_plain_etcdctl() {
     unset ETCDCTL_ENDPOINTS ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY ETCDCTL_USER ETCDCTL_PASSWORD ETCDCTL_AUTH_JWT_TOKEN \
         ETCDCTL_WRITE_OUT ETCDCTL_HEX ETCDCTL_DEBUG ETCDCTL_COMMAND_TIMEOUT ETCDCTL_DIAL_TIMEOUT ETCDCTL_DISCOVERY_SRV \
         ETCDCTL_DISCOVERY_SRV_NAME ETCDCTL_INSECURE_TRANSPORT ETCDCTL_INSECURE_SKIP_TLS_VERIFY
-    # Up to 3.3 it speaks the old API unless told.
+    # etcdctl 3.3 and earlier use the v2 API by default.
     ETCDCTL_API=3
     export ETCDCTL_API
 }
 
-# A container of ours that a killed client may have left.
+# Removes a container that runbook started and that a killed client may have left behind.
 rb_clear_container() { # id
     [ -n "$1" ] || return 0
     for rb_client in podman docker; do
@@ -21,7 +22,8 @@ rb_clear_container() { # id
     timeout 10 ctr -n k8s.io containers rm "$1" >/dev/null 2>&1 || :
 }
 
-# Whether an attempt under this number still runs, or has ended well: its partial result is then the one to continue with.
+# Succeeds if an attempt with the current action number is still running or has succeeded. In that case, the action
+# continues with the partial result of that attempt.
 rb_tool_is_ours() {
     [ -n "$rb_run" ] || return 1
     if rb_leftover "$rb_run" && [ "$rb_live_number" = "$rb_number" ]; then return 0; fi
@@ -40,7 +42,7 @@ rb_run_tool() { # container seconds program...
     rb_detached "$rb_limit" '' "$@"
     if [ "$rb_code" != 0 ]; then
         rb_clear_container "$rb_container"
-        # The disk may be that of a member which serves.
+        # Remove the partial file, because a running member may use the same disk.
         rm -f -- ${rb_partial:+"$rb_partial"}
     fi
     rb_outcome "$rb_code" "$rb_limit" "$1"
@@ -70,7 +72,8 @@ rb_restore_data() { # snapshot data-dir wal-dir token mode owner container secon
         rb_parent "$rb_data"
         [ -d "$rb_folder" ] || rb_refuse "the folder $rb_folder is not there"
         if [ -n "$rb_wal" ] && rb_there "$rb_wal"; then
-            # Beside a partial result it is of the same broken attempt; else it may still be needed.
+            # A WAL directory next to a partial result belongs to the same interrupted attempt. Any other WAL directory
+            # may still be needed.
             rb_there "$rb_data.part" || rb_refuse "$rb_wal is there already"
             rb_tool_is_ours || rb_aside "$rb_wal"
         fi
@@ -91,14 +94,16 @@ rb_restore_data() { # snapshot data-dir wal-dir token mode owner container secon
     sync "$rb_folder"
 }
 
-# The same wherever the data is moved: where its folder is a mount point, only what is in it moves.
+# Prints an inode number that stays the same when the data is moved. The member subdirectory is preferred, because only
+# the contents move if the data directory is a mount point.
 rb_tree_inode() { # folder
     if [ -d "$1/member" ]; then stat -c %i -- "$1/member"; else stat -c %i -- "$1"; fi
 }
 
-# Undoes a restore, a part of one too. A folder goes only if it is the very one that was written: what else has its name now stays.
+# Undoes a complete or partial restore. A directory is removed only if it is the same directory that the restore wrote.
+# Anything else that now has the same name is kept.
 rb_remove_restored() { # data-dir [wal-dir]
-    # What is in a scratch folder goes with it, once its members have ended.
+    # Data in a scratch directory is removed together with that directory, after the scratch members have stopped.
     case $1 in */"runbook-scratch-$rb_run_id"/*) rb_already ;; esac
     rb_now
     rb_inodes=
@@ -108,7 +113,8 @@ rb_remove_restored() { # data-dir [wal-dir]
         [ -d "$rb_tree" ] || continue
         case " $rb_inodes " in
             *" $(rb_tree_inode "$rb_tree") "*) ;;
-            # A WAL folder has its name from the beginning, so beside a partial result it is of the same attempt.
+            # A WAL directory has its final name from the start, so a WAL directory next to a partial result belongs to
+            # the same attempt.
             *) if [ -n "$rb_inodes" ] || [ "$rb_tree" = "$1" ] || ! rb_there "$1.part"; then continue; fi ;;
         esac
         rb_is_lock_free "$rb_tree/member/snap/db" >&2 || rb_fail "$rb_tree is in use"
@@ -120,7 +126,7 @@ rb_remove_restored() { # data-dir [wal-dir]
     [ -n "$rb_removed" ] || rb_already
 }
 
-# A snapshot ends with the SHA-256 of everything before it.
+# Succeeds if the snapshot is complete. A snapshot ends with the SHA-256 of all preceding bytes.
 rb_snapshot_whole() { # path
     rb_size=$(stat -c %s -- "$1") || return 1
     [ $((rb_size % 512)) = 32 ] || return 1
@@ -136,7 +142,7 @@ rb_save_snapshot() { # path container seconds program...
     [ -d "$rb_folder" ] || rb_refuse "the folder $rb_folder is not there"
     rb_now
     if rb_there "$rb_target"; then
-        # Only what this very action saved before, and was then cut off, is its own.
+        # Accept an existing file only if this same action saved the file before being interrupted.
         if rb_tool_is_ours && rb_snapshot_whole "$rb_target"; then rb_already; fi
         rb_refuse "$rb_target is there already, and a snapshot replaces no file"
     fi
@@ -150,7 +156,7 @@ rb_save_snapshot() { # path container seconds program...
     sync "$rb_folder"
 }
 
-# Values reach etcdctl through a pipe, so they are in no command line.
+# Passes the transaction to etcdctl through a pipe, so that the values do not appear on any command line.
 rb_change_keys() { # container transaction program...
     rb_clear_container "$1"
     rb_transaction=$2

@@ -1,11 +1,12 @@
-# Files and folders. What is there afterwards is on the disk: the file is synced, then its folder.
+# File and directory operations. Changes are durable, because the file is synced first and then its directory.
 
 rb_digest() {
     rb_sum=$(sha256sum <"$1")
     rb_sum=${rb_sum%% *}
 }
 
-# The same of what may be large: openssl uses the processor's instructions for it, three times as fast as sha256sum.
+# Sets rb_sum to the SHA-256 of a file that may be large. openssl uses the CPU's SHA instructions and is three times as
+# fast as sha256sum.
 rb_digest_large() {
     rb_sum=
     if rb_has openssl; then rb_sum=$(openssl dgst -sha256 -r <"$1" 2>/dev/null) || rb_sum=; fi
@@ -13,7 +14,7 @@ rb_digest_large() {
     [ "${#rb_sum}" = 64 ] || rb_digest "$1"
 }
 
-# Sets rb_mount to the kernel's number of the mount that a folder or plain file is on, without a process.
+# Sets rb_mount to the kernel's ID of the mount that contains a directory or regular file, without starting a process.
 rb_find_mount() { # path
     rb_mount=
     [ -d "$1" ] || [ -f "$1" ] || return 1
@@ -22,7 +23,8 @@ rb_find_mount() { # path
     [ -n "$rb_mount" ]
 }
 
-# rename(2) fails across mounts, even of one device, and mv would then copy and delete.
+# Succeeds if both paths are on the same mount. rename(2) fails across mounts, even on the same device, and mv would
+# then copy and delete.
 rb_same_mount() {
     if rb_find_mount "$1"; then
         rb_first=$rb_mount
@@ -86,7 +88,8 @@ rb_move() { # from to
     sync "$rb_target" "$rb_folder"
 }
 
-# Written beside where the old or the unwanted file goes: the kubelet loads whatever lies in its manifest folder.
+# Writes a staging file in the directory that receives the old or unwanted file. The target directory is not used,
+# because the kubelet loads any file in its manifest directory.
 rb_stage() { # beside content mode owner
     rb_parent "$1"
     [ -d "$rb_folder" ] || rb_refuse "the folder $rb_folder is not there"
@@ -149,7 +152,7 @@ rb_undo_replace_file() { # kept path
     fi
     # shellcheck disable=SC3013 # as above
     if [ "$1" -ef "$2" ]; then
-        # The replacement got no further than the link; rename(2) would leave both names.
+        # The replacement was interrupted after it created the hard link. rename(2) would leave both names in place.
         rm -- "$1"
     else
         rb_rename "$1" "$2"
@@ -160,7 +163,7 @@ rb_undo_replace_file() { # kept path
     sync "$rb_target" "$rb_folder"
 }
 
-# Whether two names are one inode; of a symbolic link itself, not of what it leads to.
+# Succeeds if two paths refer to the same inode. Symbolic links are not followed.
 rb_same_inode() {
     [ "$(stat -c %d:%i -- "$1")" = "$(stat -c %d:%i -- "$2")" ]
 }
@@ -177,7 +180,8 @@ rb_place_file() { # staged path kept
     rb_parent "$1"
     rb_same_mount "$rb_folder" "$rb_target" || rb_refuse "$1 and $rb_target are on different file systems or mounts"
     if rb_there "$2"; then
-        # Only a link takes the place of a link, because a file that was meant to replace what it leads to would not.
+        # Only a symbolic link may replace a symbolic link. A regular file that was meant to replace the link's target
+        # would replace the link instead.
         if [ -L "$2" ]; then
             [ -L "$1" ] || rb_refuse "$2 is there, and is no plain file"
         elif [ ! -f "$2" ]; then
@@ -190,7 +194,8 @@ rb_place_file() { # staged path kept
         fi
         if [ -e /sys/fs/selinux/enforce ]; then chcon -h --reference="$2" -- "$1"; fi
     else
-        # Tells an undo that there was nothing before, so that it never takes away what we did not place.
+        # This marker records that no file existed before, so that an undo never removes a file that runbook did not put
+        # there.
         : >"$3.none"
     fi
     rb_parent "$3"
@@ -202,7 +207,7 @@ rb_place_file() { # staged path kept
 rb_undo_place_file() { # path kept staged
     if rb_there "$3"; then
         if rb_there "$2" && rb_same_inode "$1" "$2"; then rm -- "$2"; fi
-        # An undo that was broken off left both names.
+        # An interrupted undo can leave the file under both names. In that case, the undo must continue.
         if ! rb_there "$2" && ! { rb_there "$1" && rb_same_inode "$1" "$3"; }; then
             rm -f -- "$2.none"
             rb_already
@@ -250,7 +255,7 @@ rb_unpack_files() { # archive into path...
     rb_parent "$rb_into"
     [ -d "$rb_folder" ] || rb_refuse "the folder $rb_folder is not there"
     rb_target=$rb_folder
-    # As many as the files have folders above them.
+    # The number of path components to strip is the number of parent directories of the files.
     rb_parent "$1"
     rb_depth=$(printf %s "$rb_folder" | tr -cd / | wc -c)
     rm -rf -- "$rb_into.part"
@@ -263,7 +268,7 @@ rb_unpack_files() { # archive into path...
         rm -rf -- "$rb_into.part"
         exit 1
     }
-    # A backup must not create setuid or setgid files. Until here, only root can enter the directory.
+    # A backup must not create setuid or setgid files. Up to this point, only root can enter the directory.
     find "$rb_into.part" -type f -exec chmod ug-s {} +
     sync "$rb_into.part"
     # shellcheck disable=SC2033,SC2086 # the program itself; one option, or none
@@ -272,7 +277,8 @@ rb_unpack_files() { # archive into path...
     sync "$rb_target"
 }
 
-# The content passes the shell alone, and no argument of a program.
+# Copies a file and replaces a part of its content. The content stays inside the shell and is never passed as an
+# argument to another process.
 rb_copy_replacing() { # path copy part replacement
     if rb_there "$2"; then rb_already; fi
     [ -f "$1" ] || rb_refuse "$1 is not there, or is no plain file"

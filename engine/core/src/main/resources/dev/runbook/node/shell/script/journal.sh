@@ -1,4 +1,4 @@
-# What this node knows of a run, for a controller that was not there. Reads only.
+# Reports this node's records of a run to a controller that did not take part in the run. These functions are read-only.
 
 rb_runs() {
     for rb_each in "$rb_root"/runs/*/journal; do
@@ -31,13 +31,15 @@ rb_story() { # run
     if rb_read_verdict "$rb_told"; then printf '%s\n' "record $rb_when $rb_verdict $rb_which"; fi
 }
 
-# Whether the shell that took the lock still runs: its owner, or the way to it, may be dead all the same.
+# Succeeds if the shell that acquired the lock is still running. The lock owner, or the connection to the owner, may
+# still be dead.
 rb_connected() {
     { read -r rb_pid rb_when <"$rb_root/lock/shell"; } 2>/dev/null || return 1
     rb_birth "$rb_pid" && [ "$rb_born" = "$rb_when" ]
 }
 
-# A takeover leaves the file as it is: what a run has in the memory of a host is lost for its next controller, too.
+# Succeeds if the host has rebooted since the lock was acquired. A takeover does not update the boot file, because the
+# state that a run kept in the host's memory is also lost for the next controller.
 rb_rebooted() {
     rb_boot
     { read -r rb_when <"$rb_root/lock/boot"; } 2>/dev/null || return 1

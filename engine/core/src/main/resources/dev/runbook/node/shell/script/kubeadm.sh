@@ -1,4 +1,4 @@
-# The ConfigMap kube-system/kubeadm-config, through the node's own API server.
+# Reads and updates the ConfigMap kube-system/kubeadm-config through the node's own API server.
 
 # Every kubeadm API server certificate has the name "kubernetes". Without --cache-dir, kubectl would write to ~/.kube.
 rb_kubeadm_configmap() { # server verb argument...

@@ -1,4 +1,5 @@
-# Care of a cluster that serves, with the means of membership.sh. Every function takes etcdctl with its flags last.
+# Maintenance of a running cluster, using the helpers in membership.sh. Every function takes the etcdctl command and its
+# flags as the last arguments.
 
 rb_enable_downgrade() { # container seconds version program...
     rb_begin_change "$1" "$2"
@@ -36,7 +37,8 @@ rb_cancel_downgrade() { # container seconds program...
     done
 }
 
-# A member that has begun this compaction refuses another one only when it has finished: so to ask again is to wait.
+# A member that has started this compaction rejects a repeated request only after the compaction has finished. Retrying
+# the request therefore waits for the compaction.
 rb_compact() { # container seconds revision program...
     rb_begin_change "$1" "$2"
     rb_revision=$3
@@ -53,7 +55,7 @@ rb_compact() { # container seconds revision program...
     done
 }
 
-# An empty longest-pause allows a pause of any length.
+# Defragments a member. If the longest-pause argument is empty, the member may pause for any length of time.
 rb_defragment() { # container seconds longest-pause program...
     rb_container=$1
     rb_limit=$2

@@ -1,6 +1,7 @@
-# The member list of a cluster, changed with etcdctl. Every function takes etcdctl with its flags last.
+# Changes the member list of a cluster with etcdctl. Every function takes the etcdctl command and its flags as the last
+# arguments.
 
-# Runs etcdctl once, never for long, so that a cancel is seen: sets rb_out and rb_code.
+# Runs etcdctl once, with a short timeout so that a cancellation is noticed. Sets rb_out and rb_code.
 rb_etcdctl() { # program...
     rb_clear_container "$rb_container"
     rb_plain_etcdctl
@@ -8,8 +9,9 @@ rb_etcdctl() { # program...
     rb_out=$(timeout -k 5 20 "$@" 2>&1 </dev/null 3<&- 4>&- 9>&-) || rb_code=$?
 }
 
-# By its ID or by one of its peer URLs: sets rb_member, empty for none, and rb_learner. Status 1 when etcd does not answer.
-# A line is: ID, status, name, peer URLs, client URLs, whether it is a learner.
+# Finds a member by its ID or by one of its peer URLs. Sets rb_learner, and sets rb_member, which is empty if no member
+# matches. Returns 1 if etcd does not respond.
+# Each line of the member list has the format: ID, status, name, peer URLs, client URLs, is learner.
 rb_find_member() { # id|url program...
     rb_wanted=$1
     shift
@@ -40,13 +42,14 @@ rb_begin_change() { # container seconds
     rb_begin_pauses
 }
 
-# The member list is as wanted, by this action or from before.
+# Ends the action when the member list is in the desired state, whether or not this action changed the list.
 rb_end_change() {
     [ -n "$rb_tried" ] || rb_already
     exit 0
 }
 
-# etcd refuses a change while a voter is away, while a learner is behind, and while there is no leader: all of that may pass.
+# Pauses before a retry, or fails if the error is permanent or the timeout has expired. etcd rejects a change while a
+# voting member is unavailable, a learner is lagging, or there is no leader. All of these conditions can be temporary.
 rb_change_again() {
     rb_said=${rb_out##*
 }
@@ -111,7 +114,7 @@ rb_remove_member() { # container seconds id|url program...
     done
 }
 
-# Of the fields of a status, a member's and its leader's IDs are decimal.
+# Transfers leadership. The field output of `etcdctl endpoint status` shows the member ID and the leader ID in decimal.
 rb_move_leader() { # container seconds from-decimal to-hex program...
     rb_begin_change "$1" "$2"
     rb_from=$3

@@ -1,4 +1,5 @@
-# What components need to start again. Each function sets rb_lack, empty when it is as it must be; nothing is changed.
+# Checks the prerequisites that components need in order to restart. Each function sets rb_lack to the problem, or to an
+# empty string if the prerequisite is met. These functions change nothing on the node.
 
 rb_lacks() { # kind what user
     rb_lack=
@@ -29,7 +30,8 @@ rb_lacks_there() { # kind path user
     fi
 }
 
-# What the kubelet makes itself may be missing, but nothing can be made below a dangling link.
+# Checks a missing path. A path that the kubelet creates itself may be missing, but nothing can be created below a
+# dangling symbolic link.
 rb_lacks_gone() { # kind path
     if [ -L "$2" ]; then
         rb_lack="it is a link to something that is not there"
@@ -45,7 +47,8 @@ rb_lacks_gone() { # kind path
     esac
 }
 
-# Asked of the kernel, so that groups, access lists and every folder on the way count.
+# Succeeds if the user can read the path. The kernel performs the check, so that groups, ACLs and all parent directories
+# are taken into account.
 rb_reads() { # user path
     [ "$rb_uid" = 0 ] || return 0
     case $1 in root | 0)
@@ -61,11 +64,12 @@ rb_reads() { # user path
     fi
 }
 
-# A runtime that does not answer is another problem: then nothing is known of its images.
+# Checks whether the container runtime has an image. An unresponsive runtime is a separate problem. Its images are
+# unknown, so the image is not reported as missing.
 rb_lacks_image() { # name
     rb_runtime || return 0
     if [ "$rb_client" = crictl ]; then
-        # Not its list of images of this name: containerd ignores the name, and lists all.
+        # Use inspecti instead of listing the images by name, because containerd ignores the name and lists all images.
         if rb_said=$(rb_crictl inspecti "$1" 2>&1); then return 0; fi
         case $rb_said in
         *"no such image"*)
@@ -76,7 +80,7 @@ rb_lacks_image() { # name
         rb_has ctr || return 0
     fi
     rb_list=$(timeout 15 ctr -n k8s.io images ls -q 2>/dev/null) || return 0
-    # A name with tag and digest is kept under its digest alone.
+    # An image name that has both a tag and a digest is stored under the digest only.
     rb_wanted=${1%@*}
     case $1 in
     *@*)

@@ -1,11 +1,13 @@
-# Probes: status 0 when it is so; else they print what is there instead. Status 2: and nothing will change that by itself.
+# Probes. A probe returns 0 if its condition is met, and otherwise prints the actual state. Status 2 means that the
+# condition will not be met without intervention.
 
-# Seconds for which a wait that has become vain continues, in case the operator repairs what it tells.
+# The number of seconds that a wait continues after a probe reports a permanent failure, in case the operator fixes the
+# reported problem.
 rb_in_vain=10
 
 rb_await() { # seconds probe argument...
     rb_now
-    # One more, since whole seconds are compared: a wait is never cut short.
+    # Add 1 s because whole seconds are compared, so that the wait is never cut short.
     rb_until=$((rb_uptime + $1 + 1))
     shift
     rb_began=$rb_uptime
@@ -19,7 +21,8 @@ rb_await() { # seconds probe argument...
             rb_fail "$rb_why; so far: $rb_found"
         fi
         rb_now
-        # What it fails with is told once more, with all that is known, which costs too much for every look.
+        # Before the wait fails, the probe runs once more with full diagnostics, which are too expensive to collect on
+        # every poll.
         [ -z "$rb_tells" ] || rb_fail "$rb_found"
         [ "$rb_uptime" -lt "$rb_until" ] || rb_tells=yes
         if [ "$rb_code" != 2 ]; then
@@ -54,7 +57,7 @@ rb_is_absent() {
 
 rb_is_lock_free() {
     [ -e "$1" ] || return 0
-    # Opened here, since flock would make a file that has just gone.
+    # The shell opens the file, because flock would recreate a file that has just been deleted.
     { flock -n -s 7; } 7<"$1" || {
         printf '%s' "a process holds it"
         return 1
@@ -70,8 +73,9 @@ rb_is_container_running() {
     }
 }
 
-# What a container said last, where the kubelet keeps it: one that dies at once is seldom seen while it runs. Told at the end of a wait,
-# and after some seconds if it was said since the run's last change, and so by the container that is waited for.
+# Prints the last line of a container's log from the kubelet's log directory, because a container that exits immediately
+# is rarely seen running. The line is printed at the end of a wait. The line is also printed after a few seconds if it
+# was logged after the run's last change, and therefore comes from the awaited container.
 rb_last_words() { # name
     [ -n "${rb_tells:-}" ] || [ $((rb_uptime - ${rb_began:-$rb_uptime})) -ge 5 ] || return 0
     # shellcheck disable=SC2012 # the kubelet names these files, and only ls knows the newest
@@ -96,7 +100,7 @@ rb_is_unit_active() {
     case $rb_state in
         active) return 0 ;;
         failed)
-            # One that systemd starts again is activating, in the pauses too.
+            # A unit that systemd is going to restart has the state "activating", even between restarts.
             rb_tells=yes
             printf '%s' "the unit has failed, and systemd does not start it again"
             rb_unit_says "$1"
@@ -108,7 +112,8 @@ rb_is_unit_active() {
     return 1
 }
 
-# Why a unit's program ended: its last line about an error, without the stack that follows, or else its last line.
+# Prints the reason why a unit's process exited. The reason is the last error line in the log without its stack trace,
+# or the last line if the log has no error.
 rb_unit_says() { # unit
     [ -n "${rb_tells:-}" ] || return 0
     rb_start=$(systemctl show --property=InvocationID -- "$1" 2>/dev/null) || return 0
@@ -127,7 +132,7 @@ rb_is_unit_inactive() {
 }
 
 rb_shows_unit() { # unit property text
-    # One line for each value; double quotes are systemctl's own.
+    # systemctl prints one line for each value, and adds the double quotes itself.
     rb_shown=$(systemctl show --property="$2" -- "$1" 2>/dev/null | cut -d= -f2- | tr -d '"' | tr '\n' ' ') || rb_shown=
     case " $rb_shown " in *" $3 "*) return 0 ;; esac
     rb_paths=$(systemctl show --property=DropInPaths -- "$1" 2>/dev/null) || rb_paths=
@@ -143,7 +148,7 @@ rb_is_success() {
     return 1
 }
 
-# Nothing makes a program another one: status 2.
+# Checks the version of a binary. A failure returns status 2, because waiting does not change the binary.
 rb_is_version() { # program version
     rb_said=$(timeout 20 "$1" --version </dev/null 3<&- 4>&- 9>&- 2>&1) || {
         printf '%s' "it does not run here: $rb_said"
@@ -157,7 +162,8 @@ rb_is_version() { # program version
     }
 }
 
-# A raft snapshot names its cluster's version. Where the last one does not, the log tells whether etcd 3.5 has ever written to it.
+# A raft snapshot contains the cluster version. If the latest snapshot has no version, the WAL shows whether etcd 3.5
+# has ever written to the WAL.
 rb_is_raft_snapshot_saved() { # snapshots log
     rb_last=$(find "$1/" -name '*.snap' | sort | tail -n 1)
     rb_said=$(LC_ALL=C grep -ao '"/0/version"[^}]*"Value":"3\.[0-9]*' "${rb_last:-/dev/null}") || :

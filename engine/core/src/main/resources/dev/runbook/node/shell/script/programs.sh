@@ -1,6 +1,8 @@
-# Programs that may take long, or that must not run twice. They outlive this shell: their output and status are in files.
+# Runs commands that may take a long time or that must not run twice. These commands outlive this shell, so their output
+# and exit status are stored in files.
 
-# Where a program's output goes: on a full disk nowhere, because a program that cannot write it fails.
+# Chooses the log file for a command's output. On a full disk, the output is discarded, because a command fails if it
+# cannot write its output.
 rb_begin_log() {
     rb_log=$rb_run/program-$rb_number.log
     { rb_has_room "$rb_log" && : >"$rb_log"; } 2>/dev/null || rb_log=/dev/null
@@ -18,13 +20,15 @@ rb_show_log() {
     rm -f -- "$rb_run/room"
 }
 
-# Kept beside the program's log, and in place for the last program: there a full disk does not matter.
+# Stores the exit status next to the command's log. The status of the latest command is also written in place to a
+# preallocated file, which succeeds on a full disk.
 rb_keep_status() { # status
     printf '%s\n' "$rb_number $1" 1<>"$rb_run/result"
     { printf '%s\n' "$1" >"$rb_run/program-$rb_number.status"; } 2>/dev/null || :
 }
 
-# Sets rb_before to the status of the program with this number, empty where it has not ended.
+# Sets rb_before to the exit status of the command with the current action number, or to an empty string if the command
+# has not finished.
 rb_find_status() {
     { read -r rb_before <"$rb_run/program-$rb_number.status"; } 2>/dev/null || rb_before=
     [ -z "$rb_before" ] || return 0
@@ -38,7 +42,8 @@ rb_forget_status() {
     rm -f -- "$rb_run/program-$rb_number.status"
 }
 
-# Leaves the status in rb_code. Found running, or ended, under its number, it is not started again.
+# Runs a command detached, and sets rb_code to its exit status. The command is not started again if it is already
+# running or has finished under the current action number.
 rb_detached() { # seconds folder program...
     rb_seconds=$1
     rb_where=$2
@@ -56,7 +61,8 @@ rb_detached() { # seconds folder program...
     [ "$rb_code" = 0 ] || rb_show_log
 }
 
-# Nothing that ends the connection ends it, or this shell: where sudo gave that a terminal, it needs a session of its own.
+# Starts a command so that losing the connection terminates neither the command nor this shell. If sudo gave the shell a
+# terminal, the command needs its own session.
 rb_start_detached() { # program...
     trap '' HUP PIPE
     rb_begin_log
@@ -73,7 +79,8 @@ rb_start_detached() { # program...
     rb_forget
 }
 
-# timeout ends with its program, and leaves what that started and what ignores the first signal.
+# Kills the rest of a process group. timeout exits together with its command, and leaves behind child processes that
+# ignore the first signal.
 rb_end_group() { # number
     rb_tries=50
     while [ "$rb_tries" -gt 0 ] && kill -0 "-$1" 2>/dev/null; do
@@ -88,7 +95,7 @@ rb_program() { # seconds folder program...
     [ -z "$rb_run" ] || rb_find_status || :
     if [ "$rb_before" = 0 ]; then rb_already; fi
     if rb_is_undo; then
-        # One that failed is tried again: undos may be repeated.
+        # Retry a failed undo command, because undo actions are safe to repeat.
         if [ -n "$rb_before" ]; then rb_forget_status; fi
     elif [ -z "$rb_before" ] && [ -e "$rb_run/program-$rb_number.log" ] && ! rb_leftover "$rb_run"; then
         rb_fail "$3 was begun before and left no result; how far it got is not known"
@@ -97,12 +104,14 @@ rb_program() { # seconds folder program...
     rb_outcome "$rb_code" "$1" "$3"
 }
 
-# Undos are numbered above all steps; a program that is to run once more has another number than the first time.
+# Undo actions have higher numbers than all steps. A command that must run a second time gets a different number than
+# the first time.
 rb_is_undo() {
     [ $((rb_number % 10000000)) -ge 1000000 ]
 }
 
-# The link was lost while it ran, and it went on. Its status is written right after its end.
+# Waits for a command that kept running after the connection was lost. The exit status is written shortly after the
+# command exits.
 rb_wait_for_leftover() { # seconds program
     rb_now
     rb_until=$((rb_uptime + $1))

@@ -1,19 +1,20 @@
-# Questions. They print the answer's bytes; "missing" and "refused" are marks of their own.
+# Queries. Each query prints its result as raw bytes. The results "missing" and "refused" are reported as separate
+# marks.
 
 rb_missing() {
     rb_mark missing
     exit 0
 }
 
-# What this shell remembers of the container runtime. Status 1 for all other questions.
+# Answers the queries that use this shell's cached state of the container runtime. Returns 1 for all other queries.
 rb_answer_query() { # function argument...
     case $1 in
         rb_tell_lack)
-            # Nothing is known of its images where it does not answer.
+            # If the runtime is not responding, its images are unknown, so no image is reported as missing.
             [ "$2" = image ] && { rb_is_runtime_silent || rb_is_known_image "$3"; }
             ;;
         rb_running_containers)
-            # One that hangs takes its time for every question, so it is asked once.
+            # A hung runtime delays every query, so the runtime is queried only once and the failure is cached.
             if rb_is_runtime_silent; then
                 rb_say refused "the container runtime does not answer"
                 rb_status=1
@@ -32,7 +33,8 @@ rb_is_runtime_silent() {
     [ "$rb_uptime" -lt "${rb_silent_until:-0}" ]
 }
 
-# Whether the runtime lists an image by this very name; one list for all of them, since each costs what the runtime costs.
+# Succeeds if the runtime lists an image with exactly this name. One cached list is used for all images, because every
+# call to the runtime has the same overhead.
 rb_is_known_image() { # name
     rb_now
     if [ "$rb_uptime" -gt "${rb_images_until:-0}" ]; then
@@ -57,13 +59,13 @@ rb_list_images() {
     fi
 }
 
-# Sets rb_where to the path of a program.
+# Sets rb_where to the path of an executable.
 rb_locate() { # program
     rb_left=$PATH:
     while [ -n "$rb_left" ]; do
         rb_where=${rb_left%%:*}/$1
         rb_left=${rb_left#*:}
-        # A folder that is not absolute would be another one in another place.
+        # Skip relative PATH entries, because their meaning depends on the working directory.
         case $rb_where in /*/*) if [ -f "$rb_where" ] && [ -x "$rb_where" ]; then return 0; fi ;; esac
     done
     return 1
@@ -78,8 +80,8 @@ rb_stat() { # path
     stat -c "%f %u %g %s %.9Y %d $rb_mounted ${rb_label:-?}" -- "$1"
 }
 
-# Where a path leads, and why nothing can be changed there. The kernel tells root of a file that it may write what it may not when the
-# file is immutable, or its file system read-only.
+# Prints the resolved path and the reason, if any, why the path cannot be modified. The kernel reports a file as not
+# writable for root if the file is immutable or its file system is read-only.
 rb_tell_place() { # path
     rb_there "$1" || rb_missing
     rb_place=$1
@@ -110,7 +112,8 @@ rb_read_text() { # path bytes
     head -c "$2" -- "$1"
 }
 
-# Compressed where gzip is there: what is read so is mostly text, or zeros. The first byte says which.
+# Prints blocks of a file. The output is compressed if gzip is installed, because the data is mostly text or zeros. The
+# first byte indicates whether the output is compressed.
 rb_read_blocks() { # path first count
     [ -e "$1" ] || rb_missing
     [ -f "$1" ] || rb_refuse "$1 is no plain file"
@@ -135,7 +138,7 @@ rb_list_folder() { # path
     done
 }
 
-# Units with this program, and the control groups in which it runs otherwise.
+# Prints the units that start this executable, and the cgroups of other processes that run the executable.
 rb_starters_of() { # program
     if rb_has_systemd; then
         timeout 10 systemctl show --no-pager --property=Id,ExecStart -- '*.service' | {
@@ -204,7 +207,8 @@ rb_running_containers() {
             printf 'crictl\000%s' "$rb_list"
             return 0
         fi
-        # Not every crictl is whole, and containerd knows the same, unless it hangs.
+        # Fall back to ctr, because some crictl installations are broken. containerd has the same information, unless it
+        # hangs.
         { [ "$rb_code" != 124 ] && rb_has ctr; } || rb_refuse "the container runtime does not answer"
     fi
     rb_running_tasks || rb_refuse "the container runtime does not answer"
@@ -215,7 +219,8 @@ rb_running_containers() {
     done
 }
 
-# The second number of schedstat, which counts the time in which a control group is throttled too.
+# Prints how long the threads of a program have waited for a CPU. The value is the sum of the second field of schedstat,
+# which includes the time during which the cgroup was throttled.
 rb_processor_wait() { # program
     rb_total=
     set +f
@@ -230,7 +235,7 @@ rb_processor_wait() { # program
     echo "$rb_total"
 }
 
-# All at once, because most of them are expected to be silent.
+# Queries all servers in parallel, because most of them are not expected to respond.
 rb_served_certificates() { # host:port...
     rb_has openssl || rb_missing
     (

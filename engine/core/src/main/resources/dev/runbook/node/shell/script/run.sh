@@ -1,8 +1,9 @@
-# One batch of actions: the fence, the node's own journal, the order.
+# Runs one batch of actions. Handles fencing, the node's own journal, and the order of the actions.
 
-# A batch holds "inflight" from its first action to its last, so that a newer shell begins only when an older one,
-# however late it wakes, has seen that its session is over. Of what that one left running only the program that this
-# batch begins with may continue: rb_program finds it again.
+# A batch holds a lock on the file "inflight" from its first action to its last. A newer shell therefore starts only
+# after an older shell has noticed that its session is over, however late the older shell wakes up. The only process of
+# the older shell that may keep running is the command that this batch starts with, because rb_program reattaches to
+# that command.
 rb_open() { # run epoch session batch keep seconds
     rb_stopped=1
     rb_run=
@@ -13,7 +14,8 @@ rb_open() { # run epoch session batch keep seconds
     if [ -d "$rb_root/runs/$1" ]; then
         rb_run=$rb_root/runs/$1
     fi
-    # Who lost the lock acts no more, and must not look like a newer connection of the one who has it.
+    # A controller that has lost the lock can no longer act, and must not look like a newer connection of the current
+    # lock holder.
     if rb_owns "$1" "$2"; then
         printf '%s\n' "$rb_session" 1<>"$rb_run/session"
         if ! { command exec 9>>"$rb_run/inflight"; } || ! rb_wait_for_older "$5" "$6"; then
@@ -26,8 +28,9 @@ rb_open() { # run epoch session batch keep seconds
     rb_mark opened
 }
 
-# Where the next record goes, and what it says of the action before it. This shell knows both from its last batch, unless an
-# action of that failed or another shell has opened one since.
+# Finds the position of the next journal record, and the result of the previous action to include in that record. This
+# shell knows both from its last batch, unless an action in that batch failed or another shell has opened a batch since
+# then.
 rb_find_end() {
     { read -r rb_which <"$rb_run/inflight"; } 2>/dev/null || rb_which=
     [ "$rb_which $rb_ended" != "$rb_session $$ $rb_run" ] || return 0
@@ -45,7 +48,8 @@ rb_find_end() {
     printf '%s\n' "$rb_session $$" 1<>"$rb_run/inflight"
 }
 
-# Whether an action has ended of which the journal does not say so yet: sets rb_which, rb_verdict and its epoch in rb_when.
+# Succeeds if an action has finished but its result is not yet in the journal. Sets rb_which to the action number,
+# rb_verdict to the result, and rb_when to the epoch.
 rb_read_verdict() { # folder
     { read -r rb_which rb_verdict rb_when _ <"$1/verdict"; } 2>/dev/null || return 1
     [ -n "$rb_when" ] && [ "$rb_verdict" != begun ]
@@ -75,7 +79,8 @@ rb_close() {
     rb_mark closed
 }
 
-# A record has a fixed size, filled up with zeros, and its place is allocated beforehand: it can be written on a full disk.
+# Appends a record to the journal. Records are zero-padded to a fixed size and their space is preallocated, so they can
+# be written on a full disk.
 rb_append() { # text
     rb_append_of "$rb_epoch" "$1"
 }
@@ -90,7 +95,7 @@ rb_cancelled() {
     { read -r rb_which <"$rb_run/cancel"; } 2>/dev/null && [ "$rb_which" = "$rb_batch" ]
 }
 
-# Asked in every loop that waits: sets rb_why.
+# Succeeds if the action must stop, and sets rb_why to the reason. Every wait loop calls this function.
 rb_must_stop() {
     [ -n "$rb_run" ] || return 1
     rb_why=cancelled
@@ -101,14 +106,15 @@ rb_must_stop() {
     rb_why="given up for a newer connection"
 }
 
-# Nothing is changed by one who does not hold the lock any more.
+# Prevents changes by a controller that no longer holds the lock.
 rb_fence() {
     rb_require_lock
     read -r rb_which <"$rb_run/session"
     [ "$rb_which" = "$rb_session" ] || rb_bar "this connection was given up for a newer one"
 }
 
-# Ends the action when another controller has this node, and says which one. What was released still tells who had it.
+# Ends the action if another controller holds the lock on this node, and reports which controller. A released lock still
+# records its last holder.
 rb_require_lock() {
     if [ ! -d "$rb_root/runs/$rb_run_id" ] || [ ! -e "$rb_root/lock/owner" ]; then
         if { rb_read_holder "$rb_root/runs/$rb_run_id/released/owner"; } 2>/dev/null &&
@@ -127,13 +133,13 @@ rb_require_lock() {
         rb_fenced "taken over by $rb_holder_owner (epoch $rb_holder_epoch) at $rb_holder_since"
 }
 
-# Standard error has a mark of its own.
+# Marks the end of an action or query. Standard error gets a separate end mark.
 rb_mark_end() {
     printf '\n%s end %s\n' "$rb_nonce" "$rb_index" >&2
     rb_mark end "$rb_index" "$rb_status"
 }
 
-# Runs in a subshell of its own: a failure ends the action, never the shell.
+# Runs an action in its own subshell, so that a failure ends the action but never the shell.
 rb_act() { # index number kind mutates function argument...
     [ -z "$rb_stopped" ] || return 0
     rb_index=$1
@@ -150,7 +156,8 @@ rb_act() { # index number kind mutates function argument...
         if rb_cancelled; then rb_bar "cancelled before it began"; fi
         if [ "$rb_mutates" = yes ]; then
             rb_fence
-            # What outlives a shell continues when its connection is lost, and is found again; anything else is ended first.
+            # A detached command keeps running when its connection is lost, and these action types reattach to the
+            # command. For all other action types, terminate any leftover process first.
             case $rb_kind in RunProgram | RestoreData | SaveSnapshot) ;; *) rb_end_leftover "$rb_run" ;; esac
             rb_append "${rb_pending}started $rb_number $rb_kind"
             rb_judge begun
@@ -166,15 +173,16 @@ rb_act() { # index number kind mutates function argument...
     rb_mark_end
 }
 
-# From coreutils 9.5 on; before that only the check of the mounts stands between a move and a copy.
+# Detects support for `mv --no-copy`, which is available in coreutils 9.5 and later. With older versions, only the mount
+# check prevents a move from becoming a copy.
 rb_find_no_copy() {
     rb_no_copy=
     if mv --no-copy --version >/dev/null 2>&1; then rb_no_copy=--no-copy; fi
 }
 
-# What has become of an action stands in the record of the next one, and until then in a file that costs no process and no
-# sync: after a loss of power the last action may be in doubt. An action that was barred has no record at all: another
-# controller may be writing there.
+# The result of an action is journaled in the record of the next action. Until then, the result is kept in a file that
+# is written without starting a process or syncing, so the result of the last action may be unknown after a power
+# failure. An action that rb_bar rejected gets no record, because another controller may be writing to the journal.
 rb_note_end() {
     { read -r _ rb_verdict _ rb_which <"$rb_run/verdict"; } 2>/dev/null || rb_which=
     [ "$rb_which" = "$$.$rb_attempt" ] || rb_verdict=-
@@ -193,7 +201,7 @@ rb_note_end() {
     rb_pending="$rb_verdict $rb_number, "
 }
 
-# A question: what it prints on standard output is the answer.
+# Runs a query. The standard output of the query is its result.
 rb_ask() { # index function argument...
     rb_ended=
     rb_index=$1

@@ -1,13 +1,14 @@
-# A throw-away cluster in a folder of this run's own, which the run deletes. Its processes are known by the
-# folder in their arguments, so they are found whoever started them, and whatever was written down of them.
+# Runs a temporary cluster in a scratch directory that belongs to this run and that the run deletes. The cluster's
+# processes are identified by the directory in their arguments, so they are found regardless of who started them or what
+# was recorded about them.
 
-# Only a folder with this run's id in its name.
+# Refuses any scratch directory whose name does not contain this run's ID.
 rb_require_scratch() { # folder
     [ "${1##*/}" = "runbook-scratch-$rb_run_id" ] || rb_refuse "$1 is no scratch folder of run $rb_run_id"
     [ -n "$rb_run" ] || rb_refuse "the lock of this node is not held by run $rb_run_id"
 }
 
-# And only one that this run made.
+# Succeeds only if this run created the scratch directory.
 rb_is_our_scratch() { # folder
     rb_made=
     if [ -f "$rb_run/scratch" ]; then read -r rb_made <"$rb_run/scratch"; fi
@@ -20,7 +21,7 @@ rb_make_scratch() { # folder disk-bytes memory-bytes port...
     rb_disk=$(($2 / 1048576))
     rb_memory=$(($3 / 1048576))
     shift 3
-    # Never "already": what this run made is this run's to delete.
+    # Never report "already" for a directory that this run created, because this run must also delete the directory.
     if rb_is_our_scratch "$rb_scratch"; then return 0; fi
     if rb_there "$rb_scratch"; then rb_refuse "$rb_scratch is there already, and was not made by run $rb_run_id"; fi
     rb_parent "$rb_scratch"
@@ -48,15 +49,16 @@ rb_is_listening() { # port
     grep -qsi "^ *[0-9]*: [0-9A-F]*:$(printf '%04X' "$1") [0-9A-F]*:0000 0A " /proc/net/tcp /proc/net/tcp6
 }
 
-# Sets rb_pids to the processes whose data folder begins like this. The pattern comes over standard input, because grep
-# would find its own arguments.
+# Sets rb_pids to the processes whose data directory starts with the given prefix. The pattern is passed on standard
+# input, because grep would otherwise match its own arguments.
 rb_find_scratch() { # data-folder
     # shellcheck disable=SC2062 # these are files
     rb_pids=$(printf '%s\n' "--data-dir=$1" | grep -slF -f - /proc/[0-9]*/cmdline | tr -dc '0-9\n' | tr '\n' ' ') || :
     rb_pids=${rb_pids% }
 }
 
-# The database of a member, as long as it is the one that the plan read: before and after the copy, since etcd may run.
+# Copies a member's database, and fails if the database has changed since the plan read it. Both the source and the copy
+# are checked, because etcd may be running.
 rb_copy_checked() { # member-folder target meta-bytes sha256 seconds
     rb_bounded "$5" cp -- "$1/member/snap/db" "$2"
     for rb_path in "$1/member/snap/db" "$2"; do
@@ -66,7 +68,8 @@ rb_copy_checked() { # member-folder target meta-bytes sha256 seconds
     done
 }
 
-# The copy's log ends where the plan read its end; there it says that all of its entries are committed.
+# Copies a member's data. The copied WAL is truncated at the end position that the plan read, and a record is appended
+# that marks all entries as committed.
 rb_copy_member() { # folder name member-folder meta-bytes sha256 seconds wal-folder segment end record
     rb_require_scratch "$1"
     rb_is_our_scratch "$1" || rb_refuse "$1 is not there, or this run did not make it"
@@ -88,7 +91,7 @@ rb_copy_member() { # folder name member-folder meta-bytes sha256 seconds wal-fol
     mv -- "$1/$2.part" "$1/$2"
 }
 
-# What a snapshot is: the database, and its SHA-256 in 32 bytes.
+# Creates a snapshot from a member's database. A snapshot is the database followed by its 32-byte SHA-256.
 rb_copy_database() { # folder path member-folder meta-bytes sha256 seconds
     rb_require_scratch "$1"
     rb_is_our_scratch "$1" || rb_refuse "$1 is not there, or this run did not make it"
@@ -116,10 +119,11 @@ rb_start_scratch_member() { # folder name memory-bytes seconds program...
     [ -d "$rb_scratch/$rb_name" ] || rb_refuse "$rb_scratch/$rb_name is not there"
     rb_find_scratch "$rb_scratch/$rb_name"
     if [ -n "$rb_pids" ]; then rb_already; fi
-    # Where no container is started the runtime is not asked for any: one that is installed and does not run takes its time.
+    # Record whether a container is started. If not, the cleanup does not query the runtime, because a runtime that is
+    # installed but not running is slow to fail.
     [ "$1" != ctr ] || : >"$rb_scratch/containers"
-    # A unit has limits of its own, and is gone once its process is. Where systemd is missing, or too old for a property,
-    # the program's own niceness is all.
+    # A transient unit has its own resource limits, and disappears when its process exits. If systemd is missing or too
+    # old for one of the properties, only the process's own nice value limits its resource use.
     # shellcheck disable=SC2016 # the inner shell expands its own parameters
     if [ ! -d /run/systemd/system ] || ! rb_has systemd-run ||
         ! timeout 20 systemd-run --quiet --collect --unit="${rb_scratch##*/}-$rb_name" -p CPUWeight=5 -p IOWeight=1 \
@@ -133,7 +137,8 @@ rb_start_scratch_member() { # folder name memory-bytes seconds program...
     fi
 }
 
-# What a member's log says that shows why it ended: of a panic the first line, not the last of its trace. Mere warnings have a field "error" too.
+# Sets rb_words to the log line that shows why a member exited. For a panic, this is the first line, not the last line
+# of the stack trace. The search ignores the word "error", because warnings also have an "error" field.
 rb_scratch_words() { # name
     rb_words=$(grep -s -m 1 -E '"level":"(panic|fatal)"|^(panic|fatal)| C [|] ' "$rb_scratch/$1.log" || tail -n 1 "$rb_scratch/$1.log") ||
         rb_words=
@@ -157,7 +162,8 @@ rb_await_scratch() { # folder seconds name...
             [ -n "$rb_pids" ] || rb_gone=$rb_name
         done
         [ -n "$rb_left" ] || return 0
-        # Seen twice, since a process that begins has not got its arguments yet.
+        # Fail only if the process is missing twice in a row, because a process that is just starting does not have its
+        # arguments yet.
         if [ -n "$rb_gone" ] && [ "$rb_gone" = "$rb_dead" ]; then
             rb_scratch_words "$rb_gone"
             rb_fail "$rb_gone ended: etcd does not start on its data. Its log: $rb_words"
@@ -165,7 +171,7 @@ rb_await_scratch() { # folder seconds name...
         rb_dead=$rb_gone
         if rb_must_stop; then rb_fail "$rb_why; not serving yet:$rb_left"; fi
         rb_now
-        # The proof asks them themselves, and says what is wrong.
+        # A timeout is not an error here. The verification queries the members directly and reports any problem.
         [ "$rb_uptime" -lt "$rb_until" ] || return 0
         rb_tell "not serving yet:$rb_left"
         rb_pause
@@ -179,7 +185,7 @@ rb_remove_scratch() { # folder
     rb_now
     rb_until=$((rb_uptime + 30))
     rb_begin_pauses
-    # Killed at once: its data goes with it.
+    # Kill the members immediately, because their data is deleted anyway.
     rb_find_scratch "$1/"
     while [ -n "$rb_pids" ]; do
         # shellcheck disable=SC2086 # one word a process

@@ -1,6 +1,6 @@
-# systemd units.
+# Manages systemd units.
 
-# After a start of the machine sshd may answer before systemd does.
+# Waits for systemd, because sshd may respond before systemd does after a boot.
 rb_await_systemd() {
     rb_tries=100
     until systemctl show --property=Version >/dev/null 2>&1 || [ "$rb_tries" = 0 ]; do
@@ -14,7 +14,8 @@ rb_has_systemd() {
     [ -d /run/systemd/system ] && rb_has systemctl
 }
 
-# Sets rb_state: empty where systemd does not answer. A unit that is not there is inactive.
+# Sets rb_state to the state of the unit, or to an empty string if systemd does not respond. A unit that does not exist
+# is reported as inactive.
 rb_unit_state() { # unit
     rb_state=$(systemctl show --property=ActiveState -- "$1" 2>/dev/null) || {
         rb_state=
@@ -42,7 +43,8 @@ rb_stop_unit() { # unit seconds
     rb_await_unit_state "$1"
     case $rb_state in inactive | failed) rb_already ;; esac
     rb_bounded "$2" systemctl stop -- "$1"
-    # A program that ends with an error because it is stopped did not fail by itself, which is what later checks ask.
+    # Reset the failed state if the process exited with an error because it was stopped. Later checks look for units
+    # that failed on their own.
     rb_unit_state "$1" || :
     [ "$rb_state" != failed ] || systemctl reset-failed -- "$1" || :
 }

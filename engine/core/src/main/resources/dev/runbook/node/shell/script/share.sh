@@ -1,9 +1,11 @@
-# A large file from one host of a run to another, over TLS. Both ends know one key that is made for this alone, and neither
-# writes it anywhere: it reaches openssl through pipes. Who has another key, or none, is refused.
-# Only the dates of the key do not count: it lives as long as the transfer, and clocks of hosts may differ by seconds.
+# Transfers a large file between two hosts of a run over TLS. Both hosts share a key that is generated for this transfer
+# only. The key is passed to openssl through pipes and is never stored. A peer with a different key or no key is
+# rejected.
+# Only the validity dates of the key are not checked, because the key exists only during the transfer and the clocks of
+# the hosts may differ by seconds.
 
-# Says at which port and under which name another host may fetch the file, how it is compressed, and the key. What is still on its
-# way here is passed on as it comes. Ends with the controller's connection.
+# Serves a file to other hosts, and reports the port, the compression, the file name and the key. If this host is still
+# receiving the file, the data is forwarded as it arrives. The server stops when the controller's connection closes.
 rb_offer() { # path seconds
     rb_key=$(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 -subj /CN=runbook \
         -keyout - 2>/dev/null) || rb_fail "openssl is missing here, or makes no key"
@@ -48,7 +50,7 @@ rb_offer() { # path seconds
     fi
 }
 
-# Prints a file that grows until it is removed.
+# Prints a growing file, and follows the file until it is removed.
 rb_follow() { # path
     while [ -e "$1" ]; do
         cat
@@ -57,7 +59,7 @@ rb_follow() { # path
     cat
 }
 
-# The process of the server is the one that says its number.
+# Starts the TLS server. The process that prints its PID is the process that then runs the server.
 rb_serve() { # seconds
     # shellcheck disable=SC2016 # for the other shell
     sh -c 'echo "PROCESS $$"; exec "$@"' sh timeout "$1" openssl s_server -HTTP -accept 0 -Verify 1 \
@@ -71,20 +73,20 @@ $rb_key
 AUTHORITY
 }
 
-# Fetches it into the .part file. The controller sees to what does not come, so this one gives up early: after 5 s without a
-# connection, and after 30 s without a byte.
+# Downloads a file from another host into the .part file. The controller handles a failed download, so this function
+# gives up early: after 5 s without a connection, or after 30 s without data.
 rb_take() { # path seconds address packing name size key
     if [ "$4" != none ] && ! rb_has "$4"; then rb_fail "$4 is missing here"; fi
     rb_fetch "$@" 2>"$1.part.said" 3<&- 4>&- | rb_unpack_limited "$4" "$6" >"$1.part" 3<&- 4>&- &
     rb_arrive "$1" $! 5 'verify return:1'
     rb_reject_oversized "$1" "$6"
-    # In place of a file that it cannot read a server sends a sentence.
+    # Check the size, because the server sends an error message instead of the content if it cannot read the file.
     [ "$(stat -c %s -- "$1.part")" = "$6" ] || rb_fail "it did not come whole from $3"
     sync "$1.part"
 }
 
-# The same from a store, which has it compressed with zstd. Who knows the address can read the file there, so it goes to curl through a pipe,
-# and nothing that curl says is shown.
+# Downloads a zstd-compressed file from a store into the .part file. Anyone who knows the URL can read the file, so the
+# URL is passed to curl through a pipe and curl's messages are never shown.
 rb_load() { # path seconds size address authority
     for rb_each in curl zstd; do
         rb_has "$rb_each" || rb_fail "$rb_each is missing here"
@@ -115,7 +117,7 @@ $3
 AUTHORITY
 }
 
-# Waits for the process that fills the .part file, and tells how far it is. Ends it when nothing comes.
+# Waits for the process that writes the .part file, and reports its progress. Terminates the process if no data arrives.
 rb_arrive() { # path process seconds words-of-a-connection
     rb_size=0
     rb_patience=$3
@@ -131,7 +133,8 @@ rb_arrive() { # path process seconds words-of-a-connection
         fi
         rb_before=$rb_size
         rb_size=$(stat -c %s -- "$1.part")
-        # Every 2 s, however long it takes: a rate is made of it.
+        # Keep reporting every 2 s, however long the transfer takes, because the transfer rate is calculated from the
+        # reports.
         rb_first_tell=$rb_uptime
         rb_tell "$rb_size"
         [ "$rb_size" = "$rb_before" ] || rb_since=$rb_uptime

@@ -1,7 +1,7 @@
-# Sent once, after the functions and the settings.
+# Initializes the shell. This script is sent once, after the functions and the settings.
 rb_run=
 rb_number=-
-# As id does, without a process.
+# Read the same user ID that `id` reports, without starting a process.
 while read -r rb_field _ rb_uid _; do [ "$rb_field" != Uid: ] || break; done </proc/self/status
 rb_ended=
 rb_pending=

@@ -1,4 +1,4 @@
-# Bytes in and out. The bytes themselves go over a connection of their own.
+# Transfers files to and from the node. The file content is sent over a separate connection.
 
 rb_send_begin() { # path sha256
     if rb_there "$1"; then
@@ -12,7 +12,8 @@ rb_send_begin() { # path sha256
     [ -d "$rb_folder" ] || rb_refuse "the folder $rb_folder is not there"
 }
 
-# What this node can decompress, how many MiB of the file an interrupted attempt has left, and their SHA-256.
+# Reports the compression format that this node can decompress, the number of MiB that an interrupted transfer left
+# behind, and the SHA-256 of that partial data.
 rb_part() { # path
     rb_unpacks=none
     if rb_has zstd; then rb_unpacks=zstd; elif rb_has gzip; then rb_unpacks=gzip; fi
@@ -28,8 +29,9 @@ rb_part() { # path
     rb_say measured "$rb_unpacks $rb_pieces $rb_sum"
 }
 
-# It takes one processor at most: a lower priority would stop it on a busy node. An earlier attempt that still writes what it has
-# read puts the same bytes to the same places. What other hosts fetch from here is kept compressed meanwhile.
+# Receives a file. Receiving uses at most one CPU and runs at normal priority, because a lower priority would stall the
+# transfer on a busy node. An earlier attempt that is still writing does no harm, because it writes the same bytes at
+# the same offsets. If other hosts fetch the file from this host, a compressed copy is kept during the transfer.
 rb_receive() { # path zstd|gzip|none pieces-there shared
     rm -f -- "$1.part.$2"
     if [ "$3 $4" = "0 true" ] && [ "$2" != none ]; then tee -- "$1.part.$2" <&3; else cat <&3; fi | rb_unpack "$2" |
@@ -56,7 +58,7 @@ rb_send_end() { # path sha256 mode owner
     sync "$rb_folder"
 }
 
-# Undoes the sending of a file, a part of it too.
+# Undoes a complete or partial file transfer.
 rb_remove_sent() { # path
     rb_require_own "$1"
     rb_removed=
@@ -68,7 +70,8 @@ rb_remove_sent() { # path
     [ -n "$rb_removed" ] || rb_already
 }
 
-# What an attempt leaves, under whatever name: path.part, and path.part.NUMBER.TIME where another attempt came after it.
+# Removes the partial files of all attempts: <path>.part, and <path>.part.<number>.<time> for an attempt that was
+# followed by another attempt.
 rb_remove_parts() { # path
     for rb_each in "$1".part "$1".part.*; do
         rb_there "$rb_each" || continue
@@ -79,7 +82,8 @@ rb_remove_parts() { # path
     [ ! -d "$rb_folder" ] || sync "$rb_folder"
 }
 
-# Whatever a run deletes lies in a folder with its name.
+# Refuses a path outside this run's directories. A run deletes files only inside a directory whose name contains the run
+# ID.
 rb_require_own() { # path
     case $1 in
         */../* | */..) ;;
@@ -96,7 +100,8 @@ rb_measure() { # path
     rb_say measured "$rb_sum $rb_size"
 }
 
-# A file of any length, compressed on its way. Others work on this host meanwhile, and go first.
+# Streams a file of any size, compressed in transit. Compression runs at low priority, so that other workloads on this
+# host take precedence.
 rb_give() { # path
     [ -r "$1" ] || rb_refuse "$1 cannot be read"
     rb_packer='cat'
@@ -108,8 +113,9 @@ rb_give() { # path
     esac
 }
 
-# The first paths must be there, the others may be missing. What vanishes while tar reads is listed again: kubelets and K3s
-# renew certificates at any time.
+# Archives the given paths. The first argument is the number of leading paths that must exist. The other paths may be
+# missing. If a file disappears while tar is reading, the files are listed again, because the kubelet and K3s can renew
+# certificates at any time.
 rb_pack() { # how-many-needed path...
     rb_needed=$1
     shift
@@ -121,9 +127,10 @@ rb_pack() { # how-many-needed path...
         fi
     done
     rb_dereference=
-    # busybox has no such option
+    # BusyBox tar does not support --hard-dereference.
     if tar --version 2>/dev/null | grep -q GNU; then rb_dereference=--hard-dereference; fi
-    # Its length must be known before its first byte. Unlinked at once, because it holds private keys.
+    # Use a temporary file, because the size of the archive must be sent before its content. The file is unlinked
+    # immediately, because it contains private keys.
     rb_archive=$(mktemp /run/runbook-XXXXXXXX 2>/dev/null) || rb_archive=$(mktemp)
     exec 5<>"$rb_archive"
     rm -f -- "$rb_archive"
@@ -151,15 +158,16 @@ rb_write_archive() { # path...
     tar -c -f "$rb_archive" -C / --no-recursion $rb_dereference -- "$@"
 }
 
-# A path with the folders above it and all that is in it, relative to the root. Symbolic links are listed with what they
-# lead to, so that they lead there on another machine, too. Sockets, pipes and devices are left out.
+# Lists a path, its parent directories and all its contents, relative to the root directory. Symbolic links are listed
+# together with their targets, so that the links also resolve on another machine. Sockets, pipes and devices are
+# omitted.
 rb_list_tree() { # path links
     rb_below=${1#/}
     rb_at=
     while [ -n "$rb_below" ]; do
         rb_at=$rb_at/${rb_below%%/*}
         case $rb_below in */*) rb_below=${rb_below#*/} ;; *) rb_below= ;; esac
-        # /etc, /var and links such as /lib are the system's.
+        # Skip top-level entries such as /etc, /var and the link /lib, because they belong to the operating system.
         case $rb_at in /*/*) printf '%s\n' "${rb_at#/}" ;; esac
         if [ -L "$rb_at" ]; then
             rb_at=$(readlink -f -- "$rb_at")
@@ -174,7 +182,7 @@ rb_list_tree() { # path links
     done
 }
 
-# Without what earlier runs retained there.
+# Runs find, but skips the artifacts that earlier runs retained.
 rb_find() { # path condition...
     rb_from=$1
     shift
