@@ -1,6 +1,5 @@
 package dev.runbook.step;
 
-import dev.runbook.etcd.objects.SpaceUsage;
 import dev.runbook.model.Problem;
 import dev.runbook.model.Secret;
 import dev.runbook.model.StoredFile;
@@ -51,7 +50,7 @@ public interface Snapshots {
     List<String> findMissingEncryptionKeys(Path path, Optional<Secret> configuration);
 
     /** Returns what uses the space in the database of a valid snapshot. */
-    SpaceUsageSummary filling(Path path);
+    SpaceUsageSummary spaceUsage(Path path);
 
     /**
      * A summary of what uses the space in a database.
@@ -60,7 +59,15 @@ public interface Snapshots {
      * @param largest one line for each of the largest resources, by namespace
      * @param heaviest the resource and namespace whose current objects take the most space
      */
-    record SpaceUsageSummary(long liveBytes, List<String> largest, Optional<SpaceUsage> heaviest) {}
+    record SpaceUsageSummary(long liveBytes, List<String> largest, Optional<ObjectGroup> heaviest) {}
+
+    /**
+     * The objects of one resource in one namespace.
+     *
+     * @param namespace the namespace, or an empty string for a cluster-scoped resource
+     * @param prefix the key prefix that selects exactly these objects, or an empty string if there is no such prefix
+     */
+    record ObjectGroup(String resource, String namespace, String prefix, long objects) {}
 
     /** The result of reading a snapshot file. */
     sealed interface Read {

@@ -41,7 +41,7 @@ public final class SnapshotLibrary implements Snapshots {
     private final Map<Path, Entry> entries = new ConcurrentHashMap<>();
 
     private final Map<Path, Optional<Problem>> missing = new ConcurrentHashMap<>();
-    private final Map<Path, SpaceUsageSummary> fillings = new ConcurrentHashMap<>();
+    private final Map<Path, SpaceUsageSummary> spaceUsages = new ConcurrentHashMap<>();
     private final RemoteFiles remote;
 
     public SnapshotLibrary() {
@@ -150,11 +150,11 @@ public final class SnapshotLibrary implements Snapshots {
     }
 
     @Override
-    public SpaceUsageSummary filling(Path path) {
-        return fillings.computeIfAbsent(path, this::sumUp);
+    public SpaceUsageSummary spaceUsage(Path path) {
+        return spaceUsages.computeIfAbsent(path, this::summarizeSpaceUsage);
     }
 
-    private SpaceUsageSummary sumUp(Path path) {
+    private SpaceUsageSummary summarizeSpaceUsage(Path path) {
         if (entry(path) instanceof Entry.NotDownloaded) {
             return new SpaceUsageSummary(0, List.of(), Optional.empty());
         }
@@ -163,7 +163,9 @@ public final class SnapshotLibrary implements Snapshots {
             return new SpaceUsageSummary(
                     uses.stream().mapToLong(SpaceUsage::currentBytes).sum(),
                     uses.stream().limit(5).map(SpaceUsage::describe).toList(),
-                    uses.stream().max(Comparator.comparingLong(SpaceUsage::currentBytes)));
+                    uses.stream()
+                            .max(Comparator.comparingLong(SpaceUsage::currentBytes))
+                            .map(use -> new ObjectGroup(use.resource(), use.namespace(), use.prefix(), use.objects())));
         } catch (InvalidSnapshotException e) {
             throw new IllegalStateException("the file was read whole before", e);
         }

@@ -197,7 +197,10 @@ class MaintenanceTest {
         var plans = new SamplePlans(directory, facts)
                 .withSnapshot(found -> copy(found, Map.of("usedBytes", 31 * MIB)))
                 .withSpaceUsage(new Snapshots.SpaceUsageSummary(
-                        presentBytes, List.of(reports.describe()), Optional.of(reports)));
+                        presentBytes,
+                        List.of(reports.describe()),
+                        Optional.of(new Snapshots.ObjectGroup(
+                                reports.resource(), reports.namespace(), reports.prefix(), reports.objects()))));
         var values = new ArrayList<>(List.of(inputs));
         values.add(plans.snapshotInput());
         return plans.planBundled("make-room.yml", values.toArray(String[]::new));

@@ -39,7 +39,7 @@ public final class SamplePlans {
     private final ClusterFacts facts;
     private final Path snapshot;
     private UnaryOperator<SnapshotFacts> edit;
-    private Optional<Snapshots.SpaceUsageSummary> filling = Optional.empty();
+    private Optional<Snapshots.SpaceUsageSummary> spaceUsage = Optional.empty();
     private RemoteFiles remote = RemoteFiles.NO_FETCH;
     private NewSite site = NewSite.NONE;
 
@@ -82,7 +82,7 @@ public final class SamplePlans {
 
     /** Overrides the reported space usage of the snapshot's database. */
     public SamplePlans withSpaceUsage(Snapshots.SpaceUsageSummary replacement) {
-        filling = Optional.of(replacement);
+        spaceUsage = Optional.of(replacement);
         return this;
     }
 
@@ -251,8 +251,8 @@ public final class SamplePlans {
         }
 
         @Override
-        public SpaceUsageSummary filling(Path path) {
-            return filling.orElseGet(() -> library.filling(path));
+        public SpaceUsageSummary spaceUsage(Path path) {
+            return spaceUsage.orElseGet(() -> library.spaceUsage(path));
         }
 
         @Override

@@ -48,7 +48,7 @@ class SpaceFactsTest {
         }
 
         assertThat(new SnapshotLibrary()
-                        .filling(snapshot)
+                        .spaceUsage(snapshot)
                         .heaviest()
                         .orElseThrow()
                         .prefix())

@@ -113,7 +113,7 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
                 || !(context.snapshots().read(snapshot.get()) instanceof Snapshots.Read.Good(var facts))) {
             return 0;
         }
-        var usage = context.snapshots().filling(snapshot.get());
+        var usage = context.snapshots().spaceUsage(snapshot.get());
         long grownSince = context.cluster()
                 .memberStatuses()
                 .flatMap(answer -> answer.database().stream())
@@ -150,7 +150,7 @@ public final class Compact extends NamedStepType<Compact.Parameters> {
                 instanceof Snapshots.Read.Bad(Problem problem)) {
             return StepPlan.Refused.because(problem);
         }
-        var usage = parameters.snapshot().map(context.snapshots()::filling);
+        var usage = parameters.snapshot().map(context.snapshots()::spaceUsage);
         var largest = usage.map(Snapshots.SpaceUsageSummary::largest).orElse(List.of());
         double quota = parameters.quota() > 0 ? (double) parameters.quota() : serving.quota();
         if (quota < serving.quota()) {

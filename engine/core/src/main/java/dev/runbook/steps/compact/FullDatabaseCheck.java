@@ -2,7 +2,6 @@ package dev.runbook.steps.compact;
 
 import dev.runbook.etcd.config.start.Quota;
 import dev.runbook.etcd.metrics.Metric;
-import dev.runbook.etcd.objects.SpaceUsage;
 import dev.runbook.facts.MemberSource;
 import dev.runbook.model.Problem;
 import dev.runbook.step.Snapshots;
@@ -53,7 +52,7 @@ final class FullDatabaseCheck {
                 String.join("; or ", remedies)));
     }
 
-    private static String describeDeletion(ServingMember serving, SpaceUsage use) {
+    private static String describeDeletion(ServingMember serving, Snapshots.ObjectGroup use) {
         return "if none of the " + use.objects() + " " + use.resource()
                 + (use.namespace().isEmpty() ? "" : " in " + use.namespace())
                 + " is needed, delete them (the snapshot keeps a copy) and run this runbook again. On "
