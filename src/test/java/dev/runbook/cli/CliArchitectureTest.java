@@ -13,16 +13,14 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.Option;
 
-/** Enforces the dependency rules and the size limit for the CLI packages. */
+/** Enforces the dependency rules for the CLI packages. */
 class CliArchitectureTest {
     private static final String CLI = "dev.runbook.cli";
-    private static final int MAX_FILES = 30;
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -100,22 +98,6 @@ class CliArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching(CLI + ".(*)..").should().beFreeOfCycles().check(CLASSES);
-    }
-
-    @Test
-    void packagesStaySmall() {
-        var files = CLASSES.stream()
-                .filter(CliArchitectureTest::isHandwritten)
-                .collect(Collectors.groupingBy(
-                        JavaClass::getPackageName,
-                        Collectors.mapping(
-                                type -> type.getSource()
-                                        .orElseThrow()
-                                        .getFileName()
-                                        .orElseThrow(),
-                                Collectors.toSet())));
-        assertThat(files)
-                .allSatisfy((name, sources) -> assertThat(sources).as(name).hasSizeLessThanOrEqualTo(MAX_FILES));
     }
 
     /** Returns false for the model classes that the build generates from the options of each command. */

@@ -269,11 +269,10 @@ class HintsTest {
     }
 
     /** Matches a problem code in a call that creates a problem, on its own line in such a call, or in a constant. */
-    private static final Pattern PROBLEM_CODE =
-            Pattern.compile("(?:Problem\\.(?:at|on|ofCall)|[. (](?:problem|refuse|unreadable|wrong)|"
-                    + "new Refused|new Problem)\\(\\s*(?:[^\"();]|\\([^()]*\\)){0,90}?\"([a-z]+(?:-[a-z0-9]+)*)\"\\s*,"
-                    + "|(?m:^)\\s*\"([a-z]+(?:-[a-z]+)+)\",\n"
-                    + "|(?:CODE|MISSING|OPAQUE|NOT_KEPT) = \"([a-z-]+)\"");
+    private static final Pattern PROBLEM_CODE = Pattern.compile("(?:Problem\\.(?:at|onHost|onCommandLine)|[."
+        + " (](?:problem|refuse|reject|(?:build|create|report|to)Problem|unreadable)|new Refused|new"
+        + " Problem)\\(\\s*(?:[^\"();]|\\([^()]*\\)){0,90}?\"([a-z]+(?:-[a-z0-9]+)*)\"\\s*,|(?m:^)\\s*\"([a-z]+(?:-[a-z]+)+)\",\n"
+        + "|(?:CODE|MISSING|OPAQUE|NO_SAFETY_SNAPSHOT) = \"([a-z-]+)\"");
 
     /** False positives of the problem code pattern: step types, binaries, groups and HTML attributes. */
     private static final Set<String> FALSE_POSITIVES = Set.of("""
