@@ -8,6 +8,7 @@ import dev.runbook.cli.testing.ControlPlanes;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.cli.testing.RunbookText;
 import dev.runbook.cli.testing.WatchedNamespace;
+import dev.runbook.fleet.FleetNode;
 import dev.runbook.fleet.Login;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,11 +30,16 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class StaleCacheStackedTest {
+    private static final int KUBEADM_THRESHOLD = 8;
+    private static final int UNREACHABLE_THRESHOLD = 800;
+
     @Test
     void clientCacheStaysStaleWithoutRevisionBumpOrApiServerRestart(@TempDir Path directory)
             throws IOException, GeneralSecurityException {
         var cluster = ControlPlanes.stacked();
         var fleet = cluster.fleet();
+        // Without etcd, the API server fails its liveness probe after 80 s. A restart would empty its watch cache.
+        restartWithLivenessThreshold(fleet.node("cp1"), KUBEADM_THRESHOLD, UNREACHABLE_THRESHOLD);
         cluster.awaitSettled();
         var program = new CliRunner(directory.resolve("state"));
         try (var namespace = WatchedNamespace.create(fleet)) {
@@ -50,10 +56,20 @@ class StaleCacheStackedTest {
                     .hasMessageContaining("the cache is " + new TreeMap<>(WatchedNamespace.AFTER_BACKUP));
         } finally {
             // These processes hold resource versions that the restored cluster has not reached.
-            fleet.node("cp1").exec("pkill -KILL '^kube-'");
+            restartWithLivenessThreshold(fleet.node("cp1"), UNREACHABLE_THRESHOLD, KUBEADM_THRESHOLD);
             fleet.worker().exec("systemctl restart kubelet").requireSuccess("restart the worker's kubelet");
             cluster.awaitSettled();
         }
+    }
+
+    /** Changes the failure threshold of the API server's liveness probe, and restarts the Kubernetes components. */
+    private static void restartWithLivenessThreshold(FleetNode node, int from, int to) {
+        node.exec("""
+            systemctl stop kubelet
+            sed -i 's/failureThreshold: %d$/failureThreshold: %d/' /etc/kubernetes/manifests/kube-apiserver.yaml
+            pkill -KILL '^kube-' || :
+            systemctl start kubelet
+            """.formatted(from, to)).requireSuccess("restart the Kubernetes components");
     }
 
     /**
