@@ -111,7 +111,7 @@ class StoresTest {
         var recorder = new RecordingClassLoader();
         var listing = recorder.loadClass(DirectoryListingTask.class.getName());
         ((Runnable) listing.getDeclaredConstructor().newInstance()).run();
-        assertThat(recorder.requestedClasses).contains("dev.runbook.store.folder.FolderStore");
+        assertThat(recorder.requestedClasses).contains("dev.runbook.store.folder.DirectoryStore");
         assertThat(recorder.requestedClasses).noneMatch(name -> name.startsWith("software.amazon"));
     }
 }
