@@ -15,7 +15,9 @@ vars:
   admin: --kubeconfig=/etc/kubernetes/admin.conf
   install: apt-get install --yes --allow-downgrades --allow-change-held-packages
   saved: /etc/kubernetes/manifests-before-${{ inputs.to }}
-  await_old_version: until curl -sk https://localhost:6443/version | grep -qF '"v${{ inputs.from }}"'; do sleep 2; done
+  # kubeadm reads the mirror pods to detect a restart. If they still show the new version after a rollback, the next attempt times out.
+  images: kubectl ${{ vars.admin }} get pods -n kube-system -l tier=control-plane --field-selector spec.nodeName=${{ host.name }} -o custom-columns=:spec.containers[0].image
+  await_old_version: until [ "$(set -f; ${{ vars.images }} | grep -cF :v${{ inputs.from }})" = 3 ]; do sleep 2; done
 
 steps:
   - include: backup
