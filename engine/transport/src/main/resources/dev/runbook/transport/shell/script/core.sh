@@ -215,12 +215,13 @@ rb_run_with_timeout() { # seconds command...
 }
 
 rb_check_exit_status() { # code seconds program
+    [ "$1" != 0 ] || return 0
+    # A cancelled command that ignores SIGTERM is killed, and then has the same exit status as after a timeout.
+    if rb_is_cancelled; then rb_fail "cancelled while $3 was running"; fi
     case $1 in
-        0) return 0 ;;
         124 | 137) rb_fail "$3 timed out after $2 s" ;;
         125 | 126 | 127) rb_fail "$3 could not be executed (is it installed?)" ;;
     esac
-    if rb_is_cancelled; then rb_fail "cancelled while $3 was running"; fi
     rb_print_mark text
     printf '%s' "$3" >&4
     rb_print_mark program "$1"
