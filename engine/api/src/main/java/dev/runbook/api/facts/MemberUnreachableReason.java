@@ -12,13 +12,15 @@ public enum MemberUnreachableReason {
     TIMED_OUT,
     /** The member rejects the client's request for lack of permission. */
     DENIED,
+    /** The member runs as a learner, which rejects almost all requests until it is promoted. */
+    LEARNER,
     OTHER;
 
     /** Returns whether this connection problem would remain after a restore and prevent verifying the member. */
     public boolean preventsVerificationAfterRestore() {
         return switch (this) {
             case TLS, FORWARDING_REFUSED, DENIED -> true;
-            case NOTHING_LISTENS, TIMED_OUT, OTHER -> false;
+            case NOTHING_LISTENS, TIMED_OUT, LEARNER, OTHER -> false;
         };
     }
 }

@@ -295,6 +295,12 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
     private static MemberStatusResult readStatus(MemberClientFactory member) {
         try (var reader = member.open()) {
             var status = reader.readStatus();
+            if (status.learner()) {
+                // A learner rejects the requests for members and alarms (etcd: v3rpc/util.go,
+                // isRPCSupportedForLearner).
+                return new MemberStatusResult.UnreachableMemberStatus(
+                        "the member is a learner, which serves no clients", MemberUnreachableReason.LEARNER);
+            }
             // Query the alarms only if the member has a leader, because the query requires quorum.
             boolean quorum = status.leaderId().isPresent();
             return new MemberStatusResult.ReachableMemberStatus(

@@ -160,7 +160,9 @@ public final class Diagnoser {
             var member = new MemberStateChecks(cluster, commands, host);
             boolean partitioned = partitions.stream()
                     .anyMatch(cause -> !cluster.hasQuorum() || cause.hosts().contains(host.host()));
-            return member.findCause().or(() -> member.describeSymptom().filter(_ -> canStart && !partitioned));
+            return member.findCause()
+                    .or(() -> member.describeSymptom()
+                            .filter(_ -> canStart && !partitioned && !MemberDiagnostics.isLearner(host)));
         }
         var checks = new ComponentChecks(cluster, commands, host, component);
         var apiServer = new ApiReadinessChecks(cluster, commands, host);

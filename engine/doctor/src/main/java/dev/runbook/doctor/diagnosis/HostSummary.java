@@ -9,6 +9,7 @@ import dev.runbook.etcd.config.startup.EtcdVersion;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.EtcdServerBinary;
+import dev.runbook.steps.shared.MemberDiagnostics;
 import java.util.Optional;
 
 /**
@@ -61,7 +62,9 @@ public record HostSummary(
                         .flatMap(EtcdVersion::find)
                         .or(() -> EtcdServerBinary.findConfiguredVersion(host))
                         .map(EtcdVersion::toString),
-                host.findMemberStatusIfLeaderKnown().map(_ -> describeRole(cluster, host)),
+                MemberDiagnostics.isLearner(host)
+                        ? Optional.of("learner")
+                        : host.findMemberStatusIfLeaderKnown().map(_ -> describeRole(cluster, host)),
                 host.memberStatus()
                         .flatMap(MemberStatusResult.ReachableMemberStatus::database)
                         .map(MemberStatusResult.DatabaseSize::size)
@@ -85,17 +88,12 @@ public record HostSummary(
                 .map(status -> status.leaderId().isEmpty()
                         ? "no leader"
                         : status.alarms().isEmpty() ? OK : "alarm")
-                .orElse("no response");
+                .orElse(MemberDiagnostics.isLearner(host) ? OK : "no response");
     }
 
     private static String describeRole(ClusterView cluster, HostFacts host) {
         if (cluster.dataStateOf(host) == ClusterView.MemberDataState.FOREIGN) {
             return "other cluster";
-        }
-        if (cluster.findEntry(host)
-                .filter(MemberStatusResult.ClusterMember::learner)
-                .isPresent()) {
-            return "learner";
         }
         return host.isLeader() ? "leader" : "follower";
     }

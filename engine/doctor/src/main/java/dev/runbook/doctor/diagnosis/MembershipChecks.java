@@ -9,6 +9,7 @@ import dev.runbook.cluster.discovery.InventoryConsistencyCheck;
 import dev.runbook.etcd.config.startup.EtcdVersion;
 import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.LiveEtcdCluster;
+import dev.runbook.steps.shared.MemberDiagnostics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,9 @@ record MembershipChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var causes = new ArrayList<>(compareWithInventory());
         if (cluster.hasQuorum()) {
             listMembersOutsideInventory().forEach(entry -> causes.add(describeMemberWithoutHost(entry)));
-            cluster.healthyHosts().forEach(host -> checkLearner(host).ifPresent(causes::add));
+            cluster.reachableHosts().stream()
+                    .filter(MemberDiagnostics::isLearner)
+                    .forEach(host -> checkLearner(host).ifPresent(causes::add));
             checkMixedVersions().ifPresent(causes::add);
             if (causes.stream().anyMatch(cause -> cause.kind() == CauseKind.MEMBER_WITHOUT_HOST)
                     && hasReplacementHost()) {

@@ -51,7 +51,9 @@ public final class MemberDiagnostics {
     /** Returns a warning if a host's member is running but does not respond, which may be temporary. */
     public static Optional<Problem> checkForUnresponsiveMember(HostFacts host) {
         return findUnreachableMember(host)
-                .filter(unreachable -> !unreachable.cause().preventsVerificationAfterRestore() && isMemberRunning(host))
+                .filter(unreachable -> !unreachable.cause().preventsVerificationAfterRestore()
+                        && isMemberRunning(host)
+                        && !isLearner(host))
                 .map(unreachable -> Problem.onHost(
                                 host.host(),
                                 "member-not-responding",
@@ -60,6 +62,13 @@ public final class MemberDiagnostics {
                                         + unreachable.reason(),
                                 suggestFix(host, unreachable))
                         .asWarning());
+    }
+
+    /** Returns whether the host's member has reported that it is a learner. */
+    public static boolean isLearner(HostFacts host) {
+        return findUnreachableMember(host)
+                .filter(unreachable -> unreachable.cause() == MemberUnreachableReason.LEARNER)
+                .isPresent();
     }
 
     public static boolean isRunningButUnreachable(HostFacts host) {
@@ -93,7 +102,7 @@ public final class MemberDiagnostics {
     /** Returns the reason why a host's member is unreachable, or empty if the member responds. */
     public static Optional<String> describeUnreachableReason(HostFacts host) {
         if (host.member().isPresent()) {
-            var prefix = isMemberRunning(host) ? "etcd is running but not responding: " : "";
+            var prefix = isMemberRunning(host) && !isLearner(host) ? "etcd is running but not responding: " : "";
             return findUnreachableMember(host).map(unreachable -> prefix + unreachable.reason());
         }
         return host.problems().stream()
@@ -152,6 +161,7 @@ public final class MemberDiagnostics {
             case TIMED_OUT ->
                 "check the member's log and disk; a hung process or a member without quorum accepts connections but"
                         + " does not respond";
+            case LEARNER -> "promote or remove the learner";
             case NOTHING_LISTENS, OTHER ->
                 "check the member's log with `crictl logs` for a container, or with `journalctl -u etcd`";
         };
