@@ -294,16 +294,24 @@ class DoctorExternalTest {
 
     @Test
     @Tag("thorough")
+    void finishesUpgradeWhenRunningMembersHaveDifferentMinorVersions() throws IOException {
+        var old = EtcdTestBinaries.extract(DebianSuite.BOOKWORM, directory).resolve("etcd");
+        cluster.fleet().nodes().forEach(node -> run(node, ERASE_DATA));
+        operator.paste("docker cp " + old + " " + etcd3.containerId() + ":/root/etcd-3.4");
+        run(etcd3, "cp /root/etcd-3.4 /usr/bin/etcd");
+        cluster.fleet().nodes().forEach(node -> run(node, "systemctl start --no-block etcd"));
+        cluster.fleet().nodes().forEach(node -> awaitSuccess(node, ETCDCTL + " put started yes"));
+
+        var report = new Operator.Report(operator.runDoctor().stdout());
+
+        assertThat(report.text()).contains("etcd3: the member runs an older minor version than etcd 3.5.16");
+        operator.followFirstStep(report);
+    }
+
+    @Test
+    @Tag("thorough")
     void rejoinsMemberThatWasRestoredIntoSeparateCluster() throws IOException {
-        run(etcd1, ETCDCTL + " snapshot save /root/alone.db\n" + """
-            systemctl stop etcd
-            . /etc/default/etcd
-            rm -rf "$ETCD_DATA_DIR"
-            etcdutl snapshot restore /root/alone.db --name etcd1 --data-dir "$ETCD_DATA_DIR" \\
-              --initial-cluster "etcd1=$ETCD_INITIAL_ADVERTISE_PEER_URLS" --initial-advertise-peer-urls "$ETCD_INITIAL_ADVERTISE_PEER_URLS"
-            chown -R etcd: "$ETCD_DATA_DIR"
-            systemctl start etcd\
-            """);
+        restoreIntoSeparateCluster(etcd1);
         operator.followFirstStep(operator.expectCause("etcd1: the member belongs to a different cluster"));
         expectDataAndReuseCluster();
     }
@@ -441,6 +449,138 @@ class DoctorExternalTest {
         run(etcd3, "systemctl start etcd");
         operator.followFirstStep(operator.expectCause("etcd3: the member is a learner, .*"));
         expectDataAndReuseCluster();
+    }
+
+    private static void restoreIntoSeparateCluster(TestClusterNode node) {
+        run(node, ETCDCTL + " snapshot save /root/alone.db\n" + """
+            systemctl stop etcd
+            . /etc/default/etcd
+            rm -rf "$ETCD_DATA_DIR"
+            etcdutl snapshot restore /root/alone.db --name "$ETCD_NAME" --data-dir "$ETCD_DATA_DIR" \\
+              --initial-cluster "$ETCD_NAME=$ETCD_INITIAL_ADVERTISE_PEER_URLS" --initial-advertise-peer-urls "$ETCD_INITIAL_ADVERTISE_PEER_URLS"
+            chown -R etcd: "$ETCD_DATA_DIR"
+            systemctl start etcd\
+            """);
+    }
+
+    @Test
+    @Tag("thorough")
+    void restoresAllHostsFromSeparateClusterWithNewerData() throws IOException {
+        restoreIntoSeparateCluster(etcd1);
+        run(etcd1, ETCDCTL + " put newer yes");
+
+        operator.followFirstStep(
+                operator.expectCauses(List.of("etcd1: the member leads a separate cluster, .*", "etcd1: .*")));
+
+        assertThat(cluster.fleet().getValue(etcd3, "newer")).contains("yes");
+        expectDataAndReuseCluster();
+    }
+
+    @Test
+    @Tag("thorough")
+    void restoresQuorumFromIntactMemberNextToSeparateCluster() throws IOException {
+        restoreIntoSeparateCluster(etcd1);
+        run(etcd2, ERASE_DATA);
+        awaitNoLeader(etcd3);
+
+        var report = operator.expectCause("quorum is lost: .*");
+
+        assertThat(report.listScripts().getFirst()).contains("survivor=etcd3", "data=etcd3:");
+        operator.followFirstStep(report);
+        expectDataAndReuseCluster();
+    }
+
+    @Test
+    @Tag("thorough")
+    void restoresCopyOfDataDirectoryWhenAllDataIsLost() throws IOException {
+        run(etcd2, "systemctl stop etcd; cp -a " + DATA + " " + DATA + ".bak");
+        cluster.fleet()
+                .nodes()
+                .forEach(node -> run(node, "systemctl stop etcd; rm -rf " + DATA + "/* " + DATA + ".runbook-*"));
+
+        operator.followFirstStep(operator.expectCause("no member has usable data"));
+
+        run(etcd2, "rm -r " + DATA + ".bak");
+        expectDataAndReuseCluster();
+    }
+
+    @Test
+    @Tag("thorough")
+    void rescuesDeletedDatabaseFromRunningMember() throws IOException {
+        // In a container, root lacks CAP_SYS_PTRACE and cannot read the open files of another user's process.
+        cluster.fleet().nodes().forEach(node -> run(node, """
+            mkdir -p /etc/systemd/system/etcd.service.d
+            printf '[Service]\\nUser=root\\n' >/etc/systemd/system/etcd.service.d/root.conf
+            systemctl daemon-reload
+            systemctl restart etcd
+            """));
+        cluster.fleet().nodes().forEach(node -> run(node, "rm -rf " + DATA + "/*"));
+
+        operator.followFirstStep(operator.expectCause("etcd1, etcd2, etcd3: the data files were deleted, .*"));
+
+        assertThat(cluster.objectPresence(object)).isEqualTo(cluster.sameForAllNodes(true));
+    }
+
+    @Test
+    @Tag("thorough")
+    void removesMemberThatNeverStarted() throws IOException {
+        awaitSuccess(etcd1, ETCDCTL + " member add ghost --peer-urls=https://" + etcd3.address() + ":2399");
+
+        operator.followFirstStep(operator.expectCause("the member .* was added, but has never started"));
+
+        expectDataAndReuseCluster();
+    }
+
+    @Test
+    @Tag("thorough")
+    void replacesLostMemberWithEmptyHost() throws IOException {
+        run(etcd3, ERASE_DATA + "; sed -i -e /^ETCD_NAME/s/etcd3/other/ -e /PEER_URLS/s/2380/2390/ /etc/default/etcd");
+
+        var report = operator.expectCause("etcd3: the host is in the etcd group, but is not a member of the cluster");
+
+        assertThat(report.listScripts().getFirst()).contains("replace-member");
+        operator.followFirstStep(report);
+    }
+
+    @Test
+    @Tag("thorough")
+    void mountsDataDiskAndStartsMember() throws IOException {
+        run(etcd3, """
+            systemctl stop etcd
+            mv /var/lib/etcd /root/disk
+            mkdir /var/lib/etcd
+            echo '/root/disk /var/lib/etcd none bind 0 0' >>/etc/fstab
+            """);
+
+        operator.paste(operator.expectCause("etcd3: the disk of the data directory is not mounted")
+                .listScripts()
+                .getFirst());
+
+        operator.followFirstStep(operator.expectCause("etcd3: etcd is stopped"));
+    }
+
+    @Test
+    @Tag("thorough")
+    void shrinksDatabaseThatIsCloseToQuota() throws IOException {
+        for (var node : cluster.fleet().nodes()) {
+            run(node, "echo ETCD_QUOTA_BACKEND_BYTES=16777216 >>/etc/default/etcd; systemctl restart etcd");
+        }
+        var fill =
+                "until [ $(" + ETCDCTL + " endpoint status -w fields | sed -n 's/^.DBSize. : //p') -gt 14000000 ]; do"
+                        + " head -c 150000 /dev/urandom | base64 | " + ETCDCTL + " put noisy; done";
+        run(etcd1, fill);
+        var report = new Operator.Report(operator.runDoctor().stdout());
+        assertThat(report.listScripts().getFirst()).contains("make-room");
+        operator.followFirstStep(report);
+
+        run(
+                etcd1,
+                fill + "; " + ETCDCTL + " compact --physical $(" + ETCDCTL
+                        + " put noisy x -w fields | sed -n 's/^.Revision. : //p')");
+        run(etcd1, "for number in 1 2 3; do sleep 0.2; " + ETCDCTL + " put noisy x; done");
+        report = new Operator.Report(operator.runDoctor().stdout());
+        assertThat(report.listScripts().getFirst()).contains("apply maintain");
+        operator.followFirstStep(report);
     }
 
     private String findMemberId(String name) {

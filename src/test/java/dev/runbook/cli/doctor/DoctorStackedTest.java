@@ -36,6 +36,7 @@ class DoctorStackedTest {
             assertAll(
                     operator::expectHealthy,
                     () -> assertMovesStrayManifest(operator, fleet.node("cp1")),
+                    () -> assertMovesManifestBack(operator, fleet.node("cp1")),
                     () -> assertRestartsRuntime(operator, fleet.node("cp3")),
                     () -> assertCorrectsMisspelledFlag(operator, fleet.node("cp2")),
                     () -> assertRenewsCertificatesAfterReboot(operator));
@@ -46,6 +47,12 @@ class DoctorStackedTest {
         node.exec("cp -p " + MANIFESTS + "/etcd.yaml " + MANIFESTS + "/etcd.yaml.bak")
                 .requireSuccess("copy the manifest");
         operator.followFirstStep(operator.expectCause("cp1: two manifests define the etcd pod, .*"));
+    }
+
+    private static void assertMovesManifestBack(Operator operator, TestClusterNode node) throws IOException {
+        node.exec("mv " + MANIFESTS + "/kube-scheduler.yaml /root").requireSuccess("move the manifest");
+
+        operator.followFirstStep(operator.expectCause("cp1: kube-scheduler has no manifest and no systemd unit"));
     }
 
     private static void assertRestartsRuntime(Operator operator, TestClusterNode node) throws IOException {

@@ -82,7 +82,7 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
                 CliRunner.home().toString());
         return new ClusterShell(directory, environment)
                 .run("exec </dev/null\nrunbook() { " + CommandText.formatCommandLine(CliRunner.launcher())
-                        + " \"$@\" --yes >&2; }\n" + script);
+                        + " \"$@\" $([ \"$1\" = snapshot ] || echo --yes) >&2; }\n" + script);
     }
 
     /** Runs the first printed step, and asserts that the cluster is healthy afterwards. */
