@@ -118,6 +118,22 @@ class RunHintsTest {
     }
 
     @Test
+    void changesFileAfterImmutableAttributeIsRemoved() throws IOException {
+        writeRunbook("copy: {dest: /var/lib/fixed, content: changed}");
+        shell.run("echo old >disk/fixed; chattr +i disk/fixed");
+        try {
+            var hint = findCommand(shell.runRejected(APPLY, "fixed-path"), "chattr -i");
+
+            shell.run(hint.replace("/var/lib/", "disk/"));
+
+            shell.run(APPLY);
+            assertThat(directory.resolve("disk/fixed")).hasContent("changed");
+        } finally {
+            shell.run("chattr -i disk/fixed");
+        }
+    }
+
+    @Test
     void releasesLockOfRunThatStoredNoPlan() throws IOException {
         killRun(CREATE, "commit:");
         shell.run("rm -r state; find disk/runbook -name 'plan*' -delete");

@@ -93,7 +93,7 @@ public final class PathFactCollector {
                     paths.stream().<HostQuery>map(HostQuery.FileStatQuery::new).toList());
             node.query(paths.stream()
                     .flatMap(path ->
-                            buildContentQueries(node, path, requests.contains(new FactRequest.PathRequest(path, true)))
+                            buildDetailQueries(node, path, requests.contains(new FactRequest.PathRequest(path, true)))
                                     .stream())
                     .toList());
         } catch (NodeUnreachableException e) {
@@ -101,23 +101,33 @@ public final class PathFactCollector {
             return List.of();
         }
         return paths.stream()
-                .flatMap(path ->
-                        findPathState(node, path).map(state -> new InspectedPath(host.name(), path, state)).stream())
+                .flatMap(path -> findPathState(node, path)
+                        .map(state -> new InspectedPath(host.name(), path, state, findReadOnlyReason(node, path)))
+                        .stream())
                 .toList();
     }
 
+    private static Optional<HostQueryResult.ReadOnlyPathReason> findReadOnlyReason(
+            CachingHostQueryClient node, String path) {
+        return node.getResult(new HostQuery.RealPathQuery(path)) instanceof HostQueryResult.ResolvedPath resolved
+                ? resolved.readOnlyReason()
+                : Optional.empty();
+    }
+
     /**
-     * Returns the queries for a link's target or a file's content. Only world-readable files are read as text, because
+     * Returns the queries for a link's target, or for the writability and the content of any other path. Only world-readable files are read as text, because
      * others may be secret.
      */
-    private static List<HostQuery> buildContentQueries(CachingHostQueryClient node, String path, boolean readsFile) {
+    private static List<HostQuery> buildDetailQueries(CachingHostQueryClient node, String path, boolean readsFile) {
         var queries = new ArrayList<HostQuery>();
         if (!(node.getResult(new HostQuery.FileStatQuery(path)) instanceof HostQueryResult.PathInfo info)) {
             return queries;
         }
         if (info.kind() == FileType.LINK) {
-            queries.add(new HostQuery.LinkTargetQuery(path));
-        } else if (readsFile && info.kind() == FileType.FILE && info.size() <= MAX_HASHED_BYTES) {
+            return List.of(new HostQuery.LinkTargetQuery(path));
+        }
+        queries.add(new HostQuery.RealPathQuery(path));
+        if (readsFile && info.kind() == FileType.FILE && info.size() <= MAX_HASHED_BYTES) {
             queries.add(new HostQuery.FileChecksumQuery(path));
             if (info.attributes().isWorldReadable() && info.size() <= MAX_TEXT_BYTES) {
                 queries.add(new HostQuery.TextFileQuery(path, MAX_TEXT_BYTES));

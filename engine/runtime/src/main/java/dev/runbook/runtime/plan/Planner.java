@@ -331,7 +331,10 @@ public final class Planner {
             }
             case StepPlan.PlannedActions planned -> {
                 planned.warnings().forEach(this::reportProblem);
-                ReadOnlyPathCheck.findProblems(planned.actions(), context.facts())
+                ReadOnlyPathCheck.findProblems(
+                                planned.actions(),
+                                context.facts(),
+                                facts.forSteps().paths())
                         .forEach(this::reportProblem);
                 var state = context.predictedHostState();
                 for (var action : planned.actions()) {

@@ -4,10 +4,12 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.FileActionPaths;
 import dev.runbook.api.facts.HostFacts;
+import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Detects during planning that a run would modify a read-only path. Otherwise, the run would fail only after it had
@@ -19,16 +21,19 @@ final class ReadOnlyPathCheck {
     /**
      * Returns a problem for each path that the actions would change but that is immutable, read-only or a mount point.
      */
-    static List<Problem> findProblems(List<Action> actions, HostFacts host) {
-        var changed = actions.stream()
+    static List<Problem> findProblems(List<Action> actions, HostFacts host, List<InspectedPath> inspected) {
+        var fileActions = actions.stream()
                 .filter(FileAction.class::isInstance)
-                .flatMap(action -> FileActionPaths.listAffectedPaths((FileAction) action).stream())
-                .distinct()
+                .map(FileAction.class::cast)
                 .toList();
-        var fixed = host.paths().stream()
-                .flatMap(List::stream)
+        var fixed = Stream.concat(
+                        host.paths().stream().flatMap(List::stream),
+                        inspected.stream()
+                                .filter(found -> found.host().equals(host.host()))
+                                .map(found -> new PathFacts(found.path(), found.path(), found.readOnlyReason())))
                 .filter(found -> found.readOnlyReason().isPresent())
-                .filter(found -> changed.stream().anyMatch(path -> affectsReadOnlyPath(found.resolvedPath(), path)))
+                .filter(found -> fileActions.stream().anyMatch(action -> isPreventedBy(action, found)))
+                .distinct()
                 .toList();
         // Do not report a read-only directory if a path inside it is already reported as read-only for the same reason.
         return fixed.stream()
@@ -38,6 +43,16 @@ final class ReadOnlyPathCheck {
                 .map(found ->
                         buildProblem(host.host(), found, found.readOnlyReason().orElseThrow()))
                 .toList();
+    }
+
+    private static boolean isPreventedBy(FileAction action, PathFacts fixed) {
+        // A change of the mode or the owner modifies neither the parent directory nor the mount.
+        if (action instanceof FileAction.ChangeAttributes change) {
+            return change.path().equals(fixed.resolvedPath())
+                    && fixed.readOnlyReason().orElseThrow() != HostQueryResult.ReadOnlyPathReason.MOUNTED;
+        }
+        return FileActionPaths.listAffectedPaths(action).stream()
+                .anyMatch(path -> affectsReadOnlyPath(fixed.resolvedPath(), path));
     }
 
     /** Returns whether a path is the given read-only path or a direct child of it. */
