@@ -172,7 +172,7 @@ class StoreDownloadTest {
         try {
             execute(new byte[1000], server.getAddress().getPort(), directory.resolve("not-downloaded"));
 
-            assertThat(Files.size(written)).isEqualTo(1001);
+            assertThat(Files.size(written)).isBetween(1001L, 1512L);
         } finally {
             server.stop(0);
         }

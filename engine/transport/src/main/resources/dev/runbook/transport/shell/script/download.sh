@@ -54,7 +54,7 @@ rb_serve_file() { # path seconds
 rb_follow() { # path
     while [ -e "$1" ]; do
         cat
-        sleep 0.1
+        sleep 0.3
     done
     cat
 }
@@ -98,10 +98,13 @@ rb_download_from_store() { # path seconds size url ca-certificate
     sync "$1.part"
 }
 
-# Stops one byte after the expected size, because the file is written to the disk that etcd uses.
-rb_decompress_limited() { # zstd|gzip|none size
-    rb_decompress "$1" | head -c "$(($2 + 1))"
-}
+# Stops just after the expected size, because the file is written to the disk that etcd uses. Unlike a pipe through head,
+# a file size limit does not copy the data again. POSIX counts the limit in blocks of 512 bytes.
+rb_decompress_limited() ( # zstd|gzip|none size
+    trap '' XFSZ
+    ulimit -f "$(($2 / 512 + 1))"
+    rb_decompress "$1"
+)
 
 rb_reject_oversized() { # path size
     [ "$(stat -c %s -- "$1.part")" -gt "$2" ] || return 0
@@ -124,7 +127,7 @@ rb_await_download() { # path process seconds connected-pattern
     rb_read_uptime
     rb_last_data_time=$rb_uptime
     while [ -e "/proc/$2/cwd" ]; do
-        sleep 0.1
+        sleep 0.3
         rb_read_uptime
         if [ "$rb_idle_timeout" = 5 ] && grep -q "$4" "$1.part.stderr"; then
             rb_print_mark reached

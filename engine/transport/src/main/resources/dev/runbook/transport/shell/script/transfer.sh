@@ -34,8 +34,13 @@ rb_inspect_partial_file() { # path
 # the same offsets. If other hosts fetch the file from this host, a compressed copy is kept during the transfer.
 rb_receive() { # path zstd|gzip|none received-mib shared
     rm -f -- "$1.part.$2"
-    if [ "$3 $4" = "0 true" ] && [ "$2" != none ]; then tee -- "$1.part.$2" <&3; else cat <&3; fi | rb_decompress "$2" |
-        dd of="$1.part" bs=1048576 seek="$3" iflag=fullblock conv=fsync status=none
+    # dd only truncates the file and sets the offset. The decompressor then writes to the file without another pipe.
+    dd of="$1.part" bs=1048576 seek="$3" count=0 status=none </dev/null
+    if [ "$3 $4" = "0 true" ] && [ "$2" != none ]; then tee -- "$1.part.$2" <&3; else cat <&3; fi | {
+        dd bs=1048576 seek="$3" count=0 status=none </dev/null
+        rb_decompress "$2"
+    } 1<>"$1.part"
+    sync "$1.part"
     rm -f -- "$1.part.$2"
 }
 
@@ -100,17 +105,24 @@ rb_measure_file() { # path
     rb_send_message measured "$rb_sum $rb_size"
 }
 
-# Streams a file of any size, compressed in transit. Compression runs at low priority, so that other workloads on this
-# host take precedence.
+# Streams a file of any size, compressed with zstd if possible. Otherwise, the file is sent uncompressed, and the
+# controller learns whether gzip is available. Compression runs at low priority, so that other workloads on this host
+# take precedence.
 rb_stream_file() { # path
     [ -r "$1" ] || rb_refuse "$1 cannot be read"
-    rb_compressor='cat'
-    if rb_has_command zstd; then rb_compressor=zstd; elif rb_has_command gzip; then rb_compressor=gzip; fi
-    rb_print_mark stream "$rb_compressor"
-    case $rb_compressor in
-        cat) cat <"$1" >&4 ;;
-        *) nice -n 19 "$rb_compressor" -1 -c <"$1" >&4 ;;
-    esac
+    if rb_has_command zstd; then
+        rb_print_mark stream zstd
+        nice -n 19 zstd -1 -c <"$1" >&4
+    else
+        if rb_has_command gzip; then rb_print_mark stream plain has-gzip; else rb_print_mark stream plain; fi
+        cat <"$1" >&4
+    fi
+}
+
+rb_stream_with_gzip() { # path offset
+    [ -r "$1" ] || rb_refuse "$1 cannot be read"
+    rb_print_mark stream gzip
+    tail -c "+$(($2 + 1))" <"$1" | nice -n 19 gzip -1 -c >&4
 }
 
 # Archives the given paths. The first argument is the number of leading paths that must exist. The other paths may be
