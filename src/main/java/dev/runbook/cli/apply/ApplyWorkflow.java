@@ -143,7 +143,7 @@ public final class ApplyWorkflow {
             throws UsageException, IOException {
         return planning.handlePlanResult(planned, ready -> {
             var outage = DowntimeEstimate.of(ready.plan(), store);
-            var impact = new RestoreImpactPreview(ready);
+            var impact = new RestoreImpactPreview(ready, settings.yes());
             if (settings.showPlan()) {
                 impact.startComparison(terminal, reporting.isHtmlReportEnabled());
                 terminal.printPlan(

@@ -141,7 +141,7 @@ public final class PlanCommand implements Callable<Integer> {
             return planRunbookThatCreatesMissingInput(reporting, clock, store, missing.source(), missing.file());
         }
         return view.handlePlanResult(result, ready -> {
-            var impact = new RestoreImpactPreview(ready);
+            var impact = new RestoreImpactPreview(ready, false);
             impact.startComparison(terminal, html != null || file != null || reporting.isHtmlReportEnabled());
             var outage = DowntimeEstimate.of(ready.plan(), store);
             terminal.printPlan(

@@ -10,6 +10,7 @@ import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.RestoreDiffCounter;
 import dev.runbook.etcd.postrestore.RestoreSideEffect;
 import dev.runbook.etcd.postrestore.RestoreSideEffectFinder;
+import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.runner.PlanResult;
 import dev.runbook.transport.NodeSet;
 import dev.runbook.transport.shell.script.ShellQuoter;
@@ -28,14 +29,29 @@ import java.util.stream.Stream;
  * the impact is reported but does not block the run.
  */
 final class RestoreImpactPreview {
+    /** The number of keys that a member can list in about a second. */
+    private static final long MAX_KEYS_IN_CONFIRMED_RUN = 50_000;
+
+    private static final List<String> NOT_COUNTED = List.of(
+            "The objects that this restore deletes or reverts are not counted, because the snapshot is large and --yes"
+                    + " was specified.");
+
     private final PlanResult.PreparedPlan ready;
+    private final boolean confirmed;
     private final LongAdder readProgress = new LongAdder();
     private Map<RestoreSideEffect, List<String>> consequences = Map.of();
     private Supplier<List<String>> pendingComparison = List::of;
     private List<String> lines = List.of();
     private Optional<List<String>> overview = Optional.empty();
 
-    RestoreImpactPreview(PlanResult.PreparedPlan ready) {
+    /**
+     * Creates a preview that has not been computed yet.
+     *
+     * @param confirmed whether the plan runs without a prompt. A large cluster is then compared only as far as the
+     *     follow-up tasks require, because the operator no longer has a decision to make.
+     */
+    RestoreImpactPreview(PlanResult.PreparedPlan ready, boolean confirmed) {
+        this.confirmed = confirmed;
         this.ready = ready;
     }
 
@@ -87,6 +103,12 @@ final class RestoreImpactPreview {
                 .findFirst();
     }
 
+    private static boolean isLargeWithDefaultPrefix(KeyspaceView snapshot) throws InvalidSnapshotException {
+        return snapshot.restoredKeyspaceSummary().liveKeys() > MAX_KEYS_IN_CONFIRMED_RUN
+                && snapshot.findRecentlyCreatedKeys().stream()
+                        .anyMatch(key -> key.keyAsString().startsWith("/registry/"));
+    }
+
     private List<String> compareWithCluster() {
         if (findRestoredSnapshot().isEmpty()) {
             return List.of();
@@ -102,8 +124,10 @@ final class RestoreImpactPreview {
             var view = ready.snapshots().keys(snapshot);
             lines.add(SnapshotDiffPrinter.describeAge(view, snapshot.toString()));
             var finder = new RestoreSideEffectFinder(view);
+            boolean sideEffectsOnly = confirmed && isLargeWithDefaultPrefix(view);
+            var prefixes = sideEffectsOnly ? RestoreSideEffectFinder.KEY_PREFIXES : SnapshotClusterComparator.ALL_KEYS;
             switch (SnapshotClusterComparator.compareKeysWithoutSorting(
-                    ready.fleet(), ready.plan().facts(), view, readProgress, change -> {
+                    ready.fleet(), ready.plan().facts(), view, prefixes, readProgress, change -> {
                         counts.accept(change);
                         finder.accept(change);
                     })) {
@@ -114,11 +138,11 @@ final class RestoreImpactPreview {
                     consequences = finder.collectSideEffects(mirrorPods::contains);
                     overview = Optional.of(Stream.of(
                                     lines,
-                                    SnapshotDiffPrinter.renderOverview(counts),
+                                    sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderOverview(counts),
                                     SnapshotDiffPrinter.summarizeSideEffects(consequences))
                             .flatMap(List::stream)
                             .toList());
-                    lines.addAll(SnapshotDiffPrinter.renderLines(counts));
+                    lines.addAll(sideEffectsOnly ? NOT_COUNTED : SnapshotDiffPrinter.renderLines(counts));
                     lines.addAll(SnapshotDiffPrinter.renderSideEffects(consequences));
                     lines.add("The snapshot was compared with the member on " + host + " at revision " + revision
                             + ". To list the objects, run `runbook snapshot diff "

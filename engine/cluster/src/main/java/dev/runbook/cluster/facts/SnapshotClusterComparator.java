@@ -26,6 +26,9 @@ import java.util.function.Consumer;
  * preferably a follower. API servers are not involved.
  */
 public final class SnapshotClusterComparator {
+    /** The list of key prefixes that selects every key. */
+    public static final List<String> ALL_KEYS = List.of("");
+
     private static final int MAX_NODES = 20_000;
 
     private SnapshotClusterComparator() {}
@@ -57,15 +60,31 @@ public final class SnapshotClusterComparator {
     public static ComparisonResult compareSnapshotWithCluster(
             NodeSet fleet, ClusterFacts facts, KeyspaceView snapshot, LongAdder keysRead, Consumer<KeyChange> changes)
             throws InvalidSnapshotException {
-        return compareSnapshotWithCluster(fleet, facts, snapshot, keysRead, changes, KeyspaceDiff::finishComparison);
+        return compareSnapshotWithCluster(
+                fleet, facts, snapshot, ALL_KEYS, keysRead, changes, KeyspaceDiff::finishComparison);
     }
 
-    /** Compares a snapshot with the cluster without sorting the changes, which is much faster for millions of keys. */
+    /**
+     * Compares a snapshot with the cluster without sorting the changes, which is much faster for millions of keys.
+     *
+     * @param prefixes the prefixes of the keys to compare, none of which may start with another
+     */
     public static ComparisonResult compareKeysWithoutSorting(
-            NodeSet fleet, ClusterFacts facts, KeyspaceView snapshot, LongAdder keysRead, Consumer<KeyChange> changes)
+            NodeSet fleet,
+            ClusterFacts facts,
+            KeyspaceView snapshot,
+            List<String> prefixes,
+            LongAdder keysRead,
+            Consumer<KeyChange> changes)
             throws InvalidSnapshotException {
         return compareSnapshotWithCluster(
-                fleet, facts, snapshot, keysRead, changes, KeyspaceDiff::finishComparisonWithoutSorting);
+                fleet,
+                facts,
+                snapshot,
+                prefixes,
+                keysRead,
+                changes,
+                diff -> diff.finishComparisonWithoutSorting(prefixes));
     }
 
     private interface DiffCompletionCallback {
@@ -76,6 +95,7 @@ public final class SnapshotClusterComparator {
             NodeSet fleet,
             ClusterFacts facts,
             KeyspaceView snapshot,
+            List<String> prefixes,
             LongAdder keysRead,
             Consumer<KeyChange> changes,
             DiffCompletionCallback finisher)
@@ -99,10 +119,13 @@ public final class SnapshotClusterComparator {
             changes.accept(change);
         });
         try (var reader = fleet.node(host).openMember(access)) {
-            long revision = reader.visitKeys(0, "", key -> {
-                keysRead.increment();
-                addKeyToDiff(diff, key);
-            });
+            long revision = 0;
+            for (var prefix : prefixes) {
+                revision = reader.visitKeys(revision, prefix, key -> {
+                    keysRead.increment();
+                    addKeyToDiff(diff, key);
+                });
+            }
             finisher.finish(diff);
             return new ComparisonResult.SuccessfulComparison(host, revision, findMirrorPods(reader, pods));
         } catch (MemberUnreachableException | NodeUnreachableException e) {

@@ -6,6 +6,7 @@ import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.objects.KeyChange.ChangeType;
 import dev.runbook.etcd.snapshot.KeyspaceView;
 import dev.runbook.etcd.store.MvccKeyValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -63,9 +64,16 @@ public final class KeyspaceDiff {
         matches.forEachKeyNotYetRead(this::reportRestoredKey);
     }
 
-    /** Reports the keys that exist only in the snapshot without sorting them, for callers that only count changes. */
-    public void finishComparisonWithoutSorting() throws InvalidSnapshotException {
-        matches.forEachKeyNotYetReadInFileOrder(this::reportRestoredKey);
+    /**
+     * Reports the keys that exist only in the snapshot and have one of the prefixes. The keys are not sorted, which is
+     * enough for callers that only count changes.
+     */
+    public void finishComparisonWithoutSorting(List<String> prefixes) throws InvalidSnapshotException {
+        matches.forEachKeyNotYetReadInFileOrder(key -> {
+            if (prefixes.stream().anyMatch(key.keyAsString()::startsWith)) {
+                reportRestoredKey(key);
+            }
+        });
     }
 
     private void reportRestoredKey(MvccKeyValue key) {

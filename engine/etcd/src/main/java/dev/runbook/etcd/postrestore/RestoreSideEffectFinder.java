@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -28,6 +29,19 @@ public final class RestoreSideEffectFinder implements Consumer<KeyChange> {
     /** The machine resources of Cluster API, OpenShift and Karpenter. */
     private static final Set<String> MACHINES =
             Set.of("cluster.x-k8s.io/machines", "machine.openshift.io/machines", "karpenter.sh/nodeclaims");
+
+    /** The prefixes of all keys whose changes can have a side effect, if the API servers use the default etcd prefix. */
+    public static final List<String> KEY_PREFIXES = Stream.concat(
+                    Stream.of(
+                            "minions/",
+                            "pods/",
+                            "jobs/",
+                            "persistentvolumes/",
+                            "services/specs/",
+                            "configmaps/kube-system/"),
+                    MACHINES.stream().sorted().map(resource -> resource + "/"))
+            .map(prefix -> "/registry/" + prefix)
+            .toList();
 
     private final KeyspaceView snapshot;
     private final Map<RestoreSideEffect, List<String>> found = new EnumMap<>(RestoreSideEffect.class);
