@@ -30,7 +30,7 @@ class ValidateTest {
                 .expect(ExitCode.DONE);
 
         assertThat(result.stderr())
-                .contains("14 steps, no problems found; inputs required at run time: -e snapshot=PATH");
+                .contains("15 steps, no problems found; inputs required at run time: -e snapshot=PATH");
     }
 
     @Test

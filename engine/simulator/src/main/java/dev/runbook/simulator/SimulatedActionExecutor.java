@@ -74,7 +74,11 @@ final class SimulatedActionExecutor {
             case BackupAction backup -> simulateBackup(backup);
             case EtcdDataAction.RestoreSnapshot restore -> restoreSnapshot(restore, partial);
             case EtcdDataAction.RemoveRestoredData remove -> removeRestoredData(remove);
-            case EtcdDataAction.PutAndDeleteKeys _ -> createFailedResult("a simulated member does not accept writes");
+            // A simulated member stores no keys, so there is nothing to delete.
+            case EtcdDataAction.PutAndDeleteKeys change ->
+                change.written().isEmpty()
+                        ? createSuccessResult()
+                        : createFailedResult("a simulated member does not accept writes");
             case EtcdDataAction.SaveSnapshot save -> saveSnapshot(save, origin, partial);
             case MembershipAction change -> applyMembershipChange(change);
             case MaintenanceAction maintenance -> simulateMaintenanceAction(maintenance);

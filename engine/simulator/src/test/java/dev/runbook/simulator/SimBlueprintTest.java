@@ -96,7 +96,7 @@ class SimBlueprintTest {
     void plansShippedRestoreRunbooksOnSimulatedClusters() throws IOException {
         var plans = new SamplePlans(directory, stackedFacts());
         var stacked = SamplePlans.requirePlan(plans.planBundled("restore.yml", plans.snapshotInput()));
-        assertThat(stacked.steps()).hasSize(14);
+        assertThat(stacked.steps()).hasSize(15);
         var groups = Map.of("etcd", List.of("etcd1", "etcd2", "etcd3"), "kube_control_plane", List.of("cp8"));
         var external = new SamplePlans(
                 Files.createDirectory(directory.resolve("external")), gatherFacts(externalEtcdCluster(), groups));

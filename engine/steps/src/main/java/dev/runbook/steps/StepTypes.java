@@ -10,6 +10,7 @@ import dev.runbook.steps.checks.PreflightStep;
 import dev.runbook.steps.checks.VerifyKubeletsStep;
 import dev.runbook.steps.checks.VerifyStep;
 import dev.runbook.steps.controlplane.PatchManifestStep;
+import dev.runbook.steps.controlplane.ReleaseLeaderLeasesStep;
 import dev.runbook.steps.controlplane.RestartApiServerStep;
 import dev.runbook.steps.controlplane.RestartEtcdStep;
 import dev.runbook.steps.controlplane.RestartKubeletStep;
@@ -91,6 +92,7 @@ public final class StepTypes {
             new VerifyStep(),
             new CommitStep(),
             new CheckpointStep(),
+            new ReleaseLeaderLeasesStep(),
             new StartApiServerStep(),
             new PostRestoreCheckStep(),
             new RestartKubeletStep(),

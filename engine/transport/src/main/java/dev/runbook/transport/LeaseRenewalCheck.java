@@ -30,7 +30,8 @@ final class LeaseRenewalCheck {
      * Checks that all Kubernetes leases were renewed. A failure lists the components that did not renew, with a remedy
      * for each. Passes with a warning if etcd contains no leases.
      */
-    static ProbeResult checkLeaseRenewals(EtcdMemberClient member, long since) throws MemberUnreachableException {
+    static ProbeResult checkLeaseRenewals(EtcdMemberClient member, long since, List<String> requiredLeaders)
+            throws MemberUnreachableException {
         var alarms = member.listAlarms();
         if (!alarms.isEmpty()) {
             // An etcd alarm blocks writes, including lease renewals, so waiting cannot help and no Kubernetes component
@@ -60,7 +61,9 @@ final class LeaseRenewalCheck {
                 problems,
                 "controllers",
                 LEADERS.stream()
-                        .filter(leader -> leaders.getOrDefault(leader, Long.MAX_VALUE) <= since)
+                        .filter(leader ->
+                                leaders.getOrDefault(leader, requiredLeaders.contains(leader) ? 0 : Long.MAX_VALUE)
+                                        <= since)
                         .toList(),
                 "check the logs of these controllers on the control plane hosts");
         addProblem(

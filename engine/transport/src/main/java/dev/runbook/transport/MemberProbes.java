@@ -299,10 +299,11 @@ public record MemberProbes(MemberConnector members) {
     }
 
     /** Checks that the Kubernetes components have renewed their leases. */
-    public ProbeResult checkLeasesRenewed(EtcdConnectionConfig access, long since)
+    public ProbeResult checkLeasesRenewed(Probe.LeaseRenewalProbe probe)
             throws NodeUnreachableException, MemberUnreachableException {
-        try (var member = members.open(access)) {
-            return LeaseRenewalCheck.checkLeaseRenewals(member, since);
+        try (var member = members.open(probe.access())) {
+            return LeaseRenewalCheck.checkLeaseRenewals(
+                    member, probe.since(), probe.leaders().orElse(List.of()));
         }
     }
 

@@ -426,8 +426,15 @@ public sealed interface Probe {
      * revision.
      *
      * @param since the first revision of the restored data, or a revision that precedes the start of the API servers
+     * @param leaders the controllers that must hold a leader lease, or empty for none. Other controllers are checked
+     *     only if their lease exists.
      */
-    record LeaseRenewalProbe(EtcdConnectionConfig access, long since) implements SshTunnelProbe {
+    record LeaseRenewalProbe(EtcdConnectionConfig access, long since, Optional<List<String>> leaders)
+            implements SshTunnelProbe {
+        public LeaseRenewalProbe(EtcdConnectionConfig access, long since) {
+            this(access, since, Optional.empty());
+        }
+
         @Override
         public String describe() {
             return "kubelets, controllers and API servers have renewed their leases since revision " + since;

@@ -236,7 +236,8 @@ public final class SampleFacts {
     private static String manifest(String pod, int number) {
         if (!pod.equals("etcd")) {
             return "apiVersion: v1\nkind: Pod\nspec:\n  containers:\n  - command:\n    - " + pod
-                    + "\n    - --advertise-address=10.0.0." + number + "\n    name: " + pod + "\n";
+                    + "\n    - --advertise-address=10.0.0." + number
+                    + (pod.equals("kube-apiserver") ? "" : "\n    - --leader-elect=true") + "\n    name: " + pod + "\n";
         }
         return """
             apiVersion: v1

@@ -295,10 +295,11 @@ class RunExecutorTest {
     void neverRollsBackCommittedRun() throws IOException {
         var plan = RestoreScenario.STACKED.plan(directory);
         var fleet = new MemoryFleet(SampleFacts.stacked());
-        fleet.node("cp1")
+        // Use cp2, because the first action on cp1 after the commit releases the leader Leases and may fail.
+        fleet.node("cp2")
                 .faultInjector()
                 .injectFaultAt(
-                        lastActionBeforeCommit(RestoreScenario.STACKED, plan, "cp1") + 1,
+                        lastActionBeforeCommit(RestoreScenario.STACKED, plan, "cp2") + 1,
                         InjectedFaultType.FAILED_BEFORE);
         var events = new ArrayList<RunEvent>();
         assertThat(fleet.apply(plan, events::add, _ -> {})).isInstanceOf(RunOutcome.ManualInterventionOutcome.class);

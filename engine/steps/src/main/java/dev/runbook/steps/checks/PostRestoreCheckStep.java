@@ -18,6 +18,7 @@ import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.steps.shared.ActionListBuilder;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.LeaderLeases;
 import dev.runbook.steps.shared.RestoreDirectoryLayout;
 import dev.runbook.steps.shared.StaticPodRestart;
 import java.time.Duration;
@@ -102,7 +103,11 @@ public final class PostRestoreCheckStep extends AbstractStepType<PostRestoreChec
                 .map(RestoredMemberSpec::revision)
                 .or(() -> context.cluster().highestRevision().stream().boxed().findFirst())
                 .map(since -> new WaitForProbeAction(
-                        new Probe.LeaseRenewalProbe(member.access(), since),
+                        new Probe.LeaseRenewalProbe(
+                                member.access(),
+                                since,
+                                Optional.of(LeaderLeases.findComponents(context.cluster()))
+                                        .filter(leaders -> !leaders.isEmpty())),
                         context.timeoutOrDefault(DEFAULT_TIMEOUT),
                         ActionExecutionPhase.FORWARD));
     }

@@ -2,6 +2,7 @@ package dev.runbook.steps.controlplane;
 
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.KUBELET_UNIT;
+import static dev.runbook.steps.shared.ControlPlaneComponent.SCHEDULER;
 
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.model.Probe;
@@ -70,8 +71,10 @@ public final class StartApiServerStep extends AbstractStepType<StartApiServerSte
 
     /**
      * Starts the static pods of the API server, controller manager and scheduler. The API server starts first and
-     * alone, because the downtime lasts until it is ready. The other two would compete with it for CPU, and would exit
-     * if it did not respond within 10 s (Kubernetes: k8s.io/controller-manager/app, {@code WaitForAPIServer}).
+     * alone, because the downtime lasts until it responds. The other two would compete with it for CPU. The scheduler
+     * starts as soon as the API server accepts requests. The controller manager starts only when the API server is
+     * ready, because it exits if the API server is not healthy within 10 s (Kubernetes: k8s.io/controller-manager/app,
+     * {@code WaitForAPIServer}).
      *
      * <p>At startup, the kubelet starts the pods of all existing manifests. It notices later manifests at its next
      * scan, up to 20 s later, or immediately through inotify. The kubelet is stopped before the first manifest appears,
@@ -100,11 +103,17 @@ public final class StartApiServerStep extends AbstractStepType<StartApiServerSte
         }
         first.forEach(pod -> actions.addWaitForProbe(new Probe.ContainerRunningProbe(pod), deadline));
         if (!rest.isEmpty()) {
-            api.orElseThrow()
-                    .createStartupProbes()
-                    .forEach(probe ->
-                            actions.addWaitForProbe(probe, context.computeTimeoutForDatabaseSize(READY_TIMEOUT)));
-            mover.moveManifestsBack(actions, rest);
+            var probes = api.orElseThrow().createStartupProbes();
+            var timeout = context.computeTimeoutForDatabaseSize(READY_TIMEOUT);
+            var waiting = new ArrayList<>(rest);
+            actions.addWaitForProbe(probes.getFirst(), timeout);
+            if (waiting.remove(SCHEDULER)) {
+                mover.moveManifestsBack(actions, List.of(SCHEDULER));
+            }
+            probes.stream().skip(1).forEach(probe -> actions.addWaitForProbe(probe, timeout));
+            if (!waiting.isEmpty()) {
+                mover.moveManifestsBack(actions, waiting);
+            }
             rest.forEach(pod -> actions.addWaitForProbe(new Probe.ContainerRunningProbe(pod), deadline));
         }
     }

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 public final class ControlPlaneComponent {
     public static final String ETCD = "etcd";
     public static final String API_SERVER = "kube-apiserver";
-    public static final List<String> KUBERNETES_COMPONENTS =
-            List.of(API_SERVER, "kube-controller-manager", "kube-scheduler");
+    public static final String SCHEDULER = "kube-scheduler";
+    public static final List<String> KUBERNETES_COMPONENTS = List.of(API_SERVER, "kube-controller-manager", SCHEDULER);
     public static final List<String> ALL =
             Stream.concat(Stream.of(ETCD), KUBERNETES_COMPONENTS.stream()).toList();
     public static final String KUBELET_UNIT = "kubelet.service";

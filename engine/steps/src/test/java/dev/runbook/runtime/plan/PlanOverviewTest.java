@@ -27,7 +27,7 @@ class PlanOverviewTest {
 
         // Leave room on the screen above the steps for the plan's title, the downtime estimate and the data loss
         // summary.
-        assertThat(lines).hasSizeLessThan(53);
+        assertThat(lines).hasSizeLessThan(56);
         GoldenFiles.assertMatches(
                 "plan/overview/" + layout + "-" + members + ".txt",
                 String.join("\n", lines).replace(directory.toString(), "FOLDER") + "\n");

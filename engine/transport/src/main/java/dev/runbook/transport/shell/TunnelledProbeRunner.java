@@ -35,7 +35,7 @@ record TunnelledProbeRunner(MemberProbes probes, HttpsProbe https, PeerPortProbe
                 case Probe.KeyExistenceProbe(var access, var key, var present) ->
                     toProbeResult(probes.checkKeyPresence(access, key, present));
                 case Probe.KeyCountProbe count -> toProbeResult(probes.checkKeyCount(count));
-                case Probe.LeaseRenewalProbe(var access, var since) -> probes.checkLeasesRenewed(access, since);
+                case Probe.LeaseRenewalProbe leases -> probes.checkLeasesRenewed(leases);
                 case Probe.KubeletHeartbeatProbe kubelets -> probes.checkKubeletsConnected(kubelets);
                 case Probe.MetricThresholdProbe limits -> probes.checkMetricThresholds(limits);
             };

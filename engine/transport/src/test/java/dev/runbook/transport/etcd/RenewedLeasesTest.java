@@ -67,6 +67,12 @@ class RenewedLeasesTest {
                                     .doesNotContain("controllers"));
             assertThat(node.evaluateProbe(new Probe.LeaseRenewalProbe(access, 1), SHORT_TIMEOUT))
                     .isEqualTo(new ProbeResult.ProbeSuccess());
+
+            // A lease that the run has released must be acquired again.
+            var leaders = Optional.of(List.of("kube-controller-manager", "kube-scheduler"));
+            assertThat(node.evaluateProbe(new Probe.LeaseRenewalProbe(access, 1, leaders), SHORT_TIMEOUT)
+                            .toString())
+                    .contains("leases were not renewed by controllers kube-controller-manager (");
         }
     }
 
