@@ -27,6 +27,6 @@ steps:
   # Without quorum, the safety snapshot may fail. That is acceptable, because the salvaged snapshot has the same data and the old
   # data directories are retained.
   - name: Take a safety snapshot of the current cluster
-    snapshot: {if_possible: true, allow: [no-safety-snapshot]}
+    snapshot: {if_possible: true, max_mb: 100, allow: [no-safety-snapshot]}
   - include: parts/replace-data.yml
   - include: parts/verify-writes.yml

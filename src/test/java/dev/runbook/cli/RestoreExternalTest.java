@@ -24,6 +24,19 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.EXTERNAL_FLEET)
 class RestoreExternalTest {
+    /** Writes keys until the data directory is replaced, and records the last key that etcd has acknowledged. */
+    private static final String START_WRITER = """
+        cd /etc/etcd/pki
+        data=$(stat -c %i /var/lib/etcd/default)
+        : >/root/acknowledged
+        while name=written-$(date +%s%N) &&
+            etcdctl --endpoints https://127.0.0.1:2379 --cacert ca.crt --cert peer.crt --key peer.key put "/registry/configmaps/default/$name" x &&
+            [ "$(stat -c %i /var/lib/etcd/default)" = "$data" ]; do
+            echo "$name" >>/root/acknowledged
+            sleep 0.1
+        done </dev/null >/dev/null 2>&1 &
+        """;
+
     @TempDir
     private Path directory;
 
@@ -46,6 +59,9 @@ class RestoreExternalTest {
         var before = members.writeUniqueObject("before");
         var snapshot = members.backUp(program, directory.resolve("backup.db"), login);
         var after = members.writeUniqueObject("after");
+
+        var writer = members.fleet().nodes().getFirst();
+        writer.exec("(" + START_WRITER + ")").requireSuccess("start the writer");
 
         long startTime = Instant.now().getEpochSecond();
         var restored = program.run(members.applyArguments(
@@ -74,8 +90,12 @@ class RestoreExternalTest {
                         members.fleet().directory().resolve("known_hosts").toString())
                 .expect(ExitCode.DONE);
 
-        assertThat(rolledBack.stdout()).contains("All writes since that snapshot will be lost");
+        assertThat(rolledBack.stdout()).contains("All writes since the restore will be lost");
         assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(true));
+        var lastWrite = writer.exec("tail -n 1 /root/acknowledged")
+                .requireSuccess("read the last write")
+                .strip();
+        assertThat(members.objectPresence(lastWrite)).isEqualTo(members.sameForAllNodes(true));
         ExpectedRestoreState.parse(rolledBack.stdout()).assertMatches(members);
 
         // Both runs have finished, so the cleanup removes their artifacts, except for the data that a member is using.

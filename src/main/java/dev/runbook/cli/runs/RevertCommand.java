@@ -17,8 +17,9 @@ import picocli.CommandLine.Option;
         name = "revert",
         description = {
             "Reverts a committed restore or etcd upgrade with a new run.",
-            "To revert a restore, this command restores the snapshot that was taken at the start of the run. All"
-                    + " writes since that snapshot are lost.",
+            "To revert a restore, this command creates a snapshot from the data directories that the restore retained"
+                + " on the hosts, and restores that snapshot. The snapshot contains every write that etcd acknowledged"
+                + " before the restore. All writes since the restore are lost.",
             "To revert an upgrade, this command downgrades etcd one member at a time. No writes are lost.",
             "Shows the plan and asks for confirmation. To undo a run that has not passed its commit step, use `runbook"
                     + " rollback`."

@@ -4,6 +4,7 @@ import dev.runbook.api.action.EtcdDataAction;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.options.ShippedFileLocator;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.reports.FollowUpCommandSuggester;
@@ -13,13 +14,17 @@ import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
+import dev.runbook.transport.shell.script.ShellQuoter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reverts a run that has passed its commit step. Clients have already seen the run's result, so the revert is a new run
@@ -29,6 +34,11 @@ import java.util.stream.Stream;
  * @param unreachable a pattern that matches the hosts that are down
  */
 record RevertWorkflow(RunRecoveryWorkflow session, List<String> values, Optional<String> unreachable) {
+    private static final String SNAPSHOT_INPUT = "snapshot";
+
+    /** The inputs that control how the snapshot is created from the retained data, and that a restore does not have. */
+    private static final Set<String> SALVAGE_INPUTS = Set.of("survivor", "work_dir", "database_only");
+
     /** Fails if the run has not passed its commit step, or if there is no earlier cluster state to return to. */
     static void requireRevertible(FollowUpCommandSuggester run) throws UsageException {
         if (!run.isRunCommitted()) {
@@ -63,10 +73,13 @@ record RevertWorkflow(RunRecoveryWorkflow session, List<String> values, Optional
             // reports any hosts that remain locked.
             session.releaseLocks(earlier);
         }
+        if (RunIdentityGenerator.isSimulatedRunId(earlier.runId())) {
+            session.connections().simulate(true);
+        }
         var previousVersion = PreviousEtcdVersion.of(listPlannedSteps(earlier));
         var code = previousVersion.isPresent()
                 ? revertEtcdVersion(previousVersion.get(), earlier)
-                : restoreSafetySnapshot(earlier);
+                : restorePreviousData(earlier);
         if (code == ExitCode.DONE && !pendingStarts.isEmpty()) {
             session.terminal()
                     .printNote("The data was reverted, but run " + earlier.runId()
@@ -107,7 +120,9 @@ record RevertWorkflow(RunRecoveryWorkflow session, List<String> values, Optional
         var inputs = previousVersion.buildInputs(earlier.runId());
         terminal.println("Reverting run " + earlier.runId() + ": the members will return to etcd "
                 + previousVersion.version() + " one at a time. No writes will be lost.");
-        var code = applyRunbook(previousVersion.selectRunbook(), inputs, earlier);
+        var code = applyRunbook(
+                previousVersion.selectRunbook(),
+                Stream.concat(inputs.stream(), values.stream()).toList());
         if (code == ExitCode.PREFLIGHT && Files.exists(resolveSafetySnapshot(earlier))) {
             terminal.printNote(
                     "If you cannot fix this, restore the snapshot taken before the run. All writes since that snapshot"
@@ -122,52 +137,157 @@ record RevertWorkflow(RunRecoveryWorkflow session, List<String> values, Optional
                 + " -e " + String.join(" -e ", inputs);
     }
 
-    private ExitCode restoreSafetySnapshot(PreviousRun earlier) throws UsageException, IOException {
+    private ExitCode restorePreviousData(PreviousRun earlier) throws UsageException, IOException {
         var run = earlier.runId();
-        var before = resolveSafetySnapshot(earlier);
         if (session.store().areArtifactsRemoved(run)) {
             throw new UsageException("run " + run
-                    + " cannot be reverted: `runbook runs clean` removed the snapshot that was taken before"
+                    + " cannot be reverted: `runbook runs clean` removed the data from before"
                     + " the restore. Restore a backup from before the run instead.");
         }
-        if (!Files.exists(before)) {
-            throw new UsageException(
-                    "the snapshot that was taken at the start of run " + run + " is not on this machine; copy "
-                            + findSnapshotOnHost(earlier)
-                                    .map(location -> location + " (readable by root)")
-                                    .orElse("it from the machine that started the run")
-                            + " to " + before + ", and run this command again");
-        }
         var inputs = new ArrayList<String>();
-        if (earlier.createCommandSuggester().hasStepWithExecutionRole(StepExecutionRole.SWITCHES_MANIFESTS)) {
+        var history = earlier.createCommandSuggester();
+        if (history.hasStepWithExecutionRole(StepExecutionRole.SWITCHES_MANIFESTS)) {
             inputs.add("manifests=" + run);
         } else if (listPlannedSteps(earlier).stream()
                 .anyMatch(step -> step.roles().contains(StepExecutionRole.SWITCHES_MANIFESTS))) {
             inputs.add("manifests=current");
         }
-        if (earlier.createCommandSuggester().hasStepWithExecutionRole(StepExecutionRole.CHANGES_ETCD_VERSION)) {
+        if (history.hasStepWithExecutionRole(StepExecutionRole.CHANGES_ETCD_VERSION)) {
+            requireSafetySnapshot(earlier);
             inputs.addAll(List.of("retained_by=" + run, "version=VERSION"));
             throw new UsageException("run " + run
                     + " changed the etcd version. To revert the run, specify the previous version in this command: "
                     + formatRestoreCommand(earlier, inputs));
         }
-        inputs.add("snapshot=" + before);
-        session.terminal()
-                .println("Reverting run " + run + " restores the snapshot that was taken at the start of that run.");
-        session.terminal()
-                .println("  All writes since that snapshot will be lost, and all Kubernetes clients will have to list"
-                        + " their objects again.");
-        return applyRunbook(Path.of(earlier.startEvent().call().runbookFile()), inputs, earlier);
+        if (values.stream().anyMatch(value -> getInputName(value).equals(SNAPSHOT_INPUT))) {
+            return applyRestoreAgain(inputs, earlier);
+        }
+        // After a switch of manifests, the installed etcd may be too old to replay the retained log. Simulated hosts do
+        // not outlive their run.
+        if (history.findReplacedData().isEmpty()
+                || (history.hasStepWithExecutionRole(StepExecutionRole.SWITCHES_MANIFESTS)
+                        && history.hasStepWithExecutionRole(StepExecutionRole.SAVES_SNAPSHOT))
+                || RunIdentityGenerator.isSimulatedRunId(run)) {
+            inputs.add(SNAPSHOT_INPUT + "=" + requireSafetySnapshot(earlier));
+            session.terminal()
+                    .println(
+                            "Reverting run " + run + " restores the snapshot that was taken at the start of that run.");
+            session.terminal()
+                    .println("  All writes since that snapshot will be lost, and all Kubernetes clients will have to"
+                            + " list their objects again.");
+            return applyRestoreAgain(inputs, earlier);
+        }
+        return restoreRetainedData(inputs, earlier);
     }
 
-    private ExitCode applyRunbook(Path runbook, List<String> inputs, PreviousRun earlier)
-            throws UsageException, IOException {
-        if (RunIdentityGenerator.isSimulatedRunId(earlier.runId())) {
-            session.connections().simulate(true);
+    private static Path requireSafetySnapshot(PreviousRun earlier) throws UsageException {
+        if (!earlier.createCommandSuggester().hasStepWithExecutionRole(StepExecutionRole.SAVES_SNAPSHOT)) {
+            throw new UsageException("run " + earlier.runId()
+                    + " cannot be reverted, because it took no safety snapshot. Restore a backup from before"
+                    + " the run instead.");
         }
-        var all = Stream.concat(inputs.stream(), values.stream()).toList();
+        var before = resolveSafetySnapshot(earlier);
+        if (!Files.exists(before)) {
+            throw new UsageException("the snapshot that was taken at the start of run " + earlier.runId()
+                    + " is not on this machine; copy "
+                    + findSnapshotOnHost(earlier)
+                            .map(location -> location + " (readable by root)")
+                            .orElse("it from the machine that started the run")
+                    + " to " + before + ", and run this command again");
+        }
+        return before;
+    }
+
+    /**
+     * Restores the data directories that a run retained. Unlike the safety snapshot, they contain the writes up to the
+     * moment when the members stopped. The directories are restored through a snapshot instead of being moved back,
+     * because clients have seen higher revisions since, and only a restore can bump the revision.
+     */
+    private ExitCode restoreRetainedData(List<String> inputs, PreviousRun earlier) throws UsageException, IOException {
+        var terminal = session.terminal();
+        var snapshot = session.store().runDirectory(earlier.runId()).resolve("retained.db");
+        terminal.println("Reverting run " + earlier.runId()
+                + " restores the data that the members had when that run stopped them.");
+        terminal.println(
+                "  All writes since the restore will be lost, and all Kubernetes clients will have to list their"
+                        + " objects again.");
+        terminal.println("First, a snapshot is created from the retained data directories. The cluster keeps running.");
+        // The snapshot from an earlier attempt is not reused, because it may come from fewer hosts. It is replaced only
+        // after the salvage has succeeded, because an unfinished revert still needs that file.
+        var salvaged = snapshot.resolveSibling("retained-new.db");
+        Files.deleteIfExists(salvaged);
+        var code = salvageRetainedData(salvaged, earlier);
+        if (code != ExitCode.DONE) {
+            suggestOtherSources(code, earlier);
+            return code;
+        }
+        Files.move(salvaged, snapshot, StandardCopyOption.REPLACE_EXISTING);
+        terminal.println("");
+        code = applyRestoreAgain(
+                Stream.concat(inputs.stream(), Stream.of(SNAPSHOT_INPUT + "=" + snapshot))
+                        .toList(),
+                earlier);
+        if (code == ExitCode.DONE) {
+            Files.delete(snapshot);
+        }
+        return code;
+    }
+
+    private void suggestOtherSources(ExitCode salvageResult, PreviousRun earlier) {
+        var terminal = session.terminal();
+        if (salvageResult == ExitCode.ROLLED_BACK) {
+            terminal.printNote(
+                    "If the log cannot be replayed, for example because etcd authentication is enabled or the host has"
+                            + " too little memory, use only the retained database. The plan shows how many log entries"
+                            + " that database lacks:");
+            terminal.printNote("  runbook revert " + earlier.runId() + " -e database_only=true");
+        }
+        if (salvageResult != ExitCode.BAD_INPUT && Files.exists(resolveSafetySnapshot(earlier))) {
+            terminal.printNote(
+                    "If the retained data cannot be used, restore the snapshot that was taken at the start of"
+                            + " the run. That snapshot may lack the last writes before the restore:");
+            terminal.printNote("  runbook revert " + earlier.runId() + " -e "
+                    + ShellQuoter.quote(SNAPSHOT_INPUT + "=" + resolveSafetySnapshot(earlier)));
+        }
+    }
+
+    private ExitCode salvageRetainedData(Path target, PreviousRun earlier) throws UsageException, IOException {
+        var locations = earlier.createCommandSuggester().findReplacedData().entrySet().stream()
+                .map(host -> host.getKey() + ":" + host.getValue().dataDirectory()
+                        + host.getValue().walDirectory().map(wal -> ":" + wal).orElse(""))
+                .toList();
+        var inputs = new ArrayList<>(List.of(
+                "to=" + target,
+                "copies_only=true",
+                "data=" + JsonMapper.shared().writeValueAsString(locations)));
+        if (earlier.createCommandSuggester().hasStepWithExecutionRole(StepExecutionRole.SWITCHES_MANIFESTS)) {
+            inputs.add("database_only=true");
+        }
+        inputs.addAll(selectSalvageValues(true));
+        return applyRunbook(ShippedFileLocator.resolveRunbook("salvage"), inputs);
+    }
+
+    private ExitCode applyRestoreAgain(List<String> inputs, PreviousRun earlier) throws UsageException, IOException {
+        return applyRunbook(
+                Path.of(earlier.startEvent().call().runbookFile()),
+                Stream.concat(inputs.stream(), selectSalvageValues(false).stream())
+                        .toList());
+    }
+
+    /** Returns the user's inputs that are, or are not, meant for the creation of the snapshot. */
+    private List<String> selectSalvageValues(boolean forSalvage) {
+        return values.stream()
+                .filter(value -> SALVAGE_INPUTS.contains(getInputName(value)) == forSalvage)
+                .toList();
+    }
+
+    private static String getInputName(String value) {
+        return value.split("=", 2)[0];
+    }
+
+    private ExitCode applyRunbook(Path runbook, List<String> inputs) throws UsageException, IOException {
         var request = RunbookTargetOptions.buildRequest(
-                        runbook, session.inventories(), all, Optional.empty(), List.of())
+                        runbook, session.inventories(), inputs, Optional.empty(), List.of())
                 .withUnreachableHosts(unreachable);
         return new ApplyWorkflow(
                         ReportCollector.none(session.terminal(), session.clock()), session.clock(), session.store())

@@ -1,13 +1,18 @@
 package dev.runbook.cli.hints;
 
+import static dev.runbook.cli.testing.OperatorShell.findCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.members.EtcdTestBinaries;
 import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ObjectStorage;
 import dev.runbook.cli.testing.RunbookText;
+import dev.runbook.cli.testing.SampleStore;
 import dev.runbook.fleet.DebianSuite;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Follows the hints about restores, upgrades and maintenance on a real single-member cluster. */
@@ -70,6 +75,127 @@ class RestoreHintsTest extends ClusterHintsTestBase {
         assertVotingMembers("etcd1");
 
         followOnNamedHost(shell.run(PLAN_RESTORE + " -e allow=snapshot-has-alarms --details"), "alarm disarm");
+    }
+
+    @Test
+    void restoresAndRevertsAfterRootRoleIsGranted() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 1);
+        shell.run(BACKUP + "; etcdctl user add root:secret; etcdctl user grant-role root root; etcdctl auth enable");
+        var refused = shell.runRejected(PLAN_RESTORE, "auth-enabled");
+        var name = Pattern.compile("certificate CN \\((.+?)\\)").matcher(refused.toString());
+        assertThat(name.find()).as(refused.toString()).isTrue();
+        shell.define("CN", name.group(1));
+
+        shell.run("echo secret | " + findCommand(refused, "user add"));
+        shell.run("echo secret | " + findCommand(refused, "grant-role"));
+
+        shell.run("rm backup.db");
+        shell.run(BACKUP);
+        shell.runRejected(PLAN_RESTORE, "snapshot-has-auth");
+        shell.run("etcdctl --user root:secret put later yes");
+        var run = shell.run(RESTORE + " -e allow=snapshot-has-auth").runId();
+
+        var failed = shell.run("runbook revert " + run, ExitCode.ROLLED_BACK);
+        shell.run(findCommand(failed, "runbook revert " + run + " -e database_only") + " -e allow=snapshot-has-auth");
+        assertThat(shell.run("etcdctl --user root:secret get later").stdout()).contains("yes");
+    }
+
+    @Test
+    void uploadsBackupWhenHostCannotReachStore() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 1);
+        try (var storage = ObjectStorage.start(directory.resolve("s3"))) {
+            storage.environment().forEach(shell::export);
+            var store = "'" + storage.url("prod") + "'";
+            shell.run(CREATE_BACKUP + store + "; etcdctl put later yes");
+            var restore = "runbook apply restore -i INVENTORY -e snapshot=" + store;
+            assertThat(shell.runFailing(restore + " --no-download").toString()).contains("without --no-download");
+
+            shell.run(restore);
+
+            assertThat(cluster.getValue("later")).isEmpty();
+        }
+    }
+
+    @Test
+    void verifiesBackupAfterFailedDrill() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 1);
+        shell.run(CREATE_BACKUP + "$PWD/prod");
+
+        shell.follow(
+                shell.runFailing("runbook drill $PWD/prod -i INVENTORY -e present=/registry/missing"),
+                "backups verify");
+    }
+
+    @Test
+    void removesDecryptedFilesWhenKilledRunIsResumed() throws Exception {
+        startCluster(DebianSuite.TRIXIE, 1);
+        var store = SampleStore.create(directory);
+        shell.export("RUNBOOK_AGE_IDENTITY", store.identity());
+        shell.define("STORE", store.directory());
+        shell.run(CREATE_BACKUP.replace("--allow-unencrypted", "--encrypt-to " + store.recipient())
+                + "STORE; etcdctl put later yes");
+        writeRunbook(
+                "wait-for: {path: /root/proceed}", "{include: restore, with: {snapshot: '${{ inputs.snapshot }}'}}");
+        shell.run("echo 'inputs: {snapshot: path}' >>test.yml");
+        shell.start(APPLY_TEST + " --json -e snapshot=STORE/latest")
+                .awaitStep("wait-for")
+                .signal("KILL")
+                .awaitResult(CliRunner.TIMEOUT);
+        runOn("etcd1", "touch /root/proceed");
+
+        shell.follow(shell.run("runbook runs"), "runbook resume");
+
+        assertThat(cluster.getValue("later")).isEmpty();
+        assertThat(shell.run("runbook runs").toString()).doesNotContain("Decrypted files");
+    }
+
+    @Test
+    void listsCertificatePathsWhenExceptedPathIsUnknown() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 1);
+        writeRunbook("renew-certificates: {except: [/etc/etcd/peer.crt]}");
+
+        var listed = shell.follow(shell.runFailing("runbook plan test.yml -i INVENTORY"), "doctor");
+
+        assertThat(listed.stdout()).contains("/etc/etcd/pki/peer.crt");
+    }
+
+    @Test
+    void copiesRetainedDataToController() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 1);
+        shell.run(BACKUP + "; etcdctl put /registry/configmaps/default/later {}");
+        shell.define("RUN", shell.run(RESTORE).runId());
+
+        shell.run("runbook apply salvage -i INVENTORY -e to=before.db -e copies_only=true -e"
+                + " data=etcd1:/var/lib/etcd/default.runbook-RUN/old");
+
+        assertThat(shell.run("runbook snapshot ls before.db --kind configmap").stdout())
+                .contains("later");
+    }
+
+    @Test
+    void revertsFromSafetySnapshotWhenRetainedDataIsLost() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 1);
+        shell.run(BACKUP + "; etcdctl put later yes");
+        var run = shell.run(RESTORE).runId();
+        runOn("etcd1", "rm -r /var/lib/etcd/default.runbook-*");
+
+        shell.follow(shell.runFailing("runbook revert " + run), "runbook revert");
+
+        assertThat(cluster.getValue("later")).contains("yes");
+    }
+
+    @Test
+    void revertsFromMinorityOfRetainedDirectoriesOnlyOnRequest() throws IOException {
+        startCluster(DebianSuite.TRIXIE, 3);
+        shell.run(BACKUP + "; etcdctl put later yes");
+        var revert = "runbook revert " + shell.run(RESTORE).runId();
+        runOn("etcd1", "rm -r /var/lib/etcd/default.runbook-*");
+        runOn("etcd2", "rm -r /var/lib/etcd/default.runbook-*");
+
+        assertThat(shell.runRejected(revert, "too-few-copies").toString()).contains("`-e survivor=etcd3`");
+        shell.run(revert + " -e survivor=etcd3");
+
+        assertThat(cluster.getValue("later")).contains("yes");
     }
 
     @Test

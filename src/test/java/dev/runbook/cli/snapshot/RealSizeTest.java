@@ -74,9 +74,11 @@ class RealSizeTest {
                 assertThat(files.mapToLong(file -> file.toFile().length()).sum())
                         .isLessThan(5_000_000);
             }
-            assertThat(run(members.argumentsForRun("revert", restored.runId()), ExitCode.BAD_INPUT)
-                            .stderr())
-                    .containsPattern("copy etcd\\d:/var/lib/etcd/\\S+/saved.db");
+            assertThat(restored.stdout()).contains("no snapshot is saved on the controller");
+
+            run(members.argumentsForRun("revert", restored.runId()), ExitCode.DONE);
+
+            assertThat(members.objectPresence(after)).isEqualTo(members.sameForAllNodes(true));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.runbook.reports;
 
+import dev.runbook.api.model.MemberDataLocation;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
@@ -8,6 +9,7 @@ import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Collectors;
 
 /**
@@ -33,13 +35,20 @@ public record FollowUpCommandSuggester(String run, List<RunEvent> events) {
 
     /**
      * Returns whether {@code runbook revert} applies to a run. The run must have passed its commit step, and must have
-     * either changed the etcd version or saved the data that it replaced.
+     * either changed the etcd version or kept the data that it replaced.
      */
     public boolean canRevert() {
         return isRunCommitted()
                 && (hasStepWithExecutionRole(StepExecutionRole.CHANGES_ETCD_VERSION)
                         || (hasStepWithExecutionRole(StepExecutionRole.RESTORES_DATA)
-                                && hasStepWithExecutionRole(StepExecutionRole.SAVES_SNAPSHOT)));
+                                && (hasStepWithExecutionRole(StepExecutionRole.SAVES_SNAPSHOT)
+                                        || !findReplacedData().isEmpty())));
+    }
+
+    /** Returns where each host keeps the member data that the run's restore replaced. */
+    public SortedMap<String, MemberDataLocation> findReplacedData() {
+        return ReplacedDataFinder.findReplacedData(
+                JournalFile.replayEvents(events).plan().orElse(new RunPlan(List.of())));
     }
 
     /**

@@ -264,10 +264,8 @@ public final class PreviousRun {
     /** Explains why a committed run cannot be reverted, and names the alternative. */
     public static String explainWhyNotRevertible(FollowUpCommandSuggester run) {
         return run.hasStepWithExecutionRole(StepExecutionRole.RESTORES_DATA)
-                ? "the run did not take a snapshot before the restore. The replaced data is in <data-dir>.runbook-"
-                        + run.run()
-                        + "/old on each member. To return to that data, copy member/snap/db from that directory, and"
-                        + " restore the copy with -e skip_hash_check=true"
+                ? "no member had data before the restore. To restore other data, run `runbook apply restore -i"
+                        + " INVENTORY -e snapshot=FILE`"
                 : "the run did not restore a snapshot or change the etcd version. To undo a membership change, use"
                         + " `runbook apply remove-member -i INVENTORY -e member=HOST` or `runbook apply rejoin -i"
                         + " INVENTORY -e member=HOST`";

@@ -3,6 +3,7 @@ package dev.runbook.api.action;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.EtcdConnectionConfig;
 import dev.runbook.api.model.EtcdTool;
+import dev.runbook.api.model.MemberDataLocation;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
@@ -25,6 +26,9 @@ public sealed interface EtcdDataAction extends Action {
 
     /**
      * Creates the data directory of a new member from a snapshot. The directory must not exist, but its parent must.
+     *
+     * @param replaces the location, before the run, of the data that the new directory will replace. Empty if the
+     *     member has no data. The action does not touch this data, but {@code runbook revert} needs the location.
      */
     record RestoreSnapshot(
             EtcdTool tool,
@@ -34,8 +38,22 @@ public sealed interface EtcdDataAction extends Action {
             RestoredMemberSpec member,
             PathAttributes attributes,
             boolean skipHashCheck,
-            Duration deadline)
+            Duration deadline,
+            Optional<MemberDataLocation> replaces)
             implements EtcdDataAction {
+        /** Creates an action whose data directory does not replace existing data. */
+        public RestoreSnapshot(
+                EtcdTool tool,
+                String snapshot,
+                String dataDir,
+                Optional<String> walDir,
+                RestoredMemberSpec member,
+                PathAttributes attributes,
+                boolean skipHashCheck,
+                Duration deadline) {
+            this(tool, snapshot, dataDir, walDir, member, attributes, skipHashCheck, deadline, Optional.empty());
+        }
+
         @Override
         public String describe() {
             return "restore " + member.name() + " into " + dataDir;
@@ -154,6 +172,10 @@ public sealed interface EtcdDataAction extends Action {
 
         @Override
         public String describe() {
+            if (written.isEmpty()) {
+                return "delete " + CountFormatter.format(removed.size(), "key") + " in the etcd cluster at "
+                        + access.url();
+            }
             return "write " + CountFormatter.format(written.size(), "key") + " and delete "
                     + CountFormatter.format(removed.size(), "key") + " in the etcd cluster at "
                     + access.url();

@@ -76,8 +76,7 @@ public sealed interface FileAction extends Action {
 
         @Override
         public RollbackStrategy rollbackStrategy() {
-            return new RollbackStrategy.NoOpRollback(
-                    "no rollback is needed, because this action runs only during a rollback");
+            return new RollbackStrategy.NoOpRollback("the file is only a copy of a file on the controller");
         }
 
         @Override

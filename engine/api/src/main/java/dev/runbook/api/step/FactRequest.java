@@ -1,5 +1,6 @@
 package dev.runbook.api.step;
 
+import dev.runbook.api.model.MemberDataLocation;
 import dev.runbook.api.model.Probe;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,7 +10,7 @@ import java.util.Optional;
 /** A request for facts that are gathered only if a step needs them. See {@link StepType#listAdditionalFactRequests}. */
 public sealed interface FactRequest {
     /** Requests facts about a copy of an etcd data directory. The copy may be on any host of the run. */
-    record MemberDataRequest(String host, String directory) implements FactRequest {}
+    record MemberDataRequest(String host, MemberDataLocation location) implements FactRequest {}
 
     /**
      * Requests the file names and manifests in a directory. A path that ends in {@code *} selects the last matching

@@ -167,7 +167,11 @@ public final class MemberDataFactCollector {
             return facts;
         }
         var all = new ArrayList<>(host.surviving().orElse(List.of()));
-        all.add(readMemberDataOnHost(fleet, host, request.directory(), Optional.empty()));
+        all.add(readMemberDataOnHost(
+                fleet,
+                host,
+                request.location().dataDirectory(),
+                request.location().walDirectory()));
         return facts.withHost(host.withMemberDataOnDisk(all));
     }
 

@@ -146,8 +146,8 @@ public enum RunbookLintRule {
             Severity.WARNING,
             RuleScope.RUNBOOK,
             "no step saves a snapshot of the current cluster",
-            "After the commit, the only way to return the cluster to its previous state is to restore an earlier"
-                    + " snapshot. Save a snapshot before the outage begins. With `if_possible: true`, the run continues"
+            "After the commit, the data from before the restore exists only on the hosts, and is lost with their"
+                    + " disks. Save a snapshot before the outage begins. With `if_possible: true`, the run continues"
                     + " even if no member is reachable."),
     UNDECLARED_OUTAGE(
             "RB118",

@@ -76,6 +76,11 @@ public final class SnapshotStep extends AbstractStepType<SnapshotStep.Parameters
             @Default("false")
             boolean ifPossible,
 
+            @Doc("Skip the snapshot if the database is larger than this size in MB, and a later switch-data step"
+                    + " retains the data of at least two members that have a leader. `runbook revert` restores the"
+                    + " retained data and does not need the snapshot.")
+            Optional<Integer> maxMb,
+
             @Doc("Problem codes to report as warnings instead of errors.")
             List<String> allow) {
         public Parameters {
@@ -149,6 +154,10 @@ public final class SnapshotStep extends AbstractStepType<SnapshotStep.Parameters
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
+        var tooLarge = parameters.maxMb().flatMap(limit -> skipSnapshotOfLargeDatabase(context, limit));
+        if (tooLarge.isPresent()) {
+            return tooLarge.get();
+        }
         var chosen = chooseSourceHost(context);
         if (chosen.isEmpty()) {
             return planWithoutReachableMember(parameters, context);
@@ -172,6 +181,30 @@ public final class SnapshotStep extends AbstractStepType<SnapshotStep.Parameters
             case TUNNEL -> planSnapshotStreaming(parameters, context, chosen.get());
             case NODE -> planSaveOnHost(parameters, context, chosen.get());
         };
+    }
+
+    /**
+     * Skips a safety snapshot that would delay a restore noticeably. The snapshot is still taken unless the
+     * current data of a single working cluster would be retained on at least two hosts.
+     */
+    private static Optional<StepPlan> skipSnapshotOfLargeDatabase(StepContext context, long limitMegabytes) {
+        long size = context.cluster().largestDatabaseBytes();
+        var copies = context.streamTargetHostFacts()
+                .filter(host -> host.findMemberStatusIfLeaderKnown().isPresent())
+                .map(HostFacts::host)
+                .toList();
+        if (size / 1_000_000 <= limitMegabytes
+                || copies.size() < 2
+                || context.cluster().groupByCluster().size() > 1
+                || !context.isStateFlagSetByLaterStep(HostStateFlag.SWITCHED)) {
+            return Optional.empty();
+        }
+        return Optional.of(skipSnapshot(
+                "no snapshot is saved on the controller, because the database (" + size / 1_000_000
+                        + " MB) is larger than "
+                        + limitMegabytes + " MB. The current data is retained on " + String.join(", ", copies)
+                        + ", and `runbook revert` can restore it from there",
+                List.of()));
     }
 
     /** Returns a timeout based on the size of the member's database, because no fixed timeout suits all sizes. */

@@ -8,6 +8,7 @@ import dev.runbook.api.facts.MemberDataOnDisk;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.EtcdConnectionConfig;
 import dev.runbook.api.model.EtcdTool;
+import dev.runbook.api.model.MemberDataLocation;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RemoteTemporaryDirectory;
 import dev.runbook.api.step.AbstractStepType;
@@ -41,9 +42,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Creates a snapshot from the surviving member data of a cluster that has lost quorum. */
+/** Creates a snapshot from member data on disk, after a loss of quorum or from copies of data directories. */
 public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberDataStep.Parameters> {
-    private static final Pattern DATA_LOCATION = Pattern.compile("[^:/]+:/.+");
+    /** Matches a host, a data directory and an optional WAL directory. */
+    private static final Pattern DATA_LOCATION = Pattern.compile("^([^:/]+):(/.+?)(?::(/.+))?$");
 
     public record Parameters(
             @Doc("Path of the snapshot file to write on the controller. By default, the file is written to the"
@@ -51,8 +53,14 @@ public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberD
             Optional<String> to,
 
             @Doc("Locations of copies of member data, such as a mounted volume snapshot, in the form"
-                    + " host:/directory. Each directory must contain member/.")
+                    + " host:/directory. Each directory must contain member/. If the write-ahead log is in a"
+                    + " separate directory, use host:/directory:/wal-directory.")
             List<String> data,
+
+            @Doc("Consider only the copies in `data`, and ignore the data that the members currently use. Unless"
+                    + " `survivor` is set, a majority of the copies must be usable.")
+            @Default("false")
+            boolean copiesOnly,
 
             @Doc("The source of the data to recover, as a host name or host:/directory. By default, the data with"
                     + " the most up-to-date log is used.")
@@ -76,15 +84,20 @@ public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberD
                 }
             }
         }
+
+        private boolean isCopy(String host, String directory) {
+            return data.stream().anyMatch(location -> (location + ":").startsWith(host + ":" + directory + ":"));
+        }
     }
 
     public RecoverMemberDataStep() {
         super(
                 "salvage",
                 Parameters.class,
-                "Creates a snapshot of a cluster that has lost quorum. Copies the data of the member with the most"
-                        + " up-to-date log, replays the entire log on the copy with an isolated etcd, and saves the"
-                        + " resulting snapshot on the controller. The original member data is not modified.",
+                "Creates a snapshot of a cluster that has lost quorum, or from copies of data directories. Copies the"
+                    + " data of the member with the most up-to-date log, replays the entire log on the copy with an"
+                    + " isolated etcd, and saves the resulting snapshot on the controller. The original member data is"
+                    + " not modified.",
                 StepExecutionRole.MUST_RUN);
     }
 
@@ -114,8 +127,9 @@ public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberD
     @Override
     public List<FactRequest> listAdditionalFactRequests(Parameters parameters, HostFacts host) {
         return parameters.data().stream()
-                .map(location -> location.split(":", 2))
-                .<FactRequest>map(parts -> new FactRequest.MemberDataRequest(parts[0], parts[1]))
+                .flatMap(location -> DATA_LOCATION.matcher(location).results())
+                .<FactRequest>map(parts -> new FactRequest.MemberDataRequest(
+                        parts.group(1), new MemberDataLocation(parts.group(2), Optional.ofNullable(parts.group(3)))))
                 .toList();
     }
 
@@ -337,7 +351,9 @@ public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberD
             var exclusionReasons = new ArrayList<String>();
             for (var host : context.stepHosts()) {
                 var facts = context.cluster().of(host);
-                var data = facts.surviving().orElse(List.of());
+                var data = facts.surviving().orElse(List.of()).stream()
+                        .filter(each -> !parameters.copiesOnly() || parameters.isCopy(host, each.folder()))
+                        .toList();
                 if (data.isEmpty()) {
                     exclusionReasons.add(host + ": no etcd member data found");
                 }
@@ -346,6 +362,11 @@ public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberD
                         case MemberDataOnDisk.RecoverableData usable -> {
                             boolean ownData = facts.member().stream()
                                     .anyMatch(member -> member.data().path().equals(usable.folder()));
+                            if (ownData && parameters.copiesOnly()) {
+                                exclusionReasons.add(
+                                        host + ": " + usable.folder() + " is the member's current data directory");
+                                continue;
+                            }
                             var etcd = EtcdServerBinary.find(facts).filter(_ -> !parameters.databaseOnly());
                             found.add(new CandidateDataDirectory(host, usable, ownData, etcd));
                         }
@@ -398,6 +419,19 @@ public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberD
                                         + ranked.stream()
                                                 .map(CandidateDataDirectory::name)
                                                 .collect(Collectors.joining(", "))));
+            }
+            // Only a majority of the members is certain to include one that has every committed entry.
+            if (parameters.copiesOnly()
+                    && parameters.survivor().isEmpty()
+                    && ranked.size() <= parameters.data().size() / 2) {
+                return List.of(Problem.onCommandLine(
+                        "too-few-copies",
+                        "only " + ranked.size() + " of " + parameters.data().size()
+                                + " copies can be used, so the latest writes may be missing"
+                                + (exclusionReasons.isEmpty() ? "" : ": " + String.join("; ", exclusionReasons)),
+                        "first try to bring back any hosts that are down. To use the data on "
+                                + ranked.getFirst().host() + " anyway, add `-e survivor="
+                                + ranked.getFirst().host() + "`"));
             }
             var clusters = filterCandidateDataDirectories(parameters)
                     .collect(Collectors.groupingBy(survivor -> survivor.data().clusterId()));

@@ -1,6 +1,7 @@
 package dev.runbook.steps.restore;
 
 import dev.runbook.api.action.EtcdDataAction;
+import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.facts.MemberConfigSource;
 import dev.runbook.api.facts.MemberFacts;
@@ -39,6 +40,9 @@ final class RestorePlanner {
      * and generating a key takes longer than uploading the file to each host.
      */
     private static final long MIN_SHARED_SIZE = 16_000_000;
+
+    /** The size in bytes above which the uploaded snapshot is deleted at once, instead of by {@code runs clean}. */
+    private static final long MAX_RETAINED_UPLOAD_SIZE = 256_000_000;
 
     private final RestoreStep.Parameters parameters;
     private final StepContext context;
@@ -202,9 +206,16 @@ final class RestorePlanner {
                 layout.newWalDirectory(),
                 spec,
                 member.data().attributes(),
-                parameters.skipHashCheck(),
-                context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size())));
+                // The controller has verified the checksum in the snapshot, and the upload verifies the SHA-256 of the
+                // copy. The check of the restore tool would hash the same bytes a third time.
+                parameters.skipHashCheck() || !remoteOnly,
+                context.timeoutOrDefault(Duration.ofMinutes(10), snapshot.size()),
+                layout.findCurrentData()));
         layout.copyDataDirectoryAttributes(actions);
+        if (snapshot.size() > MAX_RETAINED_UPLOAD_SIZE) {
+            // Free the disk space and the page cache before the member has to read its new database.
+            actions.add(new FileAction.RemoveUploadedFile(layout.uploadedSnapshotPath()));
+        }
         if (member.source() instanceof MemberConfigSource.SystemdUnitSource unit
                 && context.isStateFlagSetByLaterStep(HostStateFlag.MEMBER_STOPPED)) {
             // Prepare the systemd unit now, so that the systemd reload does not add to the Kubernetes API downtime.

@@ -4,6 +4,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.facts.DataDirectoryFacts;
 import dev.runbook.api.facts.MemberFacts;
+import dev.runbook.api.model.MemberDataLocation;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RestoredMemberSpec;
@@ -63,6 +64,19 @@ public record RestoreDirectoryLayout(
         member.walDir().ifPresent(wal -> copyDataDirectoryAttributes(actions, wal, newWalDirectory.orElseThrow()));
     }
 
+    /** Returns the location of the member's data before the run, or empty if the member has no data. */
+    public Optional<MemberDataLocation> findCurrentData() {
+        return member.data().memberPresent()
+                ? Optional.of(new MemberDataLocation(
+                        member.data().path(), member.walDir().map(DataDirectoryFacts::path)))
+                : Optional.empty();
+    }
+
+    /** Returns the directory to which a switch by renaming moves the old data. The directory contains {@code member/}. */
+    public String oldDataDirectory() {
+        return workDirectory + "/old";
+    }
+
     /** Returns the path of the uploaded snapshot on the host, where it stays until it has been restored. */
     public String uploadedSnapshotPath() {
         return workDirectory + "/snapshot.db";
@@ -106,10 +120,17 @@ public record RestoreDirectoryLayout(
         var renames = new ArrayList<Action>();
         var data = member.data();
         if (data.mountPoint()) {
-            var old = workDirectory + "/old-member";
-            addDirectorySwap(renames, data.memberPresent(), data.path() + "/member", old, newDataDirectory + "/member");
+            if (data.memberPresent()) {
+                renames.add(new FileAction.CreateDirectory(oldDataDirectory(), data.attributes()));
+            }
+            addDirectorySwap(
+                    renames,
+                    data.memberPresent(),
+                    data.path() + "/member",
+                    oldDataDirectory() + "/member",
+                    newDataDirectory + "/member");
         } else {
-            addDirectorySwap(renames, data.present(), data.path(), workDirectory + "/old", newDataDirectory);
+            addDirectorySwap(renames, data.present(), data.path(), oldDataDirectory(), newDataDirectory);
         }
         if (findNestedWalPath().isEmpty()) {
             var old = walWorkDirectory.map(directory -> directory + "/old").orElse(workDirectory + "/old-wal");

@@ -7,6 +7,7 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.EtcdDataAction;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.SystemdUnitAction;
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.Probe;
 import java.io.IOException;
@@ -49,6 +50,22 @@ class LargeDataTest {
         assertThat(steps.get(1).type()).isEqualTo("snapshot");
         assertThat(steps.get(2).type()).isEqualTo("restore");
         assertThat(steps.stream().filter(step -> step.barrier().isPresent())).containsExactly(steps.get(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 100, false", "3, 3000, true", "1, 100, true"})
+    void skipsSafetySnapshotOfLargeDatabaseOnlyIfSeveralHostsRetainData(int members, int limit, boolean saved)
+            throws IOException {
+        var facts = FactEdits.editAllHosts(
+                SampleFacts.stacked(members),
+                FactEdits.editData(data -> FactEdits.copy(data, Map.of("databaseBytes", SIZE))));
+        var plans = new SamplePlans(directory, facts);
+
+        var plan = SamplePlans.requirePlan(
+                plans.planBundled("restore.yml", plans.snapshotInput(), "safety_snapshot_max_mb=" + limit));
+
+        assertThat(actions(plan).anyMatch(TransferAction.StreamSnapshot.class::isInstance))
+                .isEqualTo(saved);
     }
 
     /**

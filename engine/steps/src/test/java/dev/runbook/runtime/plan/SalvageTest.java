@@ -73,6 +73,26 @@ class SalvageTest {
     }
 
     @Test
+    void requiresMajorityOfCopiesUnlessSurvivorIsNamed() throws IOException {
+        var copy = FactEdits.copy(BEHIND, Map.of("files", FactEdits.copy(FILES, Map.of("dataDirectory", "/old"))));
+        var copies = "copies_only: true, data: ['etcd1:/old', 'etcd2:/old', 'etcd3:/old']";
+        var minority = factsWithoutQuorum(Map.of("etcd1", copy, "etcd2", AHEAD));
+
+        assertThat(errorCodes(minority, copies)).containsExactly("too-few-copies");
+        assertThat(selectedHost(minority, copies + ", survivor: etcd1")).isEqualTo("etcd1");
+        assertThat(errorCodes(factsWithoutQuorum(Map.of("etcd1", copy, "etcd2", copy)), copies))
+                .isEmpty();
+    }
+
+    @Test
+    void doesNotTreatCurrentDataDirectoryAsCopy() throws IOException {
+        var copies = "copies_only: true, data: ['etcd1:" + FILES.dataDirectory() + "']";
+
+        assertThat(errorCodes(factsWithoutQuorum(Map.of("etcd1", AHEAD)), copies))
+                .containsExactly("nothing-to-salvage");
+    }
+
+    @Test
     void rejectsRecoveryIfQuorumExistsOrDataIsMissingOrFromDifferentClusters() throws IOException {
         assertThat(errorCodes(SampleFacts.external(), "")).containsExactly("etcd-has-quorum");
         assertThat(errorCodes(factsWithoutQuorum(Map.of()), "")).containsExactly("nothing-to-salvage");
