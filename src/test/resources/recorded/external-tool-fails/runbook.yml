@@ -6,9 +6,9 @@
 #
 #   * List the members in the etcd group and all API server hosts in the kube_control_plane group, which may be empty. The plan is
 #     rejected if an API server holds a lease in this etcd cluster but is not in the inventory.
-#   * Any failure before the commit (step 10) rolls back every host. Pressing Ctrl-C once also rolls back.
-#   * Nothing is deleted. Each host retains its old data in <data-dir>.runbook-<run>/old.
-#   * The API is unavailable from step 4 until step 11.
+#   * Any failure before the commit step (step 10) rolls back every host. Pressing Ctrl-C once also rolls back.
+#   * Nothing is deleted. Each host retains its old data in <data-dir>.runbook-<run>/old, from which `runbook revert RUN` restores it.
+#   * The API is unavailable from step 4 until step 12.
 name: Restore etcd on every member
 hosts: etcd
 
@@ -17,6 +17,7 @@ inputs:
   allow: {type: list, default: [], description: 'Codes of pre-flight problems to accept, as shown in the error messages'}
   skip_hash_check: {type: bool, default: false, description: 'Accept a copy of member/snap/db, which has no checksum and may lack the latest writes'}
   share: {type: bool, default: true, description: 'Let hosts download a large snapshot directly from S3, or over TLS from the first host that receives it'}
+  safety_snapshot_max_mb: {type: int, default: 100, description: 'Size of the current database in MB above which no safety snapshot is saved on the controller'}
 
 steps:
   # Detects problems that would make the restore fail halfway, before any host is changed.
@@ -25,11 +26,11 @@ steps:
     preflight:
       snapshot: ${{ inputs.snapshot }}
       allow: ${{ inputs.allow }}
-  # If a member is reachable, its snapshot is saved on the controller while the other hosts start the next step. After the commit,
-  # `runbook revert RUN` restores this snapshot.
+  # The snapshot is an additional copy outside the cluster. A rollback and `runbook revert RUN` use the data that the hosts retain.
   - name: Take a safety snapshot of the current cluster
     snapshot:
       if_possible: true
+      max_mb: ${{ inputs.safety_snapshot_max_mb }}
       allow: ${{ inputs.allow }}
   # The API is still available during this step. The restored data gets a new cluster token, so that members of the old cluster
   # cannot join the new cluster.
@@ -62,7 +63,7 @@ steps:
         initial-cluster: ${{ steps.restored.initial_cluster }}
         initial-cluster-state: existing
         snapshot-count: "9999"
-  # The switch only renames directories, so it needs no disk space and is easy to undo.
+  # Switching to the restored data only renames directories, so it needs no disk space and is easy to undo.
   - name: Switch every member to the restored data
     switch-data:
   - name: Start every member
@@ -71,9 +72,11 @@ steps:
   - name: Verify the restored cluster
     verify:
       etcd: true
-  # Failures after the commit are not rolled back, because clients are about to write to the restored cluster.
+  # Failures after the commit step are not rolled back, because clients are about to write to the restored cluster.
   - name: Commit
     commit:
+  - name: Release the leader leases of the controller-manager and scheduler
+    release-leader-leases:
   # This step also restarts the kubelets, because they cache pods from before the restore.
   - name: Start every API server, controller-manager and scheduler
     hosts: kube_control_plane
