@@ -40,10 +40,28 @@ raise_quota() { # bytes
     done
 }
 
+# mount_xfs SIZE: gives each member its own XFS file system in a sparse file, with room for four databases of that size.
+mount_xfs() {
+    for node in $nodes; do
+        truncate -s "$((1000 + $(numfmt --from=si "$1") / 250000))M" "$work/$node.xfs"
+        mkfs.xfs -q "$work/$node.xfs"
+        device=$(losetup --find --show --direct-io=on "$work/$node.xfs")
+        docker exec "$node" sh -ec 'systemctl stop etcd; mv /var/lib/etcd /var/lib/etcd.before; mkdir /var/lib/etcd'
+        nsenter -m -p -t "$(docker inspect -f '{{.State.Pid}}' "$node")" sh -ec "mknod /dev/data b 7 ${device#/dev/loop}; mount -o discard /dev/data /var/lib/etcd"
+        # The kernel defers the detach until the node is removed.
+        losetup --detach "$device"
+        docker exec "$node" sh -ec 'cp -a /var/lib/etcd.before/. /var/lib/etcd; systemctl start etcd'
+    done
+}
+
 apply() { # runbook options...
-    name=$1
-    shift
-    "$runbook" apply "$name" -i "$fleet/inventory.yml" --known-hosts "$fleet/known_hosts" -y --timings "$@"
+    apply_with "$runbook" "$@"
+}
+
+apply_with() { # launcher runbook options...
+    launcher=$1 name=$2
+    shift 2
+    "$launcher" apply "$name" -i "$fleet/inventory.yml" --known-hosts "$fleet/known_hosts" -y --timings "$@"
 }
 
 begin_writes() { # writes-per-second

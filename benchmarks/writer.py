@@ -5,10 +5,13 @@ Writes numbered keys over gRPC until SIGTERM, for at most an hour, and then prin
 the connected members, like API servers that each use their local member. The writer does not wait for earlier
 responses and never retries. A pause is a period in which no member acknowledged a write. Requires Debian's
 python3-h2.
+
+If UNTIL_OUTAGE is set, the writer stops writing for good when it has lost the connections to all members.
 """
 import asyncio
 import collections
 import itertools
+import os
 import re
 import signal
 import ssl
@@ -102,9 +105,12 @@ async def main():
     await asyncio.sleep(1)
     start = time.monotonic()
     while not stop.is_set() and time.monotonic() < start + 3600:
+        if not members and "UNTIL_OUTAGE" in os.environ:
+            break
         tasks.append(asyncio.create_task(write(len(tasks))))
         await asyncio.sleep(start + len(tasks) / float(rate) - time.monotonic())
     took = time.monotonic() - start
+    await stop.wait()
     await asyncio.wait(tasks[len(hosts) :], timeout=40)
     stored = re.findall(prefix + rb"/\d{9}", await members[hosts[0]].call("Range", prefix + b"/", prefix + b"0"))
     ends = sorted(end for _, end in acknowledged.values())
