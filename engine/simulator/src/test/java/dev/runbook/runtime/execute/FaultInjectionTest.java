@@ -148,6 +148,14 @@ class FaultInjectionTest {
                     var outcome = fleet.apply(plan);
                     var description =
                             fault + " at " + fleet.node(host).executedActions().get(number) + " on " + host;
+                    // Leader Leases that cannot be deleted only delay the controllers, so the run continues. The
+                    // deletion has no precondition, so a real host never refuses it.
+                    if (description.contains("delete 2 keys")) {
+                        if (fault != InjectedFaultType.REFUSED) {
+                            assertThat(outcome).as(description).isInstanceOf(RunOutcome.SuccessOutcome.class);
+                        }
+                        continue;
+                    }
                     assertThat(outcome)
                             .as(description)
                             .isInstanceOfSatisfying(RunOutcome.ManualInterventionOutcome.class, stuck -> {
