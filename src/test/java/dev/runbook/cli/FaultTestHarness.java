@@ -55,7 +55,9 @@ public record FaultTestHarness(ControlPlane controlPlane, Path snapshot, String 
         }
         result.expect(ExitCode.ROLLED_BACK);
         assertThat(result.stdout().substring(result.stdout().indexOf("Rolled back.")))
-                .contains(fault.step(), "on " + fault.host())
+                .contains(fault.step())
+                // If the faulty member exits, another host's comparison with that member can be the first to time out.
+                .containsAnyOf("on " + fault.host(), "etcd at " + node.address() + ":")
                 .contains(fault.expectedOutput());
         state.assertUnchanged(controlPlane);
         assertThat(controlPlane.objectPresence(after)).isEqualTo(controlPlane.sameForAllNodes(true));
