@@ -84,6 +84,9 @@ public final class SnapshotStep extends AbstractStepType<SnapshotStep.Parameters
             @Doc("Problem codes to report as warnings instead of errors.")
             List<String> allow) {
         public Parameters {
+            if (maxMb.orElse(0) < 0) {
+                throw new IllegalArgumentException("`max_mb` must not be negative");
+            }
             if (via == SaveMethod.NODE && to.isPresent() && !to.get().startsWith("/")) {
                 throw new IllegalArgumentException(
                         "with `via: node`, `to` must be an absolute path on the host, but is " + to.get());

@@ -68,6 +68,14 @@ class LargeDataTest {
                 .isEqualTo(saved);
     }
 
+    @Test
+    void rejectsNegativeSizeLimitForSnapshot() throws IOException {
+        var result =
+                new SamplePlans(directory, SampleFacts.stacked()).planSteps("- snapshot: {max_mb: '${{ 0 - 1 }}'}\n");
+
+        assertThat(result.toString()).contains("`max_mb` must not be negative");
+    }
+
     /**
      * Each member's HashKV must be computed only once, because a second computation would add minutes to the API
      * downtime.
