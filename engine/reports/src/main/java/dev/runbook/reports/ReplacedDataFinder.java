@@ -7,7 +7,7 @@ import dev.runbook.runtime.journal.RunPlan;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Follows the renames in a plan to find the member data that a restore has replaced. */
+/** Finds the old data directories after a restore, by applying the moves in its plan to their original paths. */
 final class ReplacedDataFinder {
     private ReplacedDataFinder() {}
 

@@ -299,7 +299,7 @@ record MemberFactCollector(CachingHostQueryClient host, List<Problem> problems) 
                 // A learner rejects the requests for members and alarms (etcd: v3rpc/util.go,
                 // isRPCSupportedForLearner).
                 return new MemberStatusResult.UnreachableMemberStatus(
-                        "the member is a learner, which serves no clients", MemberUnreachableReason.LEARNER);
+                        "the member is a learner and rejects most client requests", MemberUnreachableReason.LEARNER);
             }
             // Query the alarms only if the member has a leader, because the query requires quorum.
             boolean quorum = status.leaderId().isPresent();

@@ -295,7 +295,7 @@ class RunExecutorTest {
     void neverRollsBackCommittedRun() throws IOException {
         var plan = RestoreScenario.STACKED.plan(directory);
         var fleet = new MemoryFleet(SampleFacts.stacked());
-        // Use cp2, because the first action on cp1 after the commit releases the leader Leases and may fail.
+        // Inject the fault on cp2. On cp1, the next action deletes the leader Leases, and its failure is ignored.
         fleet.node("cp2")
                 .faultInjector()
                 .injectFaultAt(

@@ -94,10 +94,10 @@ public final class RecoverMemberDataStep extends AbstractStepType<RecoverMemberD
         super(
                 "salvage",
                 Parameters.class,
-                "Creates a snapshot of a cluster that has lost quorum, or from copies of data directories. Copies the"
-                    + " data of the member with the most up-to-date log, replays the entire log on the copy with an"
-                    + " isolated etcd, and saves the resulting snapshot on the controller. The original member data is"
-                    + " not modified.",
+                "Creates a snapshot from member data on disk, for example after a loss of quorum. Copies the data of"
+                    + " the member with the most up-to-date log, replays the entire log on the copy with an isolated"
+                    + " etcd, and saves the resulting snapshot on the controller. The original member data is not"
+                    + " modified.",
                 StepExecutionRole.MUST_RUN);
     }
 

@@ -96,7 +96,7 @@ class NodeFileReaderTest {
     }
 
     private record SlowChannel(RemoteProcessChannel channel, AtomicLong transferred) implements RemoteProcessChannel {
-        /** Hides zstd from the scripts, which always search the system directories for it. */
+        /** Makes zstd unavailable. Changing PATH is not enough, because the host scripts also search /usr/bin. */
         @Override
         public OutputStream input() {
             return new FilterOutputStream(channel.input()) {
