@@ -1,5 +1,6 @@
 package dev.runbook.inventory;
 
+import dev.runbook.api.model.ConfigurationConventions;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.ssh.SshArguments;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -172,7 +174,7 @@ public final class InventoryLoader {
     private void readWithFormatDetection(
             String file, String content, UnresolvedInventory draft, boolean fromDirectory) {
         var document = YamlDocument.parse(file, content, YamlDialect.INVENTORY);
-        var object = document.root().flatMap(InventoryLoader::describeKubernetesObject);
+        var object = document.root().flatMap(InventoryLoader::describeOtherDocument);
         if (object.isPresent()) {
             var problem = Problem.onCommandLine(
                     "inventory-structure",
@@ -193,15 +195,16 @@ public final class InventoryLoader {
         document.root().ifPresent(value -> new YamlInventoryParser(draft, problems).read(age.read(value)));
     }
 
-    /** Describes a YAML document that is a kubeconfig or a Kubernetes object. Returns empty for other documents. */
-    private static Optional<String> describeKubernetesObject(YamlValue root) {
-        if (!(root instanceof YamlValue.Mapping mapping)
-                || mapping.findMappingEntry("apiVersion").isEmpty()
-                || mapping.findMappingEntry("kind").isEmpty()) {
+    /** Describes a YAML document that a plugin recognizes as a file of its software. */
+    private static Optional<String> describeOtherDocument(YamlValue root) {
+        if (!(root instanceof YamlValue.Mapping mapping)) {
             return Optional.empty();
         }
-        var kind = String.valueOf(mapping.findMappingEntry("kind").get().value().toJavaValue());
-        return Optional.of(kind.equals("Config") ? "a kubeconfig" : "a Kubernetes object of kind " + kind);
+        Function<String, Optional<String>> fields = key -> mapping.findMappingEntry(key)
+                .map(entry -> String.valueOf(entry.value().toJavaValue()));
+        return ConfigurationConventions.INSTALLED.stream()
+                .flatMap(conventions -> conventions.describeDocument(fields).stream())
+                .findFirst();
     }
 
     private Inventory assembleInventory(

@@ -41,7 +41,7 @@ public sealed interface PathState {
     @StoredName("path.absent")
     record AbsentPath() implements PathState {}
 
-    /** A directory. {@code content} is present only in predictions, if a plugin's action has filled the directory. */
+    /** A directory. Its {@code content} is known only when the planner predicts that an action will fill it. */
     @StoredName("path.directory")
     record Directory(
             PathAttributes attributes, @StoredName("member") Optional<DirectoryContent> content) implements PathState {

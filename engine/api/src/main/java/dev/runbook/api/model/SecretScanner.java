@@ -51,9 +51,6 @@ final class SecretScanner {
     private static final Pattern CALL = Pattern.compile("\\( ?[\"']" + NAME + "[\"'],[ \\t]*+(?=[\"'])");
 
     private static final Pattern XML_ELEMENT = Pattern.compile("<" + NAME + "(?: [^<>]{0,200}+)?>([^<]++)</");
-    private static final Pattern KUBERNETES_SECRET = Pattern.compile("\\bkind\"?: ?[\"']?Secret\\b");
-    private static final Pattern DATA_MAPPING =
-            Pattern.compile("\\b(?:data|stringData)\"?: *+(?:\\{([^{}]*+)}|(?=\\R))");
     private static final Pattern LINE_PREFIX =
             Pattern.compile("[\\s#;$-]*+(?:export |set |Environment=)?(?:\\S*/)?[\"']?");
     private static final Pattern BLOCK_HEADER = Pattern.compile("(?:[!&]\\S++ *+)*+([|>][+\\d-]{0,2})?\\s*+(?:#.*)?");
@@ -87,7 +84,8 @@ final class SecretScanner {
                 format.matcher(text).results().forEach(found -> scanner.mark(new Span(found.start(1), found.end(1)))));
         scanner.scanAssignments();
         scanner.scanValuesWithoutSign();
-        scanner.scanKubernetesSecret();
+        ConfigurationConventions.INSTALLED.forEach(
+                conventions -> conventions.findSecretMappings(text).forEach(scanner::scanSecretMapping));
         return scanner.secret;
     }
 
@@ -293,12 +291,10 @@ final class SecretScanner {
                         markIfSecret(SettingName.parse(found.group("name")), new Span(found.start(2), found.end(2))));
     }
 
-    /** Marks all data in the manifest of a Kubernetes Secret, whose keys can have any name. */
-    private void scanKubernetesSecret() {
-        if (!KUBERNETES_SECRET.matcher(text).find()) {
-            return;
-        }
-        DATA_MAPPING.matcher(text).results().forEach(data -> {
+    /** Marks every value in the mappings that have the given key. */
+    private void scanSecretMapping(String key) {
+        var mapping = Pattern.compile("\\b" + Pattern.quote(key) + "\"?: *+(?:\\{([^{}]*+)}|(?=\\R))");
+        mapping.matcher(text).results().forEach(data -> {
             if (data.start(1) >= 0) {
                 mark(new Span(data.start(1), data.end(1)));
                 return;

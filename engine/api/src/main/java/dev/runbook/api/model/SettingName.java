@@ -37,7 +37,7 @@ record SettingName(String words) {
             + SecretMasker.PLAIN_MASK);
 
     private static final Pattern PATH = Pattern.compile("/[a-z]{2,12}(?:/[\\w./@-]*)?");
-    private static final Pattern KUBERNETES_OBJECT = Pattern.compile("[a-z][a-z0-9-]*/[a-z][a-z0-9.-]*");
+    private static final Pattern NAMESPACED_NAME = Pattern.compile("[a-z][a-z0-9-]*/[a-z][a-z0-9.-]*");
     private static final Pattern TOKEN_TYPE = Pattern.compile("simple|jwt(?:,.*)?");
     private static final Pattern RANDOM = Pattern.compile(
             "(?=.*[A-Za-z])(?=.*\\d.*\\d|.*=$|(?:.*?[a-z][A-Z]){4})(?=.*[A-Za-z0-9]{12})[\\w+/-]{14,}+={0,2}");
@@ -81,7 +81,7 @@ record SettingName(String words) {
     /** Returns whether a value tells where the secret is or what kind it is. A password can be any text. */
     private boolean isReference(String value) {
         return (PATH.matcher(value).matches() && (!isPassword() || words.endsWith("pwd")))
-                || (words.equals("secret") && KUBERNETES_OBJECT.matcher(value).matches())
+                || (words.equals("secret") && NAMESPACED_NAME.matcher(value).matches())
                 || (words.endsWith("auth token") && TOKEN_TYPE.matcher(value).matches());
     }
 

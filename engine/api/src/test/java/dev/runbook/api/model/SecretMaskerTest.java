@@ -59,7 +59,6 @@ class SecretMaskerTest {
             [{"name": "API_TOKEN", "value": "SECRET"}, {"value": "debug", "name": "LEVEL"}]
             users:¶- user:¶    client-key-data: SECRET
             keys:¶- name: key1¶  secret: SECRET
-            data:¶  username: SECRET¶kind: Secret¶metadata:¶  name: shown
             """.lines().map(text -> text.replace('¶', '\n'));
     }
 

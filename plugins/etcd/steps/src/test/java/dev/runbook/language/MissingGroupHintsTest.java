@@ -13,4 +13,11 @@ class MissingGroupHintsTest {
         LoadCasesTest.assertLoadsWithExpectedResult(
                 Path.of("src/test/resources/load/groups", name).toAbsolutePath());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kubeconfig", "kubespray-folder"})
+    void doesNotReadGroupsFromKubernetesFiles(String name) throws IOException {
+        LoadCasesTest.assertLoadsWithExpectedResult(
+                Path.of("src/test/resources/load/groups", name).toAbsolutePath());
+    }
 }

@@ -1,6 +1,9 @@
 package dev.runbook.transport.shell.script;
 
 import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.model.ConfigurationConventions;
+import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,8 +41,17 @@ public final class ShellLibrary {
         var tools = String.join(":", settings.toolDirectories());
         return FUNCTIONS
                 + "\nrb_root=" + ShellQuoter.quote(settings.runDirectory())
+                + "\nrb_config_paths=" + quoteAsLines(ConfigurationConventions::configurationPaths)
+                + "\nrb_service_names=" + quoteAsLines(ConfigurationConventions::serviceNames)
                 + (tools.isEmpty() ? "" : "\nPATH=" + ShellQuoter.quote(tools) + ":$PATH")
                 + "\n" + START;
+    }
+
+    private static String quoteAsLines(Function<ConfigurationConventions, List<String>> values) {
+        return ShellQuoter.quote(ConfigurationConventions.INSTALLED.stream()
+                .map(values)
+                .flatMap(List::stream)
+                .collect(Collectors.joining("\n")));
     }
 
     private static String loadScript(String name) {

@@ -9,14 +9,17 @@ rb_is_in_use() { # directory (rb_target_run holds the run ID)
     rb_is_in_configuration || rb_is_link_target || rb_has_process
 }
 
-# Searches configuration files for the directory name. A member's configuration can be anywhere, so the search also
-# covers the files that units, the kubelet and containers refer to, and the files that those files refer to.
+# Searches configuration files for the directory name. A service's configuration can be anywhere, so the search also
+# covers the files that its units and containers refer to, and the files that those files refer to. The plugins supply
+# rb_config_paths and rb_service_names (see ConfigurationConventions).
 rb_is_in_configuration() {
-    rb_config_files=$(find -L /etc /run/systemd /usr/local/lib/systemd /usr/lib/systemd /var/lib/kubelet/config.yaml \
-        /var/lib/rancher/*/agent/pod-manifests /var/lib/docker/containers/*/hostconfig.json \
+    # shellcheck disable=SC2086 # the patterns must be expanded
+    rb_config_files=$(find -L /etc /run/systemd /usr/local/lib/systemd /usr/lib/systemd ${rb_config_paths-} \
+        /var/lib/docker/containers/*/hostconfig.json \
         /var/lib/containers/storage/*-containers/*/userdata/config.json -type f -size -2048 2>/dev/null) || :
     rb_is_in_config_files && return 0
-    rb_config_files=$(rb_grep_config_files -lsIiE 'etcd|kubelet') || :
+    [ -n "${rb_service_names-}" ] || return 1
+    rb_config_files=$(rb_grep_config_files -lsIiF -e "$rb_service_names") || :
     for _ in 1 2 3; do
         rb_config_files=$(rb_grep_config_files -hosIE '/[[:alnum:]_.@%+/-]+' | sort -u | rb_list_config_files) || :
         rb_is_in_config_files && return 0
@@ -49,7 +52,7 @@ rb_list_config_files() {
 # data.
 rb_is_link_target() {
     rb_used_by=$(find / -maxdepth 5 \( -path /proc -o -path /sys -o -path /run -o -path '/var/lib/containerd' -o -path /var/lib/docker \
-        -o -path /var/lib/kubelet/pods -o -name "*runbook-$rb_target_run" \) -prune -o -type l -lname "*$rb_name*" -print 2>/dev/null |
+        -o -path '/var/lib/*/pods' -o -name "*runbook-$rb_target_run" \) -prune -o -type l -lname "*$rb_name*" -print 2>/dev/null |
         head -n 1) || :
     [ -n "$rb_used_by" ]
 }

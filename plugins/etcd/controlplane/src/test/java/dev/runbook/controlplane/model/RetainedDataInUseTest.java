@@ -1,4 +1,4 @@
-package dev.runbook.transport.local;
+package dev.runbook.controlplane.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
 import dev.runbook.api.model.OnlyCopyMarker;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeLockRequest;
+import dev.runbook.transport.local.LocalTransport;
 import dev.runbook.transport.shell.RemoteShellNode;
 import dev.runbook.transport.shell.script.ShellSettings;
 import java.io.IOException;
@@ -108,6 +109,13 @@ class RetainedDataInUseTest {
         write("/opt/etcd/env", "OPTIONS=--config-file=/opt/etcd/settings\n");
         write("/opt/etcd/settings", "data-dir: /srv/etcd.runbook-" + RUN + "/new\n");
         assertRetained("/opt/etcd/settings");
+    }
+
+    @Test
+    void keepsDataReferencedByManifestInCustomStaticPodDirectory() throws Exception {
+        write("/var/lib/kubelet/config.yaml", "kind: KubeletConfiguration\nstaticPodPath: /opt/pods\n");
+        write("/opt/pods/store.yaml", "{hostPath: {path: " + DATA + "/new}}");
+        assertRetained("/opt/pods/store.yaml");
     }
 
     @Test
