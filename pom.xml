@@ -34,8 +34,8 @@
     <test.excludedGroups>thorough</test.excludedGroups>
     <!-- Allows running a single test in one module while its upstream modules are also built. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- Additional options for the JVM that runs the tests, such as -Xmx128m. -->
-    <test.jvm/>
+    <!-- Options for the JVM that runs the tests. A module's tests end before the optimizing compiler pays off. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm>
     <!-- The number of test classes that run in parallel. Many tests wait for external processes. -->
     <test.parallelism>2</test.parallelism>
     <!-- The profile "coverage" sets this property to the options of its agent. -->
@@ -682,6 +682,7 @@
       <properties>
         <test.groups>!package</test.groups>
         <test.excludedGroups/>
+        <test.jvm/>
       </properties>
     </profile>
     <profile>

@@ -28,6 +28,7 @@ class MaintenanceStackedTest {
     private Path directory;
 
     @Test
+    @Tag("thorough")
     void defragmentsEveryMember() {
         var cluster = ControlPlanes.stacked();
         cluster.awaitHealthy();

@@ -121,6 +121,7 @@ class DoctorExternalTest {
     }
 
     @Test
+    @Tag("thorough")
     void rejoinsMemberWithEmptyDataDirectory() throws IOException {
         run(etcd3, ERASE_DATA);
         operator.followFirstStep(operator.expectCause("etcd3: the member has lost its data"));
@@ -128,6 +129,7 @@ class DoctorExternalTest {
     }
 
     @Test
+    @Tag("thorough")
     void restoresQuorumFromLastMemberWithData() throws IOException {
         run(etcd2, ERASE_DATA);
         run(etcd3, ERASE_DATA);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("fleet")
 @ExtendWith(FleetGuard.class)
+@Tag("thorough")
 class UpgradeExternalTest {
     private static final Path RUNBOOK = CliRunner.shippedRunbook("upgrade-etcd.yml");
 

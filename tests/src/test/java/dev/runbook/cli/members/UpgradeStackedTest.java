@@ -70,6 +70,7 @@ class UpgradeStackedTest {
     }
 
     @Test
+    @Tag("thorough")
     void restoresDataAndManifestsFromBeforeAnUpgrade() throws IOException, GeneralSecurityException {
         var members = ControlPlanes.stacked();
         members.awaitSettled();

@@ -26,6 +26,7 @@ class LostMembersStackedTest {
     private Path directory;
 
     @Test
+    @Tag("thorough")
     void rejoinsMemberThatLostItsData() {
         var cluster = ControlPlanes.stacked();
         cluster.awaitSettled();
