@@ -10,6 +10,7 @@ import dev.runbook.cli.terminal.ReportCollector;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.step.FollowUpTasks;
 import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.reports.RunProgressFormatter;
 import dev.runbook.reports.RunTimingReport;
 import dev.runbook.reports.html.PlanReportPage;
 import dev.runbook.runner.Engine;
@@ -227,7 +228,9 @@ public final class ApplyWorkflow {
         reporting.setExtraDetailsForPlanPage(new PlanReportPage.PlanPageContext(
                 ready.call(), outage.forecast(), impact.detailLines(), Optional.empty()));
         int hosts = ready.plan().hosts().size();
-        if (!settings.yes() && !terminal.confirm("Apply this plan to " + CountFormatter.format(hosts, "host") + "?")) {
+        if (!settings.yes()
+                && needsConfirmation(ready)
+                && !terminal.confirm("Apply this plan to " + CountFormatter.format(hosts, "host") + "?")) {
             return planning.printRunBlockedError("the plan was not confirmed", ExitCode.BAD_INPUT);
         }
         var code = execute(engine, ready, outage, settings);
@@ -237,13 +240,23 @@ public final class ApplyWorkflow {
         return code;
     }
 
+    private static boolean needsConfirmation(PlanResult.PreparedPlan ready) {
+        return !ready.plan().isObservationOnly()
+                || !ready.call().supplementaryPlanDataOrEmpty().finalActions().stream()
+                        .allMatch(each -> each.action().isObservation());
+    }
+
     private ExitCode execute(
             Engine engine, PlanResult.PreparedPlan ready, DowntimeEstimate outage, ApplySettings settings)
             throws UsageException, IOException {
         var plan = ready.plan();
         try (var view = new RunProgressPrinter(
                 terminal, clock, settings.yes(), plan.steps().size(), outage.forecast())) {
-            view.showCommandOutput(settings.details());
+            if (settings.details()) {
+                view.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
+            } else if (plan.isObservationOnly()) {
+                view.setVerbosity(RunProgressFormatter.Verbosity.QUIET);
+            }
             var result = engine.apply(ready, view);
             var events = view.events();
             events.forEach(reporting::recordEvent);

@@ -17,6 +17,7 @@ import dev.runbook.reporting.json.OutageJsonOutput;
 import dev.runbook.reports.FailureFormatter;
 import dev.runbook.reports.FollowUpCommandSuggester;
 import dev.runbook.reports.RunProgressFormatter;
+import dev.runbook.reports.RunRecap;
 import dev.runbook.reports.json.RunJsonOutputMapper;
 import dev.runbook.reports.live.LiveRunTracker;
 import dev.runbook.runner.ProgressTracker;
@@ -70,9 +71,8 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         this.progress = new RunProgressFormatter(terminal.style(), steps);
     }
 
-    /** Sets whether the output of successful commands is printed. */
-    void showCommandOutput(boolean show) {
-        progress.showCommandOutput(show);
+    void setVerbosity(RunProgressFormatter.Verbosity verbosity) {
+        progress.setVerbosity(verbosity);
     }
 
     /**
@@ -201,6 +201,7 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         }
         var next = new FollowUpCommandSuggester(run, events());
         terminal.emitJson(RunJsonOutputMapper.of(next, outcome, ExitCode.DONE.number(), List.of(), lockedHosts));
+        showRecap(outcome);
         terminal.println(terminal.style().green("Done.") + " All hosts were rolled back to their original state (run "
                 + run + ").");
         new FailureFormatter(terminal.style())
@@ -227,6 +228,10 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         var lockedHosts = result.lockedHosts();
         terminal.printProblems(warnings);
         var next = new FollowUpCommandSuggester(run, List.copyOf(events));
+        if (outcome instanceof RunOutcome.SuccessOutcome) {
+            showVerificationAndDowntime();
+        }
+        showRecap(outcome);
         var code = showOutcome(next, outcome, lockedHosts);
         var label = "  next: ";
         for (var step : next.suggestCommandsFor(outcome)) {
@@ -268,18 +273,24 @@ public final class RunProgressPrinter implements RunListener, AutoCloseable {
         remedies.forEach(next -> terminal.println("  next: " + next));
     }
 
+    private void showVerificationAndDowntime() {
+        terminal.printLines(verification.render());
+        outage.downtimeDuration()
+                .ifPresent(length -> terminal.printLines(
+                        ApiDowntimeFormatter.format(length, outage.computePhaseDurations(), predicted)));
+        outage.describeEndOfDowntime().ifPresent(terminal::println);
+    }
+
+    private void showRecap(RunOutcome outcome) {
+        RunRecap.of(events(), outcome).ifPresent(recap -> terminal.println(recap.format()));
+    }
+
     private ExitCode showOutcome(FollowUpCommandSuggester next, RunOutcome outcome, List<String> lockedHosts) {
         var run = next.run();
         var style = terminal.style();
         var failures = new FailureFormatter(style);
         return switch (outcome) {
             case RunOutcome.SuccessOutcome _ -> {
-                verification.render().forEach(terminal::println);
-                outage.downtimeDuration()
-                        .ifPresent(
-                                length -> ApiDowntimeFormatter.format(length, outage.computePhaseDurations(), predicted)
-                                        .forEach(terminal::println));
-                outage.describeEndOfDowntime().ifPresent(terminal::println);
                 terminal.println(style.green("Done.") + " Run " + run + " succeeded.");
                 verification.activeAlarmHint().ifPresent(advice -> terminal.println("  next: " + advice));
                 yield ExitCode.DONE;

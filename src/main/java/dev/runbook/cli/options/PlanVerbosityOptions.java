@@ -5,9 +5,9 @@ import picocli.CommandLine.Option;
 /** The option that controls how much detail of a plan is shown. */
 public final class PlanVerbosityOptions {
     @Option(
-            names = "--details",
+            names = {"-v", "--details"},
             description =
-                    "Show every planned action on every host, including its flags. During a run, also show the output"
+                    "Show every step, batch and action, including unchanged steps. During a run, also show the output"
                             + " of commands.")
     boolean details;
 

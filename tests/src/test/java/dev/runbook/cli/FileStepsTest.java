@@ -69,7 +69,7 @@ class FileStepsTest {
         assertThat(Files.readSymbolicLink(host.resolve("current"))).hasToString("new");
         assertThat(host.resolve("flag")).isEmptyFile();
         assertThat(readMode("flag")).isEqualTo("rw-r-----");
-        assertThat(run("plan", runbook).expect(ExitCode.DONE).stdout())
+        assertThat(run("plan", runbook, "-v").expect(ExitCode.DONE).stdout())
                 .contains(
                         "conf.d already has the requested owner and mode",
                         "app.conf already has the requested content",

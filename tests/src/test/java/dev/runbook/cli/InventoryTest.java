@@ -102,13 +102,13 @@ class InventoryTest {
                 .expect(ExitCode.DONE);
 
         var applied = run(
-                        List.of("apply", shippedRunbook("restore.yml"), "-e", "snapshot=" + backup, "-y"),
+                        List.of("apply", shippedRunbook("restore.yml"), "-e", "snapshot=" + backup, "-y", "-v"),
                         "-i",
                         inventory)
                 .expect(ExitCode.DONE);
 
         assertThat(applied.stdout())
-                .containsPattern(" -  Stop every API server.* \\(skipped: no matching hosts\\)\\n 5\\. ")
+                .containsPattern(" -  Stop every API server.* \\(skipped: no matching hosts\\)\\n+ 5\\. ")
                 .contains(" -  Verify the API servers (skipped: no matching hosts)")
                 .contains("[skipped] Verify the API servers");
     }

@@ -18,7 +18,11 @@ public final class RunProgressFormatter {
     private final OutputStyle style;
     private int steps;
     private Optional<Integer> checkpoint = Optional.empty();
-    private boolean showsOutput;
+    private Verbosity verbosity = Verbosity.NORMAL;
+
+    /** The heading of the current step, until the step has something to report. */
+    private List<String> withheldHeading = List.of();
+
     private final Map<String, HostProgress> hosts = new HashMap<>();
     private final Map<Integer, String> names = new HashMap<>();
 
@@ -29,13 +33,45 @@ public final class RunProgressFormatter {
         this.steps = steps;
     }
 
-    /** Sets whether the output of successful commands is rendered. */
-    public void showCommandOutput(boolean show) {
-        showsOutput = show;
+    /** How much of a run is rendered. */
+    public enum Verbosity {
+        /** Only messages and failures, each below the heading of its step. */
+        QUIET,
+        /** Every step that has something to do. */
+        NORMAL,
+        /** Every step, and the output of successful commands. */
+        DETAILED
+    }
+
+    public void setVerbosity(Verbosity verbosity) {
+        this.verbosity = verbosity;
     }
 
     /** Returns the progress lines to print for a journal event. Many events produce no output. */
     public List<String> render(RunEvent event) {
+        var lines = renderEvent(event);
+        if (event instanceof RunEvent.StepIntended intended) {
+            withheldHeading = isShown(intended) ? List.of() : lines;
+            return withheldHeading.isEmpty() ? lines : List.of();
+        }
+        if (event instanceof RunEvent.ActionEnded && !lines.isEmpty()) {
+            lines = Stream.concat(withheldHeading.stream(), lines.stream()).toList();
+            withheldHeading = List.of();
+        }
+        return verbosity == Verbosity.QUIET && event instanceof RunEvent.CommitBegan ? List.of() : lines;
+    }
+
+    private boolean isShown(RunEvent.StepIntended step) {
+        return switch (verbosity) {
+            case QUIET -> false;
+            case NORMAL ->
+                step.actions().values().stream()
+                        .anyMatch(actions -> !actions.isEmpty() || step.roles().contains(StepExecutionRole.CHECKPOINT));
+            case DETAILED -> true;
+        };
+    }
+
+    private List<String> renderEvent(RunEvent event) {
         return switch (event) {
             case RunEvent.RunBegan began -> List.of(style.bold("Run " + began.run()) + ": " + began.runbook());
             case RunEvent.RunPlanned planned -> {
@@ -53,7 +89,9 @@ public final class RunProgressFormatter {
                 Stream.of(
                                 renderNote(ended.host(), ended.result()),
                                 renderActionResult(ended).stream().toList(),
-                                showsOutput ? renderCommandOutput(ended.result()) : List.<String>of())
+                                verbosity == Verbosity.DETAILED
+                                        ? renderCommandOutput(ended.result())
+                                        : List.<String>of())
                         .flatMap(List::stream)
                         .toList();
             case RunEvent.StepsReleased _, RunEvent.StepsWithdrawn _ -> List.of();
@@ -98,6 +136,7 @@ public final class RunProgressFormatter {
 
     private List<String> renderStepResumed(RunEvent.StepResumed resumed) {
         hosts.clear();
+        withheldHeading = List.of();
         resumed.actions()
                 .forEach((host, actions) -> hosts.put(host, new HostProgress(0, actions.size(), Duration.ZERO)));
         return List.of(
@@ -162,7 +201,7 @@ public final class RunProgressFormatter {
         hosts.put(ended.host(), now);
         return switch (ended.result()) {
             case ActionResult.SuccessResult _, ActionResult.UnchangedResult _ ->
-                now.finished() == now.total()
+                now.finished() == now.total() && verbosity != Verbosity.QUIET
                         ? Optional.of(formatHostLine(ended.host(), style.green("ok"), now.elapsed()))
                         : Optional.empty();
             case ActionResult.FailedResult _,

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class RunReportsTest {
     private static String renderReports(List<RunEvent> events) {
         var progress = new RunProgressFormatter(OutputStyle.PLAIN, 4);
+        progress.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
         var lines = new ArrayList<String>();
         lines.add("--- progress");
         events.forEach(event -> lines.addAll(progress.render(event)));
@@ -98,8 +99,11 @@ class RunReportsTest {
         var skipped =
                 new RunEvent.StepIntended(Instant.EPOCH, 2, "Raise the quota", "restart-etcd", Set.of(), Map.of());
 
-        assertThat(new RunProgressFormatter(OutputStyle.PLAIN, 4).render(skipped))
-                .containsExactly("[skipped] Raise the quota");
+        var progress = new RunProgressFormatter(OutputStyle.PLAIN, 4);
+        assertThat(progress.render(skipped)).isEmpty();
+
+        progress.setVerbosity(RunProgressFormatter.Verbosity.DETAILED);
+        assertThat(progress.render(skipped)).containsExactly("[skipped] Raise the quota");
     }
 
     @Test

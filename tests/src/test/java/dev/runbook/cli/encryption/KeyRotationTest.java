@@ -132,7 +132,7 @@ class KeyRotationTest {
             // The controller dies after the first API server has encrypted with the new key, and the user gives up.
             var process = cluster.cli().start(cluster.arguments("apply", RUNBOOK, "-y"));
             while (cluster.findKeysInEtcd("secrets/").size() == 1) {
-                assertThat(process.stdout()).doesNotContainIgnoringCase("rolled back");
+                assertThat(process.stdout()).doesNotContainPattern("(?i)(?<! 0 )rolled back");
                 Thread.sleep(500);
             }
             var abandoned =

@@ -11,6 +11,7 @@ import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -85,7 +86,9 @@ class UpgradeExternalTest {
             assertThat(EtcdTestBinaries.readVersions(members))
                     .isEqualTo(members.sameForAllNodes(DebianSuite.TRIXIE.etcdVersion()));
             assertThat(done.stdout()).contains("runs etcd 3.5.16 with cluster version 3.5");
-            assertThat(program.run(upgrade).expect(ExitCode.DONE).stdout()).contains("the member already runs 3.5.16");
+            var again = new ArrayList<>(upgrade);
+            again.add("-v");
+            assertThat(program.run(again).expect(ExitCode.DONE).stdout()).contains("the member already runs 3.5.16");
         }
     }
 }

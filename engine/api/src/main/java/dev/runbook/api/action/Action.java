@@ -77,6 +77,14 @@ public sealed interface Action
     }
 
     /**
+     * Returns whether the action has no effect on the host or anywhere else. A run of only such actions needs no
+     * confirmation.
+     */
+    default boolean isObservation() {
+        return isRepeatableCheck() && !changesHostState();
+    }
+
+    /**
      * Returns what the action does when it is executed, in order. Changes to the run's own working files may be left
      * out.
      */

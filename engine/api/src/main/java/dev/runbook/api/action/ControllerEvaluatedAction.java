@@ -13,6 +13,11 @@ public sealed interface ControllerEvaluatedAction extends Action {
     }
 
     @Override
+    default boolean isObservation() {
+        return true;
+    }
+
+    @Override
     default boolean waitsForExternalSystem() {
         return false;
     }

@@ -71,6 +71,15 @@ public record RunCommandAction(
         return !changesHostState();
     }
 
+    /** An HTTP request leaves the host unchanged, but only GET and HEAD leave the server unchanged too (RFC 9110, 9.2.1). */
+    @Override
+    public boolean isObservation() {
+        return !changesHostState()
+                && (options.flatMap(CommandOptions::request).isEmpty()
+                        || argv.contains("GET")
+                        || argv.contains("--head"));
+    }
+
     @Override
     public boolean changesHostState() {
         return !(effect instanceof CommandSideEffect.NoSideEffect);

@@ -1,5 +1,6 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
@@ -31,6 +32,16 @@ public record Plan(RunIdentity run, String runbook, List<PlannedStep> steps, Fac
                 .flatMap(step -> step.hosts().values().stream())
                 .flatMap(host -> host.actions().stream())
                 .anyMatch(action -> action.changesHostState());
+    }
+
+    /**
+     * Returns whether the run would only observe. Such a run changes no host, has no other effect, such as a backup, and
+     * has no prompt.
+     */
+    public boolean isObservationOnly() {
+        return steps.stream()
+                .allMatch(step ->
+                        step.question().isEmpty() && step.streamForwardActions().allMatch(Action::isObservation));
     }
 
     /** Returns the state of a host that the plan predicts after its last step. */

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param question the prompt that the operator must confirm before the step starts
  * @param barrier the index of the most recent step at which all hosts synchronize, or empty if this step is itself a
  *     synchronization point
+ * @param serial the origin of a step that is part of a {@code serial} block
  */
 public record PlannedStep(
         int index,
@@ -36,7 +37,8 @@ public record PlannedStep(
         boolean commits,
         boolean rollsBack,
         Optional<ConfirmationPrompt> question,
-        Optional<Integer> barrier) {
+        Optional<Integer> barrier,
+        Optional<SerialOrigin> serial) {
     public PlannedStep(
             int index,
             String name,
@@ -45,7 +47,7 @@ public record PlannedStep(
             SequencedMap<String, HostPlan> hosts,
             boolean commits,
             boolean rollsBack) {
-        this(index, name, type, roles, hosts, commits, rollsBack, Optional.empty(), Optional.empty());
+        this(index, name, type, roles, hosts, commits, rollsBack, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     public PlannedStep {
@@ -71,6 +73,13 @@ public record PlannedStep(
                 : Optional.empty();
     }
 
+    /** Returns the actions of all hosts, without those that only a rollback executes. */
+    public Stream<Action> streamForwardActions() {
+        return hosts.values().stream()
+                .flatMap(host -> host.actions().stream())
+                .filter(action -> action.direction().appliesToNormalRun());
+    }
+
     /** Returns the actions of each host, in inventory order. */
     public Map<String, List<Action>> actionsByHost() {
         var actions = new LinkedHashMap<String, List<Action>>();
@@ -81,13 +90,13 @@ public record PlannedStep(
     public PlannedStep withActions(String host, List<Action> actions) {
         var changed = new LinkedHashMap<>(hosts);
         changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs()));
-        return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier);
+        return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
     PlannedStep withoutDiffs() {
         var changed = new LinkedHashMap<>(hosts);
         changed.replaceAll((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of()));
-        return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier);
+        return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
     PlannedStep withNote(String host, String note) {
@@ -98,13 +107,14 @@ public record PlannedStep(
                         plan.actions(),
                         Stream.concat(plan.notes().stream(), Stream.of(note)).toList(),
                         plan.diffs()));
-        return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier);
+        return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
     /** Returns a copy of this step that each host starts as soon as that host has finished the previous step. */
     PlannedStep withoutBarrierAfter(PlannedStep previous) {
         var last = previous.barrier().orElse(previous.index());
-        return new PlannedStep(index, name, type, roles, hosts, commits, rollsBack, question, Optional.of(last));
+        return new PlannedStep(
+                index, name, type, roles, hosts, commits, rollsBack, question, Optional.of(last), serial);
     }
 
     /**
@@ -132,7 +142,8 @@ public record PlannedStep(
                     commits,
                     rollsBack,
                     steps.isEmpty() ? question : Optional.empty(),
-                    Optional.empty()));
+                    Optional.empty(),
+                    serial));
         }
         return steps;
     }

@@ -286,7 +286,8 @@ public final class Planner {
                 commits,
                 step.onFailure() != Step.FailurePolicy.STOP,
                 combineConfirmationPrompts(),
-                Optional.empty());
+                Optional.empty(),
+                scheduled.serial());
     }
 
     /** Combines the confirmation prompts of all hosts into one, so that the user confirms only once. */

@@ -29,7 +29,32 @@ record ScheduledStep(
         List<InventoryHost> hosts,
         Optional<InventoryHost> delegate,
         String name,
-        Set<StepExecutionRole> roles) {
+        Set<StepExecutionRole> roles,
+        Optional<SerialOrigin> serial) {
+    private ScheduledStep(
+            int position,
+            Step step,
+            List<InventoryHost> hosts,
+            Optional<InventoryHost> delegate,
+            String name,
+            Set<StepExecutionRole> roles) {
+        this(position, step, hosts, delegate, name, roles, Optional.empty());
+    }
+
+    private ScheduledStep inBatch(int block, List<String> batch) {
+        var origin = new SerialOrigin(
+                block,
+                batch,
+                position,
+                step.name() + delegate.map(ScheduledStep::describeDelegation).orElse(""),
+                delegate.filter(_ -> !step.runOnce()).map(_ -> hosts.getFirst().name()));
+        return new ScheduledStep(position, step, hosts, delegate, name, roles, Optional.of(origin));
+    }
+
+    private static String describeDelegation(InventoryHost delegate) {
+        return " (delegated to " + delegate.name() + ")";
+    }
+
     /** Returns the host on which the step runs: its {@code delegate_to} host, or else the given host. */
     InventoryHost findTargetHost(InventoryHost host) {
         return delegate.orElse(host);
@@ -62,7 +87,9 @@ record ScheduledStep(
                     var roles = position == from
                             ? Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
                             : Set.of(StepExecutionRole.SERIAL);
-                    scheduled.addAll(scheduleStep(loaded, position, steps.get(position), batch, suffix, roles));
+                    for (var each : scheduleStep(loaded, position, steps.get(position), batch, suffix, roles)) {
+                        scheduled.add(each.inBatch(from, batch));
+                    }
                 }
             }
         }
@@ -102,7 +129,7 @@ record ScheduledStep(
         if (delegate.isEmpty()) {
             return List.of(new ScheduledStep(position, step, hosts, delegate, step.name() + batchSuffix, roles));
         }
-        var delegation = " (delegated to " + delegate.get().name() + ")";
+        var delegation = describeDelegation(delegate.get());
         if (step.runOnce()) {
             return List.of(
                     new ScheduledStep(position, step, hosts, delegate, step.name() + batchSuffix + delegation, roles));

@@ -14,6 +14,7 @@ import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.plan.HostPlan;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.runtime.plan.PlannedStep;
+import dev.runbook.runtime.plan.SerialOrigin;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,6 +80,7 @@ public final class SavedPlanFile {
             boolean rollsBack,
             Optional<ConfirmationPrompt> question,
             Optional<Integer> barrier,
+            Optional<SerialOrigin> serial,
             List<HostPlanEntry> hosts) {}
 
     private record HostPlanEntry(String host, HostPlan plan) {}
@@ -187,6 +189,7 @@ public final class SavedPlanFile {
                 step.rollsBack(),
                 step.question(),
                 step.barrier(),
+                step.serial(),
                 hosts);
     }
 
@@ -222,6 +225,7 @@ public final class SavedPlanFile {
                 step.commits(),
                 step.rollsBack(),
                 step.question(),
-                step.barrier());
+                step.barrier(),
+                step.serial());
     }
 }

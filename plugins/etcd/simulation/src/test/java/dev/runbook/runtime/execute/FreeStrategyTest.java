@@ -119,7 +119,8 @@ class FreeStrategyTest {
                     false,
                     true,
                     Optional.empty(),
-                    index == 0 ? Optional.empty() : Optional.of(0)));
+                    index == 0 ? Optional.empty() : Optional.of(0),
+                    Optional.empty()));
         }
         var nodes = new LinkedHashMap<String, Node>();
         HOSTS.forEach(host -> nodes.put(host, createNode(host)));

@@ -374,7 +374,17 @@ class RunExecutorTest {
         var facts = SampleFacts.stacked();
         var steps = List.of(
                 new PlannedStep(0, "Touch", "command", Set.of(), hosts, false, true),
-                new PlannedStep(1, "Ask", "confirm", Set.of(), noActions, false, true, question, Optional.empty()));
+                new PlannedStep(
+                        1,
+                        "Ask",
+                        "confirm",
+                        Set.of(),
+                        noActions,
+                        false,
+                        true,
+                        question,
+                        Optional.empty(),
+                        Optional.empty()));
         var fleet = new MemoryFleet(facts);
         var before = fleet.view();
         var outcome = fleet.apply(new Plan(SamplePlans.RUN, "Touch", steps, facts.toFacts(), List.of()), operator);

@@ -1,0 +1,155 @@
+package dev.runbook.cli.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.formats.text.OutputStyle;
+import dev.runbook.inventory.InventoryHost;
+import dev.runbook.runner.DefaultHostConnector;
+import dev.runbook.runner.RunStore;
+import dev.runbook.runner.UsageException;
+import dev.runbook.transport.Node;
+import dev.runbook.transport.NodeSet;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what {@code apply} prints for a rollout to four hosts that are local shells. */
+@Tag("slow")
+class ApplyOutputTest {
+    private static final String ROLLOUT = """
+        name: Rollout
+        hosts: all
+        steps:
+          - serial: 2
+            block:
+              - {name: Directory, file: {path: DIR, state: directory}}
+              - {name: Configure, copy: {dest: "DIR/${{ host.name }}.conf", content: "port 80"}}
+              - {name: Never, when: "false", debug: {msg: never}}
+              - {name: Check, command: {argv: [test, "!", -e, "DIR/${{ host.name }}.broken"], read_only: true}}
+              - checkpoint:
+        """;
+    private static final ApplyWorkflow.ApplySettings CONFIRMED = new ApplyWorkflow.ApplySettings(true, false, true);
+    private static final ApplyWorkflow.ApplySettings UNCONFIRMED = new ApplyWorkflow.ApplySettings(false, false, true);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void showsSerialBlockOnceAndCountsUnchangedSteps() throws Exception {
+        configure("web2");
+
+        assertThat(apply(ROLLOUT, CONFIRMED, ExitCode.DONE))
+                .contains(
+                        """
+                         1-10. Serial block in 2 batches: [web1, web2], [web3, web4]
+                            - Configure
+                                web1, web3, web4: write DIR/<host>.conf
+                                web1, web3, web4: new file DIR/<host>.conf:
+                                  + port 80
+                                web2: DIR/web2.conf already has the requested content, owner and mode
+                            - Check
+                        """,
+                        "Not shown: 1 unchanged step, 1 skipped step.",
+                        "Recap: 3 changed (web1, web3, web4), 1 unchanged, 0 failed, 0 rolled back")
+                .doesNotContain("Directory", "Never");
+    }
+
+    @Test
+    void isBriefAndAsksNoQuestionWhenNothingWouldChange() throws Exception {
+        configure("web1", "web2", "web3", "web4");
+
+        assertThat(apply(ROLLOUT, UNCONFIRMED, ExitCode.DONE).lines())
+                .hasSizeLessThanOrEqualTo(10)
+                .contains(
+                        "No changes. This plan changes nothing on 4 hosts.",
+                        "Recap: 0 changed, 4 unchanged, 0 failed, 0 rolled back");
+        assertThat(apply(ROLLOUT, new ApplyWorkflow.ApplySettings(false, false, true, true, false), ExitCode.DONE))
+                .contains("DIR/web4.conf already has", "[ 6/10] Directory [web3, web4]  (nothing to do)");
+    }
+
+    @Test
+    void reportsFailedCheckWhenNothingWouldChange() throws Exception {
+        configure("web1", "web2", "web3", "web4");
+        Files.createFile(directory.resolve("web1.broken"));
+
+        assertThat(apply(ROLLOUT.replace("serial: 2", "serial: 1"), UNCONFIRMED, ExitCode.ROLLED_BACK))
+                .contains("[ 4/20] Check [web1]", "Recap: 0 changed, 3 unchanged, 1 failed (web1), 0 rolled back");
+    }
+
+    @Test
+    void separatesKeptChangesFromUndoneChangesInRecap() throws Exception {
+        Files.createFile(directory.resolve("web2.broken"));
+
+        assertThat(apply(ROLLOUT.replace("serial: 2", "serial: 1"), CONFIRMED, ExitCode.INTERRUPTED))
+                .contains("Recap: 1 changed (web1), 2 unchanged, 1 failed (web2), 1 rolled back (web2)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "uri: {url: 'http://127.0.0.1:1/', method: DELETE}",
+                "fetch: {src: DIR/hosts.yml, dest: DIR/fetched}"
+            })
+    void asksBeforeEffectOutsideTheHosts(String step) throws Exception {
+        assertThat(apply("hosts: web1\nsteps:\n  - " + step, UNCONFIRMED, ExitCode.BAD_INPUT))
+                .contains("cannot ask for confirmation");
+    }
+
+    private void configure(String... hosts) throws IOException {
+        for (var host : hosts) {
+            Files.writeString(directory.resolve(host + ".conf"), "port 80");
+        }
+    }
+
+    private String apply(String runbook, ApplyWorkflow.ApplySettings settings, ExitCode expected)
+            throws IOException, UsageException {
+        var request = RunbookTargetOptions.buildRequest(
+                Files.writeString(directory.resolve("runbook.yml"), runbook.replace("DIR", directory.toString())),
+                List.of(Files.writeString(
+                        directory.resolve("hosts.yml"),
+                        "all: {hosts: {'web[1:4]': {}}, vars: {ansible_connection: local}}")),
+                List.of(),
+                Optional.empty(),
+                List.of());
+        var bytes = new ByteArrayOutputStream();
+        var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        var clock = Clock.systemUTC();
+        var code = new ApplyWorkflow(
+                        ReportCollector.none(new Terminal(out, out, OutputStyle.PLAIN, false, Optional.empty()), clock),
+                        clock,
+                        RunStore.forDirectory(directory.resolve("state")),
+                        _ -> this::openLocalShells)
+                .apply(request, new ConnectionOptions(), settings);
+        var output = bytes.toString(StandardCharsets.UTF_8).replace(directory.toString(), "DIR");
+        assertThat(code).as(output).isEqualTo(expected);
+        return output;
+    }
+
+    private NodeSet openLocalShells(List<InventoryHost> hosts) throws UsageException {
+        var nodes = new LinkedHashMap<String, Node>();
+        for (var host : hosts) {
+            nodes.putAll(DefaultHostConnector.withDefaults(directory)
+                    .withRunDirectory(directory.resolve(host.name()).toString())
+                    .open(List.of(host))
+                    .nodes());
+        }
+        return new NodeSet(nodes);
+    }
+}
