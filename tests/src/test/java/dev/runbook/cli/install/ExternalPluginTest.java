@@ -78,7 +78,7 @@ class ExternalPluginTest {
         assertThat(readStatus()).contains("DRAIN");
 
         assertThat(run(2, rollback.replace("--plugin " + JAR, "")))
-                .contains("needs a plugin that is not loaded: haproxy (");
+                .contains("needs a plugin version that is not loaded: haproxy (");
         run(0, rollback);
         assertThat(readStatus()).doesNotContain("DRAIN");
 

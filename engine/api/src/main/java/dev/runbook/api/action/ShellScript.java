@@ -9,6 +9,7 @@ import java.util.List;
 /**
  * A plugin's POSIX shell functions. The engine sends them to a host's shell together with their first call. A script
  * must contain only function definitions. All plugins share one shell, so start each name with the plugin's name.
+ * A script that would replace a function of the engine or of another plugin is refused.
  *
  * <p>The function of an action runs in a subshell with {@code set -eu} and umask 077. The action succeeds if the
  * function returns status 0. The function may use the following parts of the engine's library:
@@ -23,6 +24,8 @@ import java.util.List;
  *       there what its undo action needs, in a file whose name starts with the plugin's name. A repeated attempt
  *       must keep an existing record.
  * </ul>
+ *
+ * <p>A program may keep running in the background after the action. A background subshell delays the next action.
  *
  * <p>All other names that start with {@code rb_}, and the file descriptors 3, 4 and 9, are reserved for the engine.
  *

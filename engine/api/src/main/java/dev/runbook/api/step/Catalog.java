@@ -2,6 +2,7 @@ package dev.runbook.api.step;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Probe;
+import dev.runbook.api.model.StoredName;
 import dev.runbook.api.model.StoredNames;
 import java.util.Collection;
 import java.util.Comparator;
@@ -160,6 +161,7 @@ public final class Catalog {
                 .forEach(type -> {
                     var name = StoredNames.of(type);
                     requireName(name, STORED_NAME, "stored");
+                    requireNoComponentNamedKind(type);
                     var other = byName.put(name, type);
                     if (other != null && other != type) {
                         throw new IllegalArgumentException(
@@ -167,6 +169,16 @@ public final class Catalog {
                     }
                 });
         byName.values().forEach(StoredNames::register);
+    }
+
+    private static void requireNoComponentNamedKind(Class<?> type) {
+        if (type.isRecord()
+                && Stream.of(type.getRecordComponents())
+                        .anyMatch(component -> component.getName().equals("kind")
+                                && !component.isAnnotationPresent(StoredName.class))) {
+            throw new IllegalArgumentException(type.getName()
+                    + " has a component named kind, but that field holds the stored name. Rename the component");
+        }
     }
 
     private static void requireName(String name, Pattern pattern, String subject) {

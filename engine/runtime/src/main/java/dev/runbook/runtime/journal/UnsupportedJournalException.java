@@ -26,7 +26,7 @@ public final class UnsupportedJournalException extends IOException {
 
     static UnsupportedJournalException forMissingPlugins(List<String> plugins) {
         return new UnsupportedJournalException(
-                "the run needs a plugin that is not loaded: " + String.join(", ", plugins),
+                "the run needs a plugin version that is not loaded: " + String.join(", ", plugins),
                 "repeat this command with --plugin JAR, using the version that started the run");
     }
 

@@ -21,6 +21,7 @@ import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.model.StoredName;
 import dev.runbook.transport.local.LocalShellTestBase;
 import dev.runbook.transport.shell.script.PluginScriptLoader;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,34 @@ class PluginScriptTest extends LocalShellTestBase {
         assertRefused(new SampleAction(SCRIPT.call("sample_typo")), "does not define the function sample_typo");
         assertRefused(new SampleAction(ShellScript.of(getClass(), "absent.sh").call("any")), "absent.sh is missing");
         assertDone(new SampleAction(write("a")));
+    }
+
+    /** See ansible/ansible#68694 and #25892. */
+    @Test
+    void refusesScriptThatReplacesFunctionOfEngineOrOtherPlugin() {
+        var other = ShellScript.of(PluginScriptLoader.class, "/dev/runbook/transport/shell/sample-plugin.sh");
+        assertDone(new SampleAction(write("a")));
+        assertRefused(
+                new SampleAction(other.call("sample_write")),
+                "sample_write, which belongs to " + getClass().getName());
+        assertRefused(
+                new SampleAction(ShellScript.of(getClass(), "reserved-name.sh").call("rb_fail")),
+                "belongs to the engine");
+        assertDone(new SampleAction(write("b")));
+    }
+
+    /** See ansible/ansible#8163. */
+    @Test
+    void continuesAfterActionHasStartedDaemon() throws Exception {
+        assertDone(new SampleAction(SCRIPT.call("sample_start_daemon", directory() + "/pid")));
+        var daemon = ProcessHandle.of(Long.parseLong(Files.readString(temporary.resolve("pid"))))
+                .orElseThrow();
+        try {
+            assertDone(new SampleAction(write("a")));
+            assertThat(daemon.isAlive()).isTrue();
+        } finally {
+            daemon.destroy();
+        }
     }
 
     @Test

@@ -14,3 +14,8 @@ sample_exists() { # path
 sample_kill_shell() {
     kill -KILL $$
 }
+
+sample_start_daemon() { # pid-file
+    sleep 100 </dev/null >/dev/null 2>&1 &
+    printf '%s' "$!" >"$1"
+}

@@ -162,7 +162,8 @@ rb_run_action() { # index number kind read-only|mutating|detached function argum
             rb_append_record "${rb_pending}started $rb_number $rb_kind"
             rb_record_status begun
         fi
-        "$@"
+        # A daemon that a plugin starts must not inherit the lock. This subshell keeps its own copy of the descriptor.
+        case $1 in rb_*) "$@" ;; *) "$@" 9>&- ;; esac
     ) >&2
     rb_status=$?
     [ "$rb_effect" = read-only ] || rb_record_result
