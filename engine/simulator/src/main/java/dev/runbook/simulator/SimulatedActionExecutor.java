@@ -59,7 +59,10 @@ final class SimulatedActionExecutor {
             case DeferredRestartAction deferred -> apply(deferred.undo(), number, partial);
             case RebootHost reboot -> reboot(reboot, number);
             case ControllerEvaluatedAction result -> assumeAssertionHolds(result);
-            case PluginAction plugin -> plugin.simulate(node);
+            case PluginAction plugin -> {
+                node.commands.noteEffectsOf(plugin);
+                yield plugin.simulate(node);
+            }
             case WaitForProbeAction _ ->
                 throw new IllegalArgumentException(
                         "internal error: the simulator cannot execute a wait action as an action that changes the"

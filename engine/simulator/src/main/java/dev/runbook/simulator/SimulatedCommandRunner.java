@@ -3,10 +3,12 @@ package dev.runbook.simulator;
 import static dev.runbook.simulator.SimulatedActionResults.createSuccessResult;
 import static dev.runbook.simulator.SimulatedActionResults.createUnchangedResult;
 
+import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.PredictedHostState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +36,12 @@ final class SimulatedCommandRunner {
     /** Returns whether a command that could not be simulated may have changed the host's files. */
     boolean hasUnknownEffects() {
         return hasUnknownEffects;
+    }
+
+    /** Treats an action like a command if the planner also assumes that the action may change anything. */
+    void noteEffectsOf(PluginAction action) {
+        hasUnknownEffects |=
+                action.predictState(PredictedHostState.withUnknownState()).hasUntrackedChanges();
     }
 
     /** Returns the assumptions that were made for operations that could not be simulated, without duplicates. */

@@ -20,6 +20,9 @@ import java.util.List;
  *   <li>{@code rb_fail MESSAGE} ends the action as failed, possibly after a partial effect.
  *   <li>{@code rb_run_with_timeout SECONDS PROGRAM ARGUMENT...} runs a program with empty standard input, so that it can be
  *       cancelled. The action fails if the program fails or times out. Keep the timeout within {@link Action#deadline}.
+ *   <li>{@code rb_note MESSAGE} adds a message for the user to a successful action. Only the first note is shown.
+ *   <li>{@code rb_retain_path PATH} moves a path away instead of deleting it, and prints the new location. The data
+ *       stays until the user names the run in {@code runbook runs clean}.
  *   <li>{@code $rb_run} is the run's private directory on the host. Before it changes anything, an action records
  *       there what its undo action needs, in a file whose name starts with the plugin's name. A repeated attempt
  *       must keep an existing record.

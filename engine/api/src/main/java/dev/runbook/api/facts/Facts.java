@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * @param unreachable the hosts that are declared to be down and therefore have no facts
  * @param paths the paths that steps requested, and their parent directories
  * @param units the systemd units that steps requested
+ * @param queries the results of the queries that steps requested
  * @param pluginFacts the facts that plugins added, at most one of each class
  */
 public record Facts(
@@ -31,9 +32,10 @@ public record Facts(
         Set<String> unreachable,
         List<InspectedPath> paths,
         List<InspectedUnit> units,
+        List<AnsweredQuery> queries,
         List<PluginFacts> pluginFacts) {
     public Facts(SequencedMap<String, LoginFacts> hosts, Map<String, List<String>> groups) {
-        this(hosts, groups, Set.of(), List.of(), List.of(), List.of());
+        this(hosts, groups, Set.of(), List.of(), List.of(), List.of(), List.of());
     }
 
     public Facts {
@@ -42,6 +44,7 @@ public record Facts(
         unreachable = Collections.unmodifiableSet(new LinkedHashSet<>(unreachable));
         paths = List.copyOf(paths);
         units = List.copyOf(units);
+        queries = List.copyOf(queries);
         pluginFacts = List.copyOf(pluginFacts);
     }
 
@@ -61,19 +64,23 @@ public record Facts(
         var all = new ArrayList<>(pluginFacts);
         all.removeIf(added.getClass()::isInstance);
         all.add(added);
-        return new Facts(hosts, groups, unreachable, paths, units, all);
+        return new Facts(hosts, groups, unreachable, paths, units, queries, all);
     }
 
     public Facts withUnreachableHosts(Set<String> down) {
-        return new Facts(hosts, groups, down, paths, units, pluginFacts);
+        return new Facts(hosts, groups, down, paths, units, queries, pluginFacts);
     }
 
     public Facts withPaths(List<InspectedPath> other) {
-        return new Facts(hosts, groups, unreachable, other, units, pluginFacts);
+        return new Facts(hosts, groups, unreachable, other, units, queries, pluginFacts);
     }
 
     public Facts withUnits(List<InspectedUnit> other) {
-        return new Facts(hosts, groups, unreachable, paths, other, pluginFacts);
+        return new Facts(hosts, groups, unreachable, paths, other, queries, pluginFacts);
+    }
+
+    public Facts withQueries(List<AnsweredQuery> other) {
+        return new Facts(hosts, groups, unreachable, paths, units, other, pluginFacts);
     }
 
     /** Returns the systemd units that plugins found on a host, by name including the suffix. */

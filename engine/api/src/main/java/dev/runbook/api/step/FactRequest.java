@@ -1,5 +1,6 @@
 package dev.runbook.api.step;
 
+import dev.runbook.api.action.PluginQuery;
 import java.util.Optional;
 
 /** A request for facts that are gathered only if a step needs them. See {@link StepType#listFactRequests}. */
@@ -20,6 +21,12 @@ public sealed interface FactRequest {
 
     /** Requests the state and the dependencies of a systemd unit on the step's host. The name includes its suffix. */
     record UnitRequest(String unit) implements FactRequest {}
+
+    /**
+     * Requests the result of a plugin's query on the step's host, which the step reads with {@link
+     * StepContext#findResult}. Equal queries run once. A query may take two minutes, and cannot use secrets.
+     */
+    record QueryRequest(PluginQuery query) implements FactRequest {}
 
     /** A request that is answered by the provider of one of the step's {@link StepType#requiredFacts}. */
     non-sealed interface PluginRequest extends FactRequest {}

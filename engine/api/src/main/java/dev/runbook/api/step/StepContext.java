@@ -1,5 +1,7 @@
 package dev.runbook.api.step;
 
+import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.facts.AnsweredQuery;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.PluginFacts;
 import dev.runbook.api.model.HostQueryResult;
@@ -43,6 +45,18 @@ public record StepContext(
         return facts.find(type)
                 .orElseThrow(() -> new IllegalStateException(
                         type.getSimpleName() + " was not gathered; list it in the step type's requiredFacts"));
+    }
+
+    /**
+     * Returns the result of a {@link FactRequest.QueryRequest}, which describes this host before the first step. Returns
+     * empty if the query did not run, as for a step whose parameters depend on the outputs of an earlier step.
+     */
+    public Optional<HostQueryResult> findResult(PluginQuery query) {
+        return facts.queries().stream()
+                .filter(answered ->
+                        answered.host().equals(host) && answered.query().equals(query))
+                .map(AnsweredQuery::result)
+                .findFirst();
     }
 
     /** Returns the identity of this host and of the user that runs the step. */

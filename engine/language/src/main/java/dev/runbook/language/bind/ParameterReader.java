@@ -80,8 +80,13 @@ record ParameterReader(
             when value instanceof Scalar scalar && scalar.isNull() ->
                 Optional.of(new ParameterValue.ConstantParameter(Optional.empty()));
             case ParameterSchema.OptionalSchema(var inner) -> read(value, inner).map(ParameterReader::wrapInOptional);
-            case ParameterSchema.ListSchema(var item)
+            case ParameterSchema.ListSchema(var item, var _)
             when value instanceof Sequence sequence -> readList(sequence, item);
+            case ParameterSchema.ListSchema many
+            when many.acceptsSingleValue() && value instanceof Scalar ->
+                readLiteral(value, many.item())
+                        .flatMap(ParameterReader::getConstantValue)
+                        .map(item -> new ParameterValue.ConstantParameter(List.of(item)));
             case ParameterSchema.MapSchema(var inner) when value instanceof Mapping mapping -> readMap(mapping, inner);
             case ParameterSchema.RecordSchema fields -> readRecord(fields, value, value.position(), noun);
             case ParameterSchema.ListSchema _, ParameterSchema.MapSchema _ -> reportTypeMismatch(value, shape);
@@ -135,7 +140,7 @@ record ParameterReader(
         return switch (shape) {
             case ParameterSchema.ConditionSchema _, ParameterSchema.RunTimeTemplateSchema _ -> true;
             case ParameterSchema.OptionalSchema(var inner) -> isEvaluatedAtRunTime(inner);
-            case ParameterSchema.ListSchema(var item) -> isEvaluatedAtRunTime(item);
+            case ParameterSchema.ListSchema(var item, var _) -> isEvaluatedAtRunTime(item);
             case ParameterSchema _ -> false;
         };
     }
@@ -149,7 +154,7 @@ record ParameterReader(
         return switch (shape) {
             case ParameterSchema.OptionalSchema(var inner) ->
                 readRunTimeValue(scalar, inner).map(ParameterReader::wrapInOptional);
-            case ParameterSchema.ListSchema(var item) ->
+            case ParameterSchema.ListSchema(var item, var _) ->
                 readRunTimeValue(scalar, item).map(slot -> new ParameterValue.ListParameter(List.of(slot)));
             case ParameterSchema.ConditionSchema _ ->
                 reader.parseExpressionWithOptionalBraces(scalar, step)
@@ -284,7 +289,8 @@ record ParameterReader(
             case ParameterSchema.SecretTextSchema() -> type != ValueType.STRING_LIST;
             case ParameterSchema.EnumSchema choice -> type == ValueType.STRING;
             case ParameterSchema.OptionalSchema(var inner) -> isAssignable(type, inner);
-            case ParameterSchema.ListSchema many -> type == ValueType.STRING_LIST;
+            case ParameterSchema.ListSchema many ->
+                type == ValueType.STRING_LIST || (many.acceptsSingleValue() && isAssignable(type, many.item()));
             case ParameterSchema.MapSchema _, ParameterSchema.RecordSchema _ -> false;
         };
     }

@@ -23,7 +23,8 @@ public sealed interface ParameterSchema {
             case ConditionSchema() -> "a condition";
             case EnumSchema(var names) -> "one of " + String.join(", ", names.keySet());
             case OptionalSchema(var value) -> value.describeExpectedValue();
-            case ListSchema many -> "a list";
+            case ListSchema many ->
+                many.acceptsSingleValue() ? many.item().describeExpectedValue() + " or a list" : "a list";
             case MapSchema named -> "a mapping of names to values";
             case RecordSchema(var type, var fields) ->
                 "a mapping with the keys "
@@ -69,7 +70,7 @@ public sealed interface ParameterSchema {
 
     record OptionalSchema(ParameterSchema value) implements ParameterSchema {}
 
-    record ListSchema(ParameterSchema item) implements ParameterSchema {}
+    record ListSchema(ParameterSchema item, boolean acceptsSingleValue) implements ParameterSchema {}
 
     record MapSchema(ParameterSchema value) implements ParameterSchema {}
 

@@ -7,6 +7,7 @@ import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.OneOrMany;
 import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.ValueType;
 import java.lang.reflect.ParameterizedType;
@@ -64,7 +65,7 @@ public final class ParameterSchemaFactory {
             case DURATION -> new ParameterSchema.DurationSchema();
             case PATH -> new ParameterSchema.PathSchema();
             case SECRET -> new ParameterSchema.SecretSchema();
-            case STRING_LIST -> new ParameterSchema.ListSchema(new ParameterSchema.StringSchema());
+            case STRING_LIST -> new ParameterSchema.ListSchema(new ParameterSchema.StringSchema(), false);
         };
     }
 
@@ -84,21 +85,21 @@ public final class ParameterSchemaFactory {
                 .orElse("");
         return new ParameterSchema.ParameterField(
                 toYamlName(component.getName()),
-                of(component.getGenericType()),
+                of(component.getGenericType(), component.isAnnotationPresent(OneOrMany.class)),
                 defaultValue,
                 doc,
                 Optional.ofNullable(component.getAnnotation(RelativeToRunbook.class)));
     }
 
-    private static ParameterSchema of(Type type) {
+    private static ParameterSchema of(Type type, boolean acceptsSingleValue) {
         if (type instanceof ParameterizedType generic) {
             var arguments = List.of(generic.getActualTypeArguments());
-            var last = of(arguments.getLast());
+            var last = of(arguments.getLast(), acceptsSingleValue);
             if (generic.getRawType() == Optional.class) {
                 return new ParameterSchema.OptionalSchema(last);
             }
             if (generic.getRawType() == List.class) {
-                return new ParameterSchema.ListSchema(last);
+                return new ParameterSchema.ListSchema(last, acceptsSingleValue);
             }
             if (generic.getRawType() == Map.class && arguments.getFirst() == String.class) {
                 return new ParameterSchema.MapSchema(last);

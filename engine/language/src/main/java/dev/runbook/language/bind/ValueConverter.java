@@ -77,7 +77,8 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
                                 SpellingSuggester.buildSuggestionOrFallback(value.toString(), names.keySet(), "")));
             case OptionalSchema(PathSchema()) when value.equals("") -> Optional.of(Optional.empty());
             case OptionalSchema(var inner) -> convert(value, inner).map(Optional::of);
-            case ListSchema(var item) when value instanceof List<?> elements -> convertList(elements, item);
+            case ListSchema(var item, var _) when value instanceof List<?> elements -> convertList(elements, item);
+            case ListSchema many when many.acceptsSingleValue() -> convertList(List.of(value), many.item());
             case MapSchema(var inner) when value instanceof Map<?, ?> entries -> convertMap(entries, inner);
             case ParameterSchema.ConditionSchema _, IntegerSchema _, ListSchema _, MapSchema _, RecordSchema _ ->
                 reportTypeMismatch(shape, value);

@@ -117,10 +117,11 @@ public final class JsonSchemas {
             case ParameterSchema.EnumSchema(var names) ->
                 YAML.createObjectNode().set("enum", YAML.valueToTree(names.keySet()));
             case ParameterSchema.ConditionSchema() -> createTypeSchema("string", "boolean");
-            case ParameterSchema.ListSchema(ParameterSchema.ConditionSchema item) ->
+            case ParameterSchema.ListSchema(var item, var acceptsSingleValue)
+            when acceptsSingleValue || item instanceof ParameterSchema.ConditionSchema ->
                 createAnyOfSchema(
                         buildLiteralSchema(item), createTypeSchema("array").set("items", buildSchema(item)));
-            case ParameterSchema.ListSchema(var item) ->
+            case ParameterSchema.ListSchema(var item, var _) ->
                 createTypeSchema("array").set("items", buildSchema(item));
             case MapSchema(var inner) -> createTypeSchema("object").set("additionalProperties", buildSchema(inner));
             case OptionalSchema(var inner) -> createAnyOfSchema(buildLiteralSchema(inner), createTypeSchema("null"));

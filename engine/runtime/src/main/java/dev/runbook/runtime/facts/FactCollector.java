@@ -2,6 +2,7 @@ package dev.runbook.runtime.facts;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.facts.LoginFacts;
 import dev.runbook.api.model.HostQueryResult;
@@ -88,17 +89,21 @@ public final class FactCollector {
             throws FactProvider.UnfulfilledRequestException {
         var paths = new HashMap<String, List<FactRequest.PathRequest>>();
         var units = new HashMap<String, List<String>>();
+        var queries = new HashMap<String, List<PluginQuery>>();
         for (var each : requests) {
             switch (each.request()) {
                 case FactRequest.PathRequest path ->
                     paths.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(path);
                 case FactRequest.UnitRequest(var unit) ->
                     units.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(unit);
+                case FactRequest.QueryRequest(var query) ->
+                    queries.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(query);
                 case FactRequest.PluginRequest _ -> {}
             }
         }
         var facts = PathFactCollector.addPathFacts(gathered, sources.fleet(), paths);
         facts = UnitFactCollector.addUnitFacts(facts, sources.fleet(), units);
+        facts = QueryFactCollector.addResults(facts, sources.fleet(), queries);
         for (var provider : providers) {
             facts = provider.gatherRequested(facts, requests, sources);
         }

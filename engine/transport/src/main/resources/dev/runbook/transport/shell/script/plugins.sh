@@ -1,4 +1,4 @@
-# Loads the shell scripts of plugins.
+# Loads the shell scripts of plugins, and provides functions that only plugins use.
 
 # Defines the functions of a script. A syntax error ends the shell that evaluates it, so a subshell tries the script first.
 rb_load_script() { # number text
@@ -26,4 +26,19 @@ rb_report_missing_function() { # message
     [ -n "${rb_wait_start:-}" ] || rb_refuse "$1"
     printf '%s' "$1"
     return 2
+}
+
+# Moves a path that an undo action must remove, but that may hold the only copy of data. Prints the new location.
+rb_retain_path() { # path
+    (
+        rb_record=$rb_run/path-0
+        rb_resolve_parent "$1" || rb_fail "cannot enter the parent directory of $1"
+        if rb_contains_mount "$rb_path"; then rb_fail "cannot remove $rb_path, because a file system is mounted on $rb_item"; fi
+        rb_displace_path move >&2 4>/dev/null
+        printf '%s\n' "$rb_holding/original"
+    )
+}
+
+rb_note() { # message
+    rb_send_message note "$*"
 }

@@ -61,7 +61,7 @@ public record ClusterFacts(
     public Facts toFacts() {
         var logins = new LinkedHashMap<String, LoginFacts>();
         hosts.forEach((name, host) -> logins.put(name, new LoginFacts(name, host.identity(), host.clockSkew())));
-        var general = new Facts(logins, groups, unreachable, forSteps.paths(), forSteps.units(), List.of());
+        var general = new Facts(logins, groups, unreachable, forSteps.paths(), forSteps.units(), List.of(), List.of());
         return from(general).equals(this) ? general : general.with(this);
     }
 
