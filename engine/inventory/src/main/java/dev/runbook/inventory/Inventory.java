@@ -1,5 +1,7 @@
 package dev.runbook.inventory;
 
+import java.util.function.BiConsumer;
+import dev.runbook.formats.yaml.YamlValue;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -14,8 +16,12 @@ import java.util.stream.Stream;
 /**
  * A merged inventory: its hosts in order of first appearance, and its groups, starting with {@code all}. Empty groups
  * are included.
+ *
+ * @param declared the inventory as its files declare it, if a runbook has added defaults or facts
  */
-public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups) {
+public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups, Optional<Inventory> declared) {
+public Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups) { this(hosts, groups, Optional.empty()); }
+
     public Inventory {
         hosts = List.copyOf(hosts);
         SequencedMap<String, InventoryGroup> ordered = new LinkedHashMap<>(groups);
@@ -57,4 +63,14 @@ public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> g
         groups().forEach((name, group) -> names.put(name, List.copyOf(group.hosts())));
         return names;
     }
+
+/** Returns a copy in which {@code edit} has changed the variables of each host, given the host's name. */
+public Inventory withVariables(BiConsumer<String, Map<String, YamlValue>> edit) {
+ var changed = hosts.stream().map(host -> {
+   var variables = new LinkedHashMap<>(host.vars());
+   edit.accept(host.name(), variables);
+   return new InventoryHost(host.name(), host.groups(), variables, host.connectionSettings());
+ });
+ return new Inventory(changed.toList(), groups, Optional.of(declared.orElse(this)));
+}
 }

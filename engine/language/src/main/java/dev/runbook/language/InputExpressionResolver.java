@@ -25,7 +25,7 @@ record InputExpressionResolver(
         List<InputDeclaration> declared,
         Map<String, Object> values,
         Consumer<Problem> problems) {
-    static final Set<String> KEYS = Set.of("name", "hosts", "timeout", "serial", "delegate_to");
+    static final Set<String> KEYS = Set.of("name", "hosts", "timeout", "serial", "delegate_to", "notify");
 
     /** Returns whether a YAML scalar contains a valid expression that depends on a value that is not known yet. */
     boolean dependsOnUnknownValue(Scalar scalar) {

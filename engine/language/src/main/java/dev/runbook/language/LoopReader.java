@@ -1,5 +1,7 @@
 package dev.runbook.language;
 
+import java.util.Map;
+import java.util.TreeMap;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.formats.yaml.YamlValue;
@@ -148,7 +150,7 @@ record LoopReader(InputExpressionResolver resolver, int step, Consumer<Problem> 
         return new VariableDefinition(
                 DYNAMIC,
                 list.references(),
-                (scope, usage) -> list.evaluate(scope, usage) instanceof EvaluationResult.EvaluatedValue(List<?> items)
+                (scope, usage) -> evaluateList(list, scope, usage) instanceof ParameterBindingResult.BoundValue<List<?>>(var items)
                                 && index < items.size()
                         ? new EvaluationResult.EvaluatedValue(items.get(index))
                         : new EvaluationResult.MissingValue());
@@ -159,14 +161,15 @@ record LoopReader(InputExpressionResolver resolver, int step, Consumer<Problem> 
         var host = scope.host().name();
         return switch (list.evaluate(scope, position)) {
             case EvaluationResult.EvaluatedValue(List<?> items) -> new ParameterBindingResult.BoundValue<>(items);
-            case EvaluationResult.EvaluationFailure(var problem) ->
+            case EvaluationResult.EvaluatedValue(Map<?, ?> entries) -> new ParameterBindingResult.BoundValue<>(entries.entrySet().stream().map(entry -> new TreeMap<>(Map.<String, Object>of("key", entry.getKey(), "value", entry.getValue()))).toList());
+case EvaluationResult.EvaluationFailure(var problem) ->
                 new ParameterBindingResult.BindFailure<>(List.of(problem));
             case EvaluationResult.EvaluatedValue _, EvaluationResult.MissingValue _ ->
                 new ParameterBindingResult.BindFailure<>(List.of(Problem.at(
                         position,
                         "wrong-type",
                         "loop: the expression does not evaluate to a list" + (host.isEmpty() ? "" : " on host " + host),
-                        "use a list; to loop over the keys of a mapping, write MAPPING.map(key, key)")));
+                        "use a list or a mapping")));
         };
     }
 

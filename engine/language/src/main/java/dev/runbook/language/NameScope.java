@@ -81,14 +81,7 @@ final class NameScope {
 
     /** Returns the scope of one loop iteration, whose step IDs do not collide with those of other iterations. */
     NameScope enterIteration(VariableDefinition item, String idSuffix) {
-        return new NameScope(
-                with("item", item).values,
-                new StepIds(
-                        idSuffix,
-                        ids.inFile(),
-                        new HashMap<>(ids.used()),
-                        new HashSet<>(ids.invalid()),
-                        new HashMap<>(ids.outputs())));
+        return with("item", item).withSeparateIds(idSuffix);
     }
 
     /**
@@ -160,4 +153,9 @@ final class NameScope {
         return new ExpressionTemplateParser(
                 new ExpressionCompiler(new VariableDeclarations(all, ids.invalid(), later), problems), problems);
     }
+
+/** Returns a scope for steps that are expanded more than once, so that their IDs do not collide. */
+NameScope withSeparateIds(String idSuffix) {
+ return new NameScope(values, new StepIds(idSuffix, ids.inFile(), new HashMap<>(ids.used()), new HashSet<>(ids.invalid()), new HashMap<>(ids.outputs())));
+}
 }

@@ -14,6 +14,7 @@ import java.util.List;
  * @param steps the steps, with blocks, loops and includes expanded
  * @param includedFiles the absolute paths of the other files that define the runbook
  * @param finalSteps the steps under {@code finally}
+ * @param usesHostFacts whether an expression or a template may read a host fact
  */
 public record Runbook(
         String file,
@@ -26,7 +27,7 @@ public record Runbook(
         List<Step> steps,
         List<Path> includedFiles,
         List<ProbeDeclaration> probes,
-        List<Step> finalSteps) {
+        List<Step> finalSteps, boolean usesHostFacts) {
     /** The execution strategy, with the same meaning as in Ansible. */
     public enum ExecutionStrategy {
         /** All hosts finish a step before any host starts the next step. */

@@ -1,5 +1,10 @@
 package dev.runbook.language;
 
+import dev.runbook.language.bind.ParameterSchemaFactory;
+import dev.runbook.api.step.StepType;
+import java.util.List;
+import dev.runbook.language.bind.ParameterSchema;
+import dev.runbook.language.expression.HostFacts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
@@ -34,23 +39,24 @@ record RunbookReader(
      * @param inputs the inputs that have a value
      * @param hosts the runbook's top-level host pattern
      * @param patterns the host patterns of all steps, including invalid steps
+     * @param inventory the inventory with the runbook's default variables
      */
     record ParsedRunbook(
-            Runbook runbook, Map<String, Object> inputs, Optional<HostPattern> hosts, Set<HostPattern> patterns) {}
+            Runbook runbook, Map<String, Object> inputs, Optional<HostPattern> hosts, Set<HostPattern> patterns, Inventory inventory) {}
 
     /**
      * Returns the parts of the runbook that could be parsed and reports any problems. Returns empty if the file is not
      * a runbook at all.
      */
     Optional<ParsedRunbook> read(Path path) {
-        var files = new RunbookFiles(environment, problems);
+        var files = new RunbookFiles(catalog, environment, problems);
         return files.readRunbook(path).map(file -> read(file, files, this::resolveInputs, Optional.empty()));
     }
 
-    /** Parses a runbook a second time, with the same input values and with the results of its probes. */
-    Optional<ParsedRunbook> reparseWithProbeResults(Path path, Map<String, Object> inputValues, ProbeResults results) {
-        var files = new RunbookFiles(environment, problems);
-        return files.readRunbook(path).map(file -> read(file, files, _ -> inputValues, Optional.of(results)));
+    /** Parses a runbook a second time, with the same input values and with the results of its probes, if they have run. */
+    Optional<ParsedRunbook> reparse(Path path, Map<String, Object> inputValues, Optional<ProbeResults> results) {
+        var files = new RunbookFiles(catalog, environment, problems);
+        return files.readRunbook(path).map(file -> read(file, files, _ -> inputValues, results));
     }
 
     private Map<String, Object> resolveInputs(DeclaredInputs inputs) {
@@ -63,7 +69,9 @@ record RunbookReader(
             RunbookFiles files,
             Function<DeclaredInputs, Map<String, Object>> values,
             Optional<ProbeResults> probeResults) {
-        var binder = new StepParameterBinder(environment, problems);
+        var defaults = files.readDefaults(file);
+var inventory = defaults.isEmpty() ? this.inventory : this.inventory.withVariables((_, variables) -> defaults.forEach(variables::putIfAbsent));
+var binder = new StepParameterBinder(environment, problems);
         var inputs = DeclaredInputs.read(file, files, binder, problems);
         var inputValues = values.apply(inputs);
         var probesReader = new ProbesReader(file.root(), binder, problems);
@@ -85,7 +93,8 @@ record RunbookReader(
                         ? StepSettings.DEFAULTS.withHosts(hosts)
                         : StepSettings.DEFAULTS,
                 variables);
-        var finalExpander = new StepExpander(catalog, binder, files, inventory, limit, resolvers, problems);
+        expander.finishHandlers();
+var finalExpander = new StepExpander(catalog, binder, files, inventory, limit, resolvers, problems);
         finalExpander.expandFinally(file, finalExpander.createFileScope(file, declarations));
         finalExpander
                 .steps()
@@ -102,14 +111,23 @@ record RunbookReader(
                 expander.steps(),
                 files.includedFiles(),
                 probes,
-                finalExpander.steps());
+                finalExpander.steps(), usesHostFacts(files, expander.steps(), inventory));
         var patterns = new LinkedHashSet<>(expander.patterns());
         probes.forEach(probe -> patterns.add(probe.hosts()));
-        return new ParsedRunbook(runbook, inputValues, hosts, patterns);
+        return new ParsedRunbook(runbook, inputValues, hosts, patterns, inventory);
     }
 
     private static VariableDefinition defineInput(InputDeclaration input) {
         var name = "inputs." + input.name();
         return VariableDefinition.ofScopeVariable(input.expressionType(), name, name);
     }
+
+private static boolean usesHostFacts(RunbookFiles files, List<Step> steps, Inventory inventory) {
+ var dependent = HostFacts.findDependentVariables(inventory);
+ return files.mentionsHostFacts(dependent) || steps.stream().map(Step::call).anyMatch(call -> call.references().contains(HostFacts.REFERENCE) || (!dependent.isEmpty() && rendersTemplate(call.type())));
+}
+
+private static boolean rendersTemplate(StepType<?> type) {
+ return ParameterSchemaFactory.ofRecord(type.parameters()).fields().stream().anyMatch(ParameterSchema.ParameterField::isTemplateFile);
+}
 }

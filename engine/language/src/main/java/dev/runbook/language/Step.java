@@ -22,6 +22,7 @@ import java.util.Set;
  * @param ifPresent whether the step skips a host that lacks the component on which it acts, instead of failing the plan
  * @param suppressions the lint rules that are suppressed for this step
  * @param blocks the blocks and includes that enclose the step, outermost first
+ * @param handler the call of the handler to which the step belongs, or empty for an ordinary step
  */
 public record Step(
         int index,
@@ -38,7 +39,7 @@ public record Step(
         List<LintRuleSuppression> suppressions,
         StepInvocation<?> call,
         List<StepBlock> blocks,
-        SourcePosition position) {
+        SourcePosition position, Optional<HandlerCall> handler) {
     /** Specifies what happens if a step fails before the run reaches its commit step. */
     public enum FailurePolicy {
         /** A step failure rolls back the run. */
@@ -68,4 +69,8 @@ public record Step(
     public Optional<StepBlock> findEnclosingRollingUpdateBlock() {
         return blocks.stream().filter(block -> block.serial().isPresent()).findFirst();
     }
+
+Step withPlacement(int otherIndex, Optional<HandlerCall> otherHandler) {
+ return new Step(otherIndex, name, id, hosts, delegate, when, timeout, runOnce, ifPresent, tags, onFailure, suppressions, call, blocks, position, otherHandler);
+}
 }

@@ -1,5 +1,7 @@
 package dev.runbook.language;
 
+import java.util.stream.Stream;
+import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.StepConditionsRule;
@@ -61,11 +63,17 @@ record StepParser(
                         tags,
                         keys.readEnum("on_failure", FailurePolicy.class).orElse(inherited.onFailure()),
                         inherited.suppressions(),
-                        inherited.blocks())
+                        inherited.blocks(), keys.has("notify") ? readNotifications(keys) : inherited.notifications())
                 .withSuppressions(keys.readSuppressions());
     }
 
-    /** Parses a step. If the step is invalid, reports all of its problems and returns empty. */
+    private List<Scalar> readNotifications(YamlMappingReader keys) {
+ boolean isList = keys.find("notify").orElse(null) instanceof Sequence;
+ return keys.readStrings("notify").stream().filter(name -> !JinjaSyntaxDetector.hasJinjaSyntax(name))
+   .flatMap(name -> isList && ExpressionTemplateParser.hasExpression(name) ? resolver.resolveExpression("notify", name).stream() : Stream.of(name)).toList();
+}
+
+/** Parses a step. If the step is invalid, reports all of its problems and returns empty. */
     Optional<Step> read(
             YamlMappingReader keys,
             StepSettings settings,
@@ -110,7 +118,7 @@ record StepParser(
                 settings.suppressions(),
                 call.get().withEnvironment(environment),
                 settings.blocks(),
-                mapping.position()));
+                mapping.position(), Optional.empty()));
     }
 
     private Optional<StepInvocation<?>> readStepInvocation(Mapping mapping, int index) {
@@ -160,7 +168,7 @@ record StepParser(
         List<String> known = new ArrayList<>(catalog.names());
         known.addAll(RunbookKeywords.STEP_KEYS);
         known.addAll(RunbookKeywords.PARAMETER_KEYS);
-        known.addAll(List.of("block", "include"));
+        known.addAll(List.of("block", "include", "meta"));
         var nearest = SpellingSuggester.findMostSimilarName(entry.name(), known);
         var keywordHint = AnsibleEquivalents.findTaskHint(entry.name());
         var moduleHint = AnsibleEquivalents.findModuleHint(entry.name(), known);

@@ -1,5 +1,6 @@
 package dev.runbook.language;
 
+import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.inventory.pattern.HostPattern;
 import dev.runbook.language.Step.FailurePolicy;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param hosts the host pattern, or empty if none was specified or the pattern is invalid
  * @param declaresHosts whether a {@code hosts} key applies, so that an invalid pattern causes no second error
  * @param blocks the enclosing blocks, outermost first
+ * @param notifications the names and topics under {@code notify}
  */
 record StepSettings(
         Optional<String> name,
@@ -29,7 +31,7 @@ record StepSettings(
         Set<String> tags,
         FailurePolicy onFailure,
         List<LintRuleSuppression> suppressions,
-        List<StepBlock> blocks) {
+        List<StepBlock> blocks, List<YamlValue.Scalar> notifications) {
     static final StepSettings DEFAULTS = new StepSettings(
             Optional.empty(),
             "",
@@ -42,7 +44,7 @@ record StepSettings(
             Set.of(),
             FailurePolicy.ROLLBACK,
             List.of(),
-            List.of());
+            List.of(), List.of());
 
     StepSettings withHosts(Optional<HostPattern> pattern) {
         return new StepSettings(
@@ -57,13 +59,13 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                blocks);
+                blocks, notifications);
     }
 
     StepSettings withSuppressions(List<LintRuleSuppression> added) {
         var all = Stream.concat(added.stream(), suppressions.stream()).toList();
         return new StepSettings(
-                name, nameSuffix, hosts, declaresHosts, delegate, when, timeout, runOnce, tags, onFailure, all, blocks);
+                name, nameSuffix, hosts, declaresHosts, delegate, when, timeout, runOnce, tags, onFailure, all, blocks, notifications);
     }
 
     StepSettings inBlock(StepBlock block) {
@@ -80,7 +82,7 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                all);
+                all, notifications);
     }
 
     StepSettings inIteration(LoopReader.Iteration iteration) {
@@ -96,6 +98,11 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                blocks);
+                blocks, notifications);
     }
+
+/** Returns the settings that a handler inherits when a flush with these settings runs it. */
+StepSettings forHandler(HostPattern notifiedHosts, Set<String> notifierTags) {
+ return new StepSettings(Optional.empty(), "", Optional.of(notifiedHosts), true, Optional.empty(), Optional.empty(), Optional.empty(), false, notifierTags, onFailure == FailurePolicy.STOP ? onFailure : FailurePolicy.ROLLBACK, List.of(), blocks, List.of());
+}
 }

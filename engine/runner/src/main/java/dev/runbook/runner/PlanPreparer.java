@@ -1,5 +1,6 @@
 package dev.runbook.runner;
 
+import java.util.stream.Stream;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Secrets;
@@ -47,6 +48,7 @@ final class PlanPreparer {
     private final ControllerFileAccess files;
     private final List<FactProvider> providers;
     private final List<PlanRule> rules;
+private final HostFactGatherer hostFacts = new HostFactGatherer();
 
     /**
      * Supplies the probe results that the plan depends on, so that they can be checked for changes before the plan is
@@ -82,13 +84,33 @@ final class PlanPreparer {
                 yield new PlanResult.InvalidInput(all);
             }
             case RunbookLoadResult.LoadedRunbook loaded ->
-                loaded.runbook().probes().isEmpty() ? lintAndPlan(loaded, run) : probeAndPlan(loaded, run);
+                loaded.runbook().usesHostFacts() ? addHostFactsAndPlan(loaded, run) : probeAndPlan(loaded, run);
         };
     }
 
-    /** Runs the runbook's probes, expands the runbook again with their results, and builds the plan. */
+    private PlanResult addHostFactsAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
+ var hosts = findTargetHosts(loaded).stream().filter(host -> !host.isImplicitLocalhost() && !loaded.unreachable().contains(host.name())).toList();
+ if (hosts.isEmpty() || engine.connector().isSimulated(hosts)) {
+   listener.onNotice("Host facts are not recorded; assuming Debian 13 on x86_64.");
+   hostFacts.assumeSamples(hosts);
+ } else {
+   try (var fleet = engine.connector().open(hosts)) {
+     var problems = hostFacts.gather(fleet);
+     if (!problems.isEmpty()) {
+       return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, problems));
+     }
+   }
+ }
+ return switch (new RunbookLoader(engine.catalog()).applyHostFacts(request, loaded, hostFacts.toVariables())) {
+   case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
+   case RunbookLoadResult.LoadedRunbook expanded -> probeAndPlan(expanded, run);
+ };
+}
+
+/** Runs the runbook's probes, expands the runbook again with their results, and builds the plan. */
     private PlanResult probeAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
-        var probes = new ProbeRunner(loaded, run.id());
+        if (loaded.runbook().probes().isEmpty()) { return lintAndPlan(loaded, run); }
+var probes = new ProbeRunner(loaded, run.id());
         if (!probes.problems().isEmpty()) {
             return new PlanResult.InvalidInput(probes.problems());
         }
@@ -276,7 +298,7 @@ final class PlanPreparer {
                 var secrets = Secrets.of(loaded.inputs());
                 var supplement = new SupplementaryPlanData(
                         finalActions,
-                        probeChecks.get(),
+                        Stream.concat(hostFacts.streamChecks(), probeChecks.get().stream()).toList(),
                         RunSecrets.computeSecretChecksums(plan, secrets),
                         PluginUsage.listExternalPlugins(plan, engine.catalog()));
                 listener.onProblems(plan.warnings());

@@ -21,6 +21,14 @@ properties:
   inputs_from:
     description: 'Files or shipped runbooks whose inputs this runbook declares too.'
     anyOf: [{type: [string, 'null']}, {type: array, items: {type: string}}]
+  defaults_from:
+    description: 'Files with default variables, such as defaults/main.yml of an Ansible role. The inventory overrides them.'
+    $ref: '#/$defs/names'
+  serial: {$ref: '#/$defs/serial'}
+  handlers:
+    description: 'Steps that run on the hosts on which a step that notifies them has changed something.'
+    type: [array, 'null']
+    items: {$ref: '#/$defs/steps/items'}
   vars: {description: 'Named values, which expressions refer to as vars.<name>.', $ref: '#/$defs/namedValues'}
   environment: {$ref: '#/$defs/step/properties/environment'}
   outputs: {description: 'Named values that an including runbook refers to as steps.<id>.<name>.', $ref: '#/$defs/namedValues'}
@@ -47,7 +55,17 @@ $defs:
       else:
         if: {required: [include]}
         then: {$ref: '#/$defs/include'}
-        else: {$ref: '#/$defs/step'}
+        else:
+          if: {required: [meta]}
+          then: {$ref: '#/$defs/meta'}
+          else: {$ref: '#/$defs/step'}
+  names:
+    anyOf: [{type: [string, 'null']}, {type: array, items: {type: string}}]
+  meta:
+    type: object
+    additionalProperties: false
+    properties:
+      meta: {description: 'Runs the handlers that have been notified so far.', const: flush_handlers}
   # JsonSchemas adds the keys that blocks and includes have in common with steps.
   block:
     type: object
@@ -145,6 +163,8 @@ $defs:
       delegate_to:
         description: 'The host that executes the step on behalf of each host of the step, or `localhost` for the controller. May refer to inputs.'
         type: [string, number, 'null']
+      notify: {description: 'The names or topics of the handlers to run if the step changes the host.', $ref: '#/$defs/names'}
+      listen: {description: 'Only for a handler: further names under which steps can notify it.', $ref: '#/$defs/names'}
       if_present: {description: 'Whether to skip hosts that lack the component on which the step acts. By default, such a host fails the plan.', type: [boolean, 'null']}
       run_once: {description: 'Whether to run the step only on its first host.', type: [boolean, 'null']}
       tags:

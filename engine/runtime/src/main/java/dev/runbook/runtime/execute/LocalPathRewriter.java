@@ -56,7 +56,7 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
                 step.commits(),
                 step.rollsBack(),
                 step.question(),
-                step.barrier());
+                step.barrier(), step.triggers());
     }
 
     private static Map<String, List<Action>> mapActions(

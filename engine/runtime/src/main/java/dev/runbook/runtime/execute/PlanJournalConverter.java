@@ -1,5 +1,7 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.action.HandlerTrigger;
+import java.util.HashMap;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.text.ProblemFormatter;
@@ -36,7 +38,9 @@ public final class PlanJournalConverter {
     private static RunPlan.Step toJournalStep(PlannedStep step) {
         // A skipped step is recorded in the journal as a step without hosts.
         var actions = step.findSkipReason().isEmpty() ? step.actionsByHost() : Map.<String, List<Action>>of();
-        return new RunPlan.Step(
+        var triggers = new HashMap<String, List<HandlerTrigger>>();
+step.hosts().forEach((host, plan) -> plan.triggers().ifPresent(found -> triggers.put(host, found)));
+return new RunPlan.Step(
                 step.index(),
                 step.name(),
                 step.type(),
@@ -45,7 +49,7 @@ public final class PlanJournalConverter {
                 step.commits(),
                 step.rollsBack(),
                 step.question(),
-                step.barrier());
+                step.barrier(), triggers.isEmpty() ? Optional.empty() : Optional.of(triggers));
     }
 
     private static List<RunEvent.FileEdit> collectFileEdits(Plan plan) {

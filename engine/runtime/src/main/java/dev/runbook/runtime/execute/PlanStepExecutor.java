@@ -1,5 +1,6 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
@@ -347,7 +348,8 @@ final class PlanStepExecutor {
             if (before.isPresent() && !repeated && !awaitsRunningCommand(host, hostActions)) {
                 hostActions = PendingAction.prependStaleChecks(step.index(), state, host, hostActions);
             }
-            if (!hostActions.isEmpty()) {
+            if (log.state().skipsHandler(step, host)) { hostActions = skipHandler(host, hostActions); }
+if (!hostActions.isEmpty()) {
                 pending.put(host, hostActions);
                 indexes.put(host, hostActions.stream().map(PendingAction::index).toList());
             }
@@ -358,7 +360,20 @@ final class PlanStepExecutor {
         return pending;
     }
 
-    /** Returns whether the first action reattaches to a command. The host allows this only at the start of a batch. */
+    /** Marks a handler's actions as unchanged. Returns the actions that the rollback of another step relies on. */
+private List<PendingAction> skipHandler(String host, List<PendingAction> actions) {
+ var remaining = new ArrayList<PendingAction>();
+ for (var each : actions) {
+  if (each.action() instanceof SystemdUnitAction.RecordUnitState) {
+   remaining.add(each);
+  } else {
+   log.write(each.toActionEndedEvent(clock.instant(), host, new ActionResult.UnchangedResult(Duration.ZERO)));
+  }
+ }
+ return remaining;
+}
+
+/** Returns whether the first action reattaches to a command. The host allows this only at the start of a batch. */
     private boolean awaitsRunningCommand(String host, List<PendingAction> actions) {
         return actions.stream()
                 .limit(1)

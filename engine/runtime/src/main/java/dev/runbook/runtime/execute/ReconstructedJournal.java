@@ -94,7 +94,8 @@ final class ReconstructedJournal {
         return plan.steps().stream()
                 .filter(step -> step.index() > lastOnHost && step.index() < completed)
                 .filter(step -> !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
-                .filter(step -> step.actionsOn(host).stream().anyMatch(ReconstructedJournal::isAlwaysRecorded))
+                .filter(step -> step.triggersOn(host).isEmpty())
+.filter(step -> step.actionsOn(host).stream().anyMatch(ReconstructedJournal::isAlwaysRecorded))
                 .findFirst()
                 .map(step -> "another host's journal shows that step " + (step.index() + 1)
                         + " has finished, but this host never started that step");
@@ -201,8 +202,7 @@ final class ReconstructedJournal {
         step.actions().forEach((host, actions) -> {
             for (int index = 0; index < actions.size(); index++) {
                 boolean alreadyDone = actions.get(index).direction().appliesToNormalRun()
-                        && wasActionNoOp(
-                                host, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index));
+                        && wasActionNoOp(step, host, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index));
                 events.add(new RunEvent.ActionEnded(
                         resolveStepStartTime(step),
                         step.index(),
@@ -216,10 +216,12 @@ final class ReconstructedJournal {
         events.add(new RunEvent.StepEnded(at, step.index()));
     }
 
-    private boolean wasActionNoOp(String host, long number) {
+    private boolean wasActionNoOp(RunPlan.Step step, String host, long number) {
         var journal = journals.get(host);
-        return journal != null
-                && NodeJournalReconciler.wasActionNoOp(NodeJournalReconciler.findRecords(journal, number));
+        if (journal == null) { return false; }
+var records = NodeJournalReconciler.findRecords(journal, number);
+// A handler that was not notified leaves no record.
+return NodeJournalReconciler.wasActionNoOp(records) || (records.isEmpty() && !step.triggersOn(host).isEmpty());
     }
 
     private boolean hasRollbackStarted() {

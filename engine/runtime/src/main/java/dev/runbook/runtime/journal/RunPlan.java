@@ -1,5 +1,6 @@
 package dev.runbook.runtime.journal;
 
+import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.StepExecutionRole;
@@ -27,6 +28,8 @@ public record RunPlan(List<Step> steps) {
      * @param question the prompt that the operator must confirm before the step starts
      * @param barrier the index of the most recent step at which all hosts synchronize, or empty if this step is itself
      *     a synchronization point
+     * @param triggers for a handler, the steps of which one must have changed its host, by the host of the handler. A
+     *     host without an entry runs its actions unconditionally.
      */
     public record Step(
             int index,
@@ -37,11 +40,14 @@ public record RunPlan(List<Step> steps) {
             boolean commits,
             boolean rollsBack,
             Optional<ConfirmationPrompt> question,
-            Optional<Integer> barrier) {
+            Optional<Integer> barrier, Optional<Map<String, List<HandlerTrigger>>> triggers) {
+public Step(int index, String name, String type, Set<StepExecutionRole> roles, Map<String, List<Action>> actions, boolean commits, boolean rollsBack, Optional<ConfirmationPrompt> question, Optional<Integer> barrier) {
+this(index, name, type, roles, actions, commits, rollsBack, question, barrier, Optional.empty()); }
+
 
         public Step {
             roles = StepExecutionRole.copyOf(roles);
-            actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
+            actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions)); triggers = triggers.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
         }
 
         /** Returns whether the step is a checkpoint and is not skipped by its {@code when} condition. */
@@ -49,7 +55,10 @@ public record RunPlan(List<Step> steps) {
             return roles.contains(StepExecutionRole.CHECKPOINT) && !actions.isEmpty();
         }
 
-        public List<Action> actionsOn(String host) {
+        /** Returns the steps on which the actions of a host depend, or an empty list if the actions always run. */
+public List<HandlerTrigger> triggersOn(String host) { return triggers.orElse(Map.of()).getOrDefault(host, List.of()); }
+
+public List<Action> actionsOn(String host) {
             return actions.getOrDefault(host, List.of());
         }
 

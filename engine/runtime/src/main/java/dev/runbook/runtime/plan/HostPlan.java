@@ -1,5 +1,7 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.api.action.HandlerTrigger;
+import java.util.Optional;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;
@@ -7,13 +9,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** The plan for one step on one host. If the step has no actions there, {@code notes} explains why. */
-public record HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
+/**
+ * The plan for one step on one host. If the step has no actions there, {@code notes} explains why.
+ *
+ * @param triggers present for a handler whose actions run only if one of these steps turns out to change its host
+ */
+public record HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs, Optional<List<HandlerTrigger>> triggers) {
     /** The plan for a host on which the step's {@code when} condition is false. */
     static final HostPlan CONDITION_FALSE =
             new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
 
-    public HostPlan {
+    /** The plan for a handler on a host that has not notified it. */
+static final HostPlan NOT_NOTIFIED = new HostPlan(List.of(), List.of("not notified"), List.of());
+
+public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) { this(actions, notes, diffs, Optional.empty()); }
+
+public HostPlan {
         actions = List.copyOf(actions);
         notes = List.copyOf(notes);
         diffs = List.copyOf(diffs);

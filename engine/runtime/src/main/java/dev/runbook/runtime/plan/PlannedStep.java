@@ -89,13 +89,13 @@ public record PlannedStep(
 
     public PlannedStep withActions(String host, List<Action> actions) {
         var changed = new LinkedHashMap<>(hosts);
-        changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs()));
+        changed.computeIfPresent(host, (_, plan) -> new HostPlan(actions, plan.notes(), plan.diffs(), plan.triggers()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
     PlannedStep withoutDiffs() {
         var changed = new LinkedHashMap<>(hosts);
-        changed.replaceAll((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of()));
+        changed.replaceAll((_, plan) -> new HostPlan(plan.actions(), plan.notes(), List.of(), plan.triggers()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 
@@ -106,7 +106,7 @@ public record PlannedStep(
                 (_, plan) -> new HostPlan(
                         plan.actions(),
                         Stream.concat(plan.notes().stream(), Stream.of(note)).toList(),
-                        plan.diffs()));
+                        plan.diffs(), plan.triggers()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * Records, for each step, the states into which later steps put each host. Steps with a
- * {@code when} clause are ignored. Consecutive steps with identical entries share one map to save memory.
+ * {@code when} clause and handlers are ignored. Consecutive steps with identical entries share one map to save memory.
  */
 final class UpcomingStateChangeIndex {
     private final List<Map<String, Set<HostStateFlag>>> afterStep;
@@ -25,7 +25,7 @@ final class UpcomingStateChangeIndex {
         Map<String, Set<HostStateFlag>> later = Map.of();
         for (var step : loaded.selectedSteps().reversed()) {
             inReverseOrder.add(later);
-            var sets = step.when().isEmpty()
+            var sets = step.when().isEmpty() && step.handler().isEmpty()
                     ? step.call()
                             .resolvePreconditionsAndEffects(loaded.inputs())
                             .sets()

@@ -1,5 +1,6 @@
 package dev.runbook.simulator.prove;
 
+import java.util.Objects;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.RebootHost;
@@ -74,7 +75,8 @@ record CommandHistory(Map<String, List<SimulatedNode.ExecutedCommandOrReboot>> b
                         long runs = countExecutionsSinceUndo(host, step.index(), command);
                         long count = command.isRepeatable() ? Math.min(runs, 1) : runs;
                         int expected = step.index() < appliedSteps ? 1 : 0;
-                        if (count != expected) {
+                        boolean isSkippedHandler = count == 0 && Objects.requireNonNull(step.hosts().get(host)).triggers().isPresent();
+if (count != expected && !isSkippedHandler) {
                             var problem =
                                     count == 0 ? " did not run" : expected == 0 ? " was not undone" : " ran twice";
                             violations.add(new Violation("the command of " + Violation.formatStep(plan, step.index())

@@ -1,0 +1,120 @@
+package dev.runbook.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests handlers, and the other parts of the language that a port of an Ansible role needs. */
+class HandlersTest extends LocalShellsTestBase {
+    private static final String RELOAD = """
+        handlers:
+          - name: reload
+            command:
+              argv: &reload [sh, -c, 'cat DIR/${{ host.name }}.conf >>DIR/${{ host.name }}.log']
+              undo: *reload
+        steps:
+        """;
+    private static final String COMMAND = "- command: {argv: [echo], undo: ['true']}\n";
+    private static final String CONFIGURE = "- {copy: {dest: 'DIR/${{ host.name }}.conf', content: new}, notify: reload}\n";
+    private static final String FAIL = "- command: {argv: ['false'], read_only: true}\n";
+
+    @BeforeEach
+    void writeConfiguration() throws IOException {
+        Files.writeString(directory.resolve("a.conf"), "old");
+        Files.writeString(directory.resolve("b.conf"), "new");
+    }
+
+    @Test
+    void planNamesTheCauseOnEachHost() throws Exception {
+        try (var prepared = prepare(RELOAD + CONFIGURE)) {
+            var handler = prepared.plan().steps().getLast();
+            assertThat(handler.hosts().firstEntry().getValue().notes()).contains("notified by step 1 (copy)");
+            assertThat(handler.actionsOn("b")).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", COMMAND})
+    void rollbackRepeatsHandlerWithOldFilesOnlyWhereItRan(String first) throws Exception {
+        var result = apply(RELOAD + first + CONFIGURE + "- meta: flush_handlers\n" + FAIL);
+
+        assertThat(result.outcome()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
+        assertThat(directory.resolve("a.log")).hasContent("newold");
+        assertThat(directory.resolve("b.log")).doesNotExist();
+    }
+
+    @Test
+    void runsHandlersBeforeCheckpoint() throws Exception {
+        apply("serial: 1\n" + RELOAD + CONFIGURE + "- checkpoint:\n" + FAIL);
+
+        assertThat(directory.resolve("a.log")).hasContent("new");
+    }
+
+    @Test
+    void delegatedStepNotifiesTheHostThatItActsFor() throws Exception {
+        apply(RELOAD + COMMAND + CONFIGURE.replace("notify:", "delegate_to: b, notify:"));
+
+        assertThat(directory.resolve("a.log")).hasContent("new");
+        assertThat(directory.resolve("b.log")).doesNotExist();
+    }
+
+    @Test
+    void eachInclusionNotifiesItsOwnHandler() throws Exception {
+        Files.writeString(directory.resolve("role.yml"), """
+            inputs: {path: string}
+            steps: [{copy: {dest: '${{ inputs.path }}', content: new}, notify: report}]
+            handlers: [{name: report, debug: {msg: '${{ inputs.path }}'}}]
+            """);
+
+        apply("steps: [{include: role.yml, hosts: a, loop: [a, b], with: {path: 'DIR/${{ item }}.conf'}}]");
+
+        assertThat(messages).containsExactly("a: " + directory.resolve("a.conf"));
+    }
+
+    @Test
+    void loopsOverDefaultsThatTheInventoryOverrides() throws Exception {
+        Files.writeString(directory.resolve("defaults.yml"), "{expected: default, services: {Linux: {web: yes}}}");
+
+        apply("""
+            defaults_from: defaults.yml
+            steps:
+              - hosts: a
+                loop: ${{ vars.services[vars.ansible_system] }}
+                debug: {msg: '${{ item.key }} ${{ item.value }} ${{ vars.expected }}'}
+            """);
+
+        assertThat(messages).containsExactly("a: web true ready");
+    }
+
+    @Test
+    void gathersNoHostFactsUnlessTheyAreUsed() throws Exception {
+        try (var prepared = prepare("steps: [debug: {msg: '${{ vars.expected }}'}]")) {
+            assertThat(prepared.call().supplementaryPlanDataOrEmpty().probes()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+        [{name: relaod, debug: x}]                           ; unknown-handler
+        [{name: reload, debug: x}, {name: reload, debug: y}] ; duplicate-handler
+        [{name: reload, debug: x, notify: reload}]           ; handler-order
+        [{name: reload, meta: flush_handlers}]               ; not-supported
+        [{name: reload, debug: x}, {name: unused, debog: x}] ; unknown-step
+        """)
+    void rejectsInvalidHandlers(String handlers, String code) throws Exception {
+        plan("handlers: " + handlers + "\nsteps:\n" + CONFIGURE);
+
+        assertThat(problems).extracting(Problem::code).containsExactly(code);
+    }
+
+    @Test
+    @Tag("slow")
+    void skippedHandlerSurvivesFaults() throws Exception {
+        StepContract.forSteps("""
+            - command: {argv: [touch, $DIR/made], changes: [$DIR/made]}
+            - {copy: {dest: $DIR/same, content: same}, notify: never}
+            - meta: flush_handlers
+            - copy: {dest: $DIR/last, content: last}
+            handlers: [{name: never, command: {argv: [echo], undo: [echo]}}]
+            """)
+            .withFile("same", "same").withoutComparingSimulation().changing(StepContract.Change.EVERY_RUN).verify();
+    }
+}

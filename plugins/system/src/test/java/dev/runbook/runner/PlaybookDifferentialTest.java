@@ -1,0 +1,131 @@
+package dev.runbook.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Random;
+/** Compares handlers and host facts with ansible-core. The property {@code playbooks} sets the number of generated plays. */
+@Tag("slow")
+class PlaybookDifferentialTest extends LocalShellsTestBase {
+    private static final List<String> TOPICS = List.of("h0", "h1", "h2", "h3", "topic", "role");
+
+    /** A task in both languages, as the entries of a YAML mapping. */
+    private record Task(String ansible, String runbook) {
+        Task with(String keys) { return new Task(ansible + ", " + keys, runbook + ", " + keys); }
+
+        Task onlyOn(String host) {
+            return new Task(ansible + ", when: inventory_hostname == '" + host + "'", runbook + ", when: host.name == '" + host + "'");
+        }
+
+        static Task list(String key, List<Task> tasks) {
+            return new Task(key.replace("steps", "tasks") + ": " + tasks.stream().map(task -> "{" + task.ansible() + "}").toList(),
+                key + ": " + tasks.stream().map(task -> "{" + task.runbook() + "}").toList());
+        }
+    }
+
+    private final Random random = new Random(Long.getLong("seed", 1));
+    private int taskCount;
+
+    @Test
+    void runsTheSameHandlersInTheSameOrder() throws Exception {
+        var roleHandler = log("role").with("name: role, listen: topic");
+        Files.writeString(Files.createDirectories(directory.resolve("roles/role/handlers")).resolve("main.yml"), "- {" + roleHandler.ansible() + "}");
+        Files.writeString(directory.resolve("role.yml"), "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
+        var playbook = new StringBuilder();
+        for (int play = 0; play < Integer.getInteger("playbooks", 5); play++) {
+            var serial = "serial: " + (1 + random.nextInt(2));
+            var tasks = new ArrayList<>(List.of(new Task("import_role: {name: role}", "include: role.yml")));
+            IntStream.range(0, 6).forEach(_ -> tasks.add(generateTask(true)));
+            tasks.add(log("end-of-play-" + play));
+            var steps = Task.list("steps", tasks);
+            var handlers = Task.list("handlers", IntStream.range(0, 4).mapToObj(this::generateHandler).toList());
+            playbook.append("- {hosts: all, gather_facts: false, %s, %s, %s}\n".formatted(serial, steps.ansible(), handlers.ansible()));
+            var result = apply(String.join("\n", serial.endsWith("1") ? serial : "", steps.runbook(), handlers.runbook()));
+            assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        }
+
+        var expected = runAnsible(playbook.toString());
+
+        for (var host : List.of("a", "b")) {
+            assertThat(Files.readAllLines(directory.resolve(host + ".log"))).as("%s", playbook).contains(host + ": role")
+               .containsExactlyElementsOf(expected.stream().filter(line -> line.startsWith(host + ": ")).toList());
+        }
+    }
+
+    @Test
+    void gathersTheSameFacts() throws Exception {
+        var names = List.of("architecture", "machine", "system", "kernel", "hostname", "nodename", "fqdn", "domain", "os_family", "distribution", "distribution_version", "distribution_major_version", "distribution_release", "pkg_mgr", "memtotal_mb", "processor_vcpus");
+        var cel = new StringBuilder();
+        var jinja = new StringBuilder();
+        for (var name : names) {
+            cel.append(name + "=${{ vars.ansible_" + name + " }} ");
+            jinja.append(name + "={{ ansible_facts." + name + " }} ");
+        }
+        for (var field : List.of("address", "interface", "gateway")) {
+            cel.append("${{ has(vars.ansible_default_ipv4) && has(vars.ansible_default_ipv4.%s) ? vars.ansible_facts.default_ipv4.%s : 'none' }},".formatted(field, field));
+            jinja.append("{{ ansible_facts.default_ipv4." + field + " | default('none') }},");
+        }
+
+        apply("steps: [{hosts: a, debug: {msg: \"" + cel + "\"}}]");
+
+        assertThat(messages).hasSize(1).isEqualTo(runAnsible("- {hosts: a, tasks: [debug: {msg: \"a: " + jinja + "\"}]}"));
+    }
+
+    /** Handlers notify later handlers, or the first handler, which notifies none. */
+    private Task generateHandler(int number) {
+        var handler = log("h" + number).with("name: h" + number);
+        if (number > 0 && random.nextBoolean()) {
+            handler = handler.with("notify: h" + random.nextInt(number + 1, 5) % 4);
+        }
+        return addCondition(random.nextInt(3) == 0 ? handler.with("listen: topic") : handler);
+    }
+
+    private Task generateTask(boolean mayNest) {
+        int kind = random.nextInt(mayNest ? 7 : 6);
+        if (kind == 0) {
+            return addCondition(new Task("meta: flush_handlers", "meta: flush_handlers"));
+        }
+        var task = kind == 1 ? log("task" + taskCount++) : kind == 6 ? Task.list("block", List.of(generateTask(false), generateTask(false))) : generateCopy();
+        if (kind == 2) { task = task.with("loop: [1, 2]"); }
+        if (random.nextInt(4) > 0) {
+            task = task.with("notify: " + random.ints(1 + random.nextInt(2), 0, TOPICS.size()).mapToObj(TOPICS::get).toList());
+        }
+        return addCondition(task);
+    }
+
+    private Task addCondition(Task task) {
+        return random.nextInt(4) == 0 ? task.onlyOn(random.nextBoolean() ? "a" : "b") : task;
+    }
+
+    /** Returns a step that changes a file on some hosts. Ansible only reports the change, which takes much less time. */
+    private Task generateCopy() {
+        var changed = List.of("", "a", "b", "ab").get(random.nextInt(4));
+        var path = directory.resolve("file" + taskCount++);
+        try {
+            for (var host : List.of("a", "b")) {
+                Files.writeString(Path.of(path + host), changed.contains(host) ? "old" : "new");
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return new Task("debug: {msg: copy}, changed_when: inventory_hostname in '" + changed + "'", "copy: {content: new, dest: '" + path + "${{ host.name }}'}");
+    }
+
+    private Task log(String text) {
+        return new Task("debug: {msg: '{{ inventory_hostname }}: " + text + "'}, changed_when: true",
+          "command: {argv: [sh, -c, 'echo $0: " + text + " >>" + directory + "/$0.log', '${{ host.name }}'], undo: [echo]}");
+    }
+
+    /** Returns the messages that a playbook prints. */
+    private List<String> runAnsible(String playbook) throws IOException, InterruptedException {
+        var binary = run(Repository.ROOT.resolve("fleet/ansible").toString(), "trixie").lines().toList().getLast();
+        var output = run("env", "LC_ALL=C.UTF-8", "ANSIBLE_HOME=" + directory.resolve("ansible"), "ANSIBLE_PIPELINING=1", binary, "--inventory=a,b", "--connection=local",
+            "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}", Files.writeString(directory.resolve("playbook.yml"), playbook).toString());
+        return Pattern.compile("\"msg\": \"(.*)\"").matcher(output).results().map(match -> match.group(1)).toList();
+    }
+
+    private static String run(String... command) throws IOException, InterruptedException {
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as("%s", output).isZero();
+        return output;
+    }
+}
