@@ -1,6 +1,5 @@
 package dev.runbook.inventory;
 
-import java.util.function.BiConsumer;
 import dev.runbook.formats.yaml.YamlValue;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +20,9 @@ import java.util.stream.Stream;
  * @param declared the inventory as its files declare it, if a runbook has added defaults or facts
  */
 public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups, Optional<Inventory> declared) {
-public Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups) { this(hosts, groups, Optional.empty()); }
+    public Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups) {
+        this(hosts, groups, Optional.empty());
+    }
 
     public Inventory {
         hosts = List.copyOf(hosts);
@@ -64,13 +66,13 @@ public Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> groups) 
         return names;
     }
 
-/** Returns a copy in which {@code edit} has changed the variables of each host, given the host's name. */
-public Inventory withVariables(BiConsumer<String, Map<String, YamlValue>> edit) {
- var changed = hosts.stream().map(host -> {
-   var variables = new LinkedHashMap<>(host.vars());
-   edit.accept(host.name(), variables);
-   return new InventoryHost(host.name(), host.groups(), variables, host.connectionSettings());
- });
- return new Inventory(changed.toList(), groups, Optional.of(declared.orElse(this)));
-}
+    /** Returns a copy in which {@code edit} has changed the variables of each host, given the host's name. */
+    public Inventory withVariables(BiConsumer<String, Map<String, YamlValue>> edit) {
+        var changed = hosts.stream().map(host -> {
+            var variables = new LinkedHashMap<>(host.vars());
+            edit.accept(host.name(), variables);
+            return new InventoryHost(host.name(), host.groups(), variables, host.connectionSettings());
+        });
+        return new Inventory(changed.toList(), groups, Optional.of(declared.orElse(this)));
+    }
 }

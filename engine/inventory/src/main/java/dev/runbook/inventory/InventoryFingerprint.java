@@ -12,7 +12,11 @@ public final class InventoryFingerprint {
     /** Returns, for each host, a hash of its groups, connection settings and non-secret variables. */
     public static SortedMap<String, String> of(Inventory inventory) {
         var fingerprints = new TreeMap<String, String>();
-        inventory.declared().orElse(inventory).hosts().forEach(host -> fingerprints.put(host.name(), FileFacts.sha256(toCanonicalText(host))));
+        inventory
+                .declared()
+                .orElse(inventory)
+                .hosts()
+                .forEach(host -> fingerprints.put(host.name(), FileFacts.sha256(toCanonicalText(host))));
         return fingerprints;
     }
 

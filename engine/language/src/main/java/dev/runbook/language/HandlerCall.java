@@ -13,6 +13,9 @@ import java.util.Set;
  * @param hosts the hosts whose notifications are flushed
  * @param when the condition of the flush. The other hosts keep their notifications.
  */
-public record HandlerCall(int handler, int firstStep, Set<Integer> notifiers, HostPattern hosts, Optional<StepWhenCondition> when) {
- public HandlerCall { notifiers = Set.copyOf(notifiers); }
+public record HandlerCall(
+        int handler, int firstStep, Set<Integer> notifiers, HostPattern hosts, Optional<StepWhenCondition> when) {
+    public HandlerCall {
+        notifiers = Set.copyOf(notifiers);
+    }
 }

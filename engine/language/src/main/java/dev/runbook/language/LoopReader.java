@@ -1,7 +1,5 @@
 package dev.runbook.language;
 
-import java.util.Map;
-import java.util.TreeMap;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.formats.yaml.YamlValue;
@@ -17,8 +15,10 @@ import dev.runbook.language.expression.ParameterBindingResult;
 import dev.runbook.language.expression.ScalarFormatter;
 import dev.runbook.language.expression.VariableDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -150,7 +150,8 @@ record LoopReader(InputExpressionResolver resolver, int step, Consumer<Problem> 
         return new VariableDefinition(
                 DYNAMIC,
                 list.references(),
-                (scope, usage) -> evaluateList(list, scope, usage) instanceof ParameterBindingResult.BoundValue<List<?>>(var items)
+                (scope, usage) -> evaluateList(list, scope, usage)
+                                        instanceof ParameterBindingResult.BoundValue<List<?>>(var items)
                                 && index < items.size()
                         ? new EvaluationResult.EvaluatedValue(items.get(index))
                         : new EvaluationResult.MissingValue());
@@ -161,8 +162,12 @@ record LoopReader(InputExpressionResolver resolver, int step, Consumer<Problem> 
         var host = scope.host().name();
         return switch (list.evaluate(scope, position)) {
             case EvaluationResult.EvaluatedValue(List<?> items) -> new ParameterBindingResult.BoundValue<>(items);
-            case EvaluationResult.EvaluatedValue(Map<?, ?> entries) -> new ParameterBindingResult.BoundValue<>(entries.entrySet().stream().map(entry -> new TreeMap<>(Map.<String, Object>of("key", entry.getKey(), "value", entry.getValue()))).toList());
-case EvaluationResult.EvaluationFailure(var problem) ->
+            case EvaluationResult.EvaluatedValue(Map<?, ?> entries) ->
+                new ParameterBindingResult.BoundValue<>(entries.entrySet().stream()
+                        .map(entry ->
+                                new TreeMap<>(Map.<String, Object>of("key", entry.getKey(), "value", entry.getValue())))
+                        .toList());
+            case EvaluationResult.EvaluationFailure(var problem) ->
                 new ParameterBindingResult.BindFailure<>(List.of(problem));
             case EvaluationResult.EvaluatedValue _, EvaluationResult.MissingValue _ ->
                 new ParameterBindingResult.BindFailure<>(List.of(Problem.at(

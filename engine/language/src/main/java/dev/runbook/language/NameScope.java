@@ -154,8 +154,15 @@ final class NameScope {
                 new ExpressionCompiler(new VariableDeclarations(all, ids.invalid(), later), problems), problems);
     }
 
-/** Returns a scope for steps that are expanded more than once, so that their IDs do not collide. */
-NameScope withSeparateIds(String idSuffix) {
- return new NameScope(values, new StepIds(idSuffix, ids.inFile(), new HashMap<>(ids.used()), new HashSet<>(ids.invalid()), new HashMap<>(ids.outputs())));
-}
+    /** Returns a scope for steps that are expanded more than once, so that their IDs do not collide. */
+    NameScope withSeparateIds(String idSuffix) {
+        return new NameScope(
+                values,
+                new StepIds(
+                        idSuffix,
+                        ids.inFile(),
+                        new HashMap<>(ids.used()),
+                        new HashSet<>(ids.invalid()),
+                        new HashMap<>(ids.outputs())));
+    }
 }

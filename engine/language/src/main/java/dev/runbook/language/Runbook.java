@@ -27,7 +27,8 @@ public record Runbook(
         List<Step> steps,
         List<Path> includedFiles,
         List<ProbeDeclaration> probes,
-        List<Step> finalSteps, boolean usesHostFacts) {
+        List<Step> finalSteps,
+        boolean usesHostFacts) {
     /** The execution strategy, with the same meaning as in Ansible. */
     public enum ExecutionStrategy {
         /** All hosts finish a step before any host starts the next step. */

@@ -1,9 +1,7 @@
 package dev.runbook.language;
 
-import java.util.LinkedHashMap;
-import dev.runbook.api.step.Catalog;
-import dev.runbook.language.expression.HostFacts;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.Catalog;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
@@ -13,11 +11,13 @@ import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.inventory.source.TextFile;
 import dev.runbook.language.ansible.AnsibleEquivalents;
+import dev.runbook.language.expression.HostFacts;
 import dev.runbook.language.expression.JinjaSyntaxDetector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,13 +34,14 @@ final class RunbookFiles {
 
     private static final Pattern SELECTED_NAME = Pattern.compile("(?:vars|])(?:\\.|\\[['\"])(\\w+)");
 
-private final Catalog catalog;
-private final InvocationEnvironment environment;
+    private final Catalog catalog;
+    private final InvocationEnvironment environment;
     private final Consumer<Problem> problems;
     private final Map<String, Optional<Mapping>> parsed = new HashMap<>();
     private final Set<Path> included = new LinkedHashSet<>();
 
-    RunbookFiles(Catalog catalog, InvocationEnvironment environment, Consumer<Problem> problems) { this.catalog = catalog;
+    RunbookFiles(Catalog catalog, InvocationEnvironment environment, Consumer<Problem> problems) {
+        this.catalog = catalog;
         this.environment = environment;
         this.problems = problems;
     }
@@ -51,42 +52,55 @@ private final InvocationEnvironment environment;
     }
 
     /** Returns whether a file that was read so far mentions a host fact, or one of the given variables. */
-boolean mentionsHostFacts(Set<String> dependentVariables) {
- return parsed.values().stream().flatMap(Optional::stream).flatMap(Mapping::streamScalars).map(Scalar::text)
-   .anyMatch(text -> HostFacts.isMentionedIn(text) || SELECTED_NAME.matcher(text).results().anyMatch(name -> dependentVariables.contains(name.group(1))));
-}
+    boolean mentionsHostFacts(Set<String> dependentVariables) {
+        return parsed.values().stream()
+                .flatMap(Optional::stream)
+                .flatMap(Mapping::streamScalars)
+                .map(Scalar::text)
+                .anyMatch(text -> HostFacts.isMentionedIn(text)
+                        || SELECTED_NAME
+                                .matcher(text)
+                                .results()
+                                .anyMatch(name -> dependentVariables.contains(name.group(1))));
+    }
 
-/** Reads the files under {@code defaults_from}, which have the format of inventory variables. A later file wins. */
-Map<String, YamlValue> readDefaults(RunbookFile file) {
- var defaults = new LinkedHashMap<String, YamlValue>();
- var keys = YamlMappingReader.withoutExpressions(file.root(), "a runbook", problems);
- for (var reference : keys.readStrings("defaults_from")) {
-  if (!reference.text().matches("\\P{Cntrl}+")) {
-    keys.reportWrongType(reference, "\"defaults_from\" must be a path", "");
-    continue;
-  }
-  var name = Path.of(file.name()).resolveSibling(reference.text());
-  var path = environment.workingDirectory().resolve(name);
-  included.add(path);
-  switch (TextFile.read(path, name.toString())) {
-   case TextFile.UnreadableFile(var problem) -> problems.accept(Problem.at(reference.position(), problem.code(), problem.summary(), "check the path, which is relative to the directory of the runbook"));
-   case TextFile.FileContents(var _, var content) -> {
-     var document = YamlDocument.parse(name.toString(), content, YamlDialect.INVENTORY);
-     document.problems().forEach(problems);
-     document.root().ifPresent(root -> {
-       if (root instanceof Mapping mapping) {
-         mapping.entries().forEach(entry -> defaults.put(entry.name(), entry.value()));
-       } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
-         keys.reportWrongType(root, "a file of defaults must be a mapping", "use the form `name: value`");
-       }
-     });
-   }
-  }
- }
- return defaults;
-}
+    /** Reads the files under {@code defaults_from}, which have the format of inventory variables. A later file wins. */
+    Map<String, YamlValue> readDefaults(RunbookFile file) {
+        var defaults = new LinkedHashMap<String, YamlValue>();
+        var keys = YamlMappingReader.withoutExpressions(file.root(), "a runbook", problems);
+        for (var reference : keys.readStrings("defaults_from")) {
+            if (!reference.text().matches("\\P{Cntrl}+")) {
+                keys.reportWrongType(reference, "\"defaults_from\" must be a path", "");
+                continue;
+            }
+            var name = Path.of(file.name()).resolveSibling(reference.text());
+            var path = environment.workingDirectory().resolve(name);
+            included.add(path);
+            switch (TextFile.read(path, name.toString())) {
+                case TextFile.UnreadableFile(var problem) ->
+                    problems.accept(Problem.at(
+                            reference.position(),
+                            problem.code(),
+                            problem.summary(),
+                            "check the path, which is relative to the directory of the runbook"));
+                case TextFile.FileContents(var _, var content) -> {
+                    var document = YamlDocument.parse(name.toString(), content, YamlDialect.INVENTORY);
+                    document.problems().forEach(problems);
+                    document.root().ifPresent(root -> {
+                        if (root instanceof Mapping mapping) {
+                            mapping.entries().forEach(entry -> defaults.put(entry.name(), entry.value()));
+                        } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
+                            keys.reportWrongType(
+                                    root, "a file of defaults must be a mapping", "use the form `name: value`");
+                        }
+                    });
+                }
+            }
+        }
+        return defaults;
+    }
 
-/** Reads the runbook file that is given on the command line. Returns empty after reporting an error. */
+    /** Reads the runbook file that is given on the command line. Returns empty after reporting an error. */
     Optional<RunbookFile> readRunbook(Path file) {
         return readRunbookFile(file, List.of(), problems);
     }
@@ -198,11 +212,12 @@ Map<String, YamlValue> readDefaults(RunbookFile file) {
             }
             case TextFile.FileContents(var _, var content) -> {
                 var document = YamlDocument.parse(name, content, YamlDialect.RUNBOOK);
-                if (document.root().orElse(null) instanceof YamlValue.Sequence list && AnsiblePlaybookReviewer.isPlaybookOrTaskFile(list)) {
- new AnsiblePlaybookReviewer(catalog).review(list).forEach(problems);
- yield Optional.empty();
-}
-document.problems().forEach(problems);
+                if (document.root().orElse(null) instanceof YamlValue.Sequence list
+                        && AnsiblePlaybookReviewer.isPlaybookOrTaskFile(list)) {
+                    new AnsiblePlaybookReviewer(catalog).review(list).forEach(problems);
+                    yield Optional.empty();
+                }
+                document.problems().forEach(problems);
                 document.root().map(JinjaSyntaxDetector::findProblems).ifPresent(found -> found.forEach(problems));
                 yield document.root().flatMap(this::checkStructure);
             }

@@ -32,7 +32,8 @@ public final class RunbookKeywords {
             "allow",
             "vars",
             "loop",
-            "delegate_to", "notify");
+            "delegate_to",
+            "notify");
     public static final List<String> RUNBOOK_KEYS = List.of(
             "name",
             "description",
@@ -40,19 +41,22 @@ public final class RunbookKeywords {
             "require_hosts",
             "strategy",
             "inputs",
-            "inputs_from", "defaults_from", "serial",
+            "inputs_from",
+            "defaults_from",
+            "serial",
             "vars",
             "environment",
             "allow",
             "probes",
-            "steps", "handlers",
+            "steps",
+            "handlers",
             "finally",
             "outputs");
     public static final List<String> STEP_KEYS = withCommonKeys("id", "if_present");
     public static final List<String> BLOCK_KEYS = withCommonKeys("block", "serial", "environment");
     public static final List<String> INCLUDE_KEYS = withCommonKeys("include", "with", "id", "serial", "environment");
     public static final List<String> META_KEYS = List.of("meta", "name", "hosts", "when", "tags");
-/** The step parameters that are written at the same YAML level as the step type, as in Ansible. */
+    /** The step parameters that are written at the same YAML level as the step type, as in Ansible. */
     public static final List<String> PARAMETER_KEYS = List.of("environment", "retries", "delay", "until", "no_log");
 
     public static final List<String> SUPPRESSION_KEYS = List.of("rule", "reason");
@@ -101,6 +105,7 @@ public final class RunbookKeywords {
 
     /** Returns whether a key has a meaning of its own in a list of steps, and so cannot name a step type. */
     public static boolean isStepKeyword(String key) {
-        return Stream.of(STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, META_KEYS, List.of("listen")).anyMatch(keys -> keys.contains(key));
+        return Stream.of(STEP_KEYS, BLOCK_KEYS, INCLUDE_KEYS, PARAMETER_KEYS, META_KEYS, List.of("listen"))
+                .anyMatch(keys -> keys.contains(key));
     }
 }

@@ -1,12 +1,11 @@
 package dev.runbook.language;
 
-import java.util.Map;
-import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.inventory.ConnectionSettingsResult;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.InventoryHost;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -33,7 +33,7 @@ public final class RunbookLoader {
 
     private static final Set<String> UNDEFINED_VALUE_CODES = Set.of("unknown-variable", "opaque-variable");
 
-private final Catalog catalog;
+    private final Catalog catalog;
 
     public RunbookLoader(Catalog catalog) {
         this.catalog = catalog;
@@ -50,26 +50,34 @@ private final Catalog catalog;
     /** Expands a loaded runbook again with the results of its probes, on which conditions and loops may depend. */
     public RunbookLoadResult applyProbeResults(
             RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded, ProbeResults results) {
- return expandAgain(request, loaded, loaded.inventory(), Optional.of(results));
-}
+        return expandAgain(request, loaded, loaded.inventory(), Optional.of(results));
+    }
 
-/** Expands a loaded runbook again with facts, which are given as variables by host. As in Ansible, they override the inventory. */
-public RunbookLoadResult applyHostFacts(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded, Map<String, Map<String, YamlValue>> facts) {
- var inventory = loaded.inventory().withVariables((host, variables) -> variables.putAll(facts.getOrDefault(host, Map.of())));
- return expandAgain(request, loaded, inventory, Optional.empty());
-}
+    /** Expands a loaded runbook again with facts, which are given as variables by host. As in Ansible, they override the inventory. */
+    public RunbookLoadResult applyHostFacts(
+            RunbookLoadRequest request,
+            RunbookLoadResult.LoadedRunbook loaded,
+            Map<String, Map<String, YamlValue>> facts) {
+        var inventory = loaded.inventory()
+                .withVariables((host, variables) -> variables.putAll(facts.getOrDefault(host, Map.of())));
+        return expandAgain(request, loaded, inventory, Optional.empty());
+    }
 
-private RunbookLoadResult expandAgain(RunbookLoadRequest request, RunbookLoadResult.LoadedRunbook loaded, Inventory inventory, Optional<ProbeResults> results) {
+    private RunbookLoadResult expandAgain(
+            RunbookLoadRequest request,
+            RunbookLoadResult.LoadedRunbook loaded,
+            Inventory inventory,
+            Optional<ProbeResults> results) {
         Set<Problem> found = new LinkedHashSet<>(loaded.warnings());
         var noValues = new CommandLineValues(List.of(), request.environment(), found::add);
-        var read = new RunbookReader(
-                        catalog, request.environment(), noValues, inventory, loaded.limit(), found::add)
+        var read = new RunbookReader(catalog, request.environment(), noValues, inventory, loaded.limit(), found::add)
                 .reparse(request.runbook(), loaded.inputs(), results);
         var problems = sortProblems(found);
         return read.isEmpty() || problems.stream().anyMatch(Problem::isError)
                 ? new RunbookLoadResult.LoadFailure(problems, Optional.empty())
                 : new RunbookLoadResult.LoadedRunbook(
-                        read.get().runbook(), inventory,
+                        read.get().runbook(),
+                        inventory,
                         loaded.inputs(),
                         loaded.limit(),
                         loaded.tags(),
@@ -157,10 +165,11 @@ private RunbookLoadResult expandAgain(RunbookLoadRequest request, RunbookLoadRes
         var read = new RunbookReader(catalog, request.environment(), provided, inventory, limit, found::add)
                 .read(request.runbook());
         read.ifPresent(parsed -> {
-if (parsed.runbook().usesHostFacts()) {
- // The value may come from a fact. If it does not, the expansion with the facts reports it.
- found.removeIf(problem -> !inventoryProblems.contains(problem) && UNDEFINED_VALUE_CODES.contains(problem.code()));
-}
+            if (parsed.runbook().usesHostFacts()) {
+                // The value may come from a fact. If it does not, the expansion with the facts reports it.
+                found.removeIf(problem ->
+                        !inventoryProblems.contains(problem) && UNDEFINED_VALUE_CODES.contains(problem.code()));
+            }
             var checks = new RunbookInventoryValidator(found::add);
             if (!request.inventories().isEmpty() && isInventoryComplete(inventory, inventoryProblems)) {
                 checks.checkHosts(parsed, inventory, limit, request.tags());

@@ -1,6 +1,7 @@
 package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.Catalog;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.source.InvocationEnvironment;

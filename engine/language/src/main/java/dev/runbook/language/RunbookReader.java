@@ -1,23 +1,23 @@
 package dev.runbook.language;
 
-import dev.runbook.language.bind.ParameterSchemaFactory;
-import dev.runbook.api.step.StepType;
-import java.util.List;
-import dev.runbook.language.bind.ParameterSchema;
-import dev.runbook.language.expression.HostFacts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
+import dev.runbook.api.step.StepType;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.pattern.HostPattern;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.Runbook.ExecutionStrategy;
 import dev.runbook.language.bind.InheritedEnvironment;
+import dev.runbook.language.bind.ParameterSchema;
+import dev.runbook.language.bind.ParameterSchemaFactory;
 import dev.runbook.language.bind.StepParameterBinder;
+import dev.runbook.language.expression.HostFacts;
 import dev.runbook.language.expression.VariableDefinition;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +42,11 @@ record RunbookReader(
      * @param inventory the inventory with the runbook's default variables
      */
     record ParsedRunbook(
-            Runbook runbook, Map<String, Object> inputs, Optional<HostPattern> hosts, Set<HostPattern> patterns, Inventory inventory) {}
+            Runbook runbook,
+            Map<String, Object> inputs,
+            Optional<HostPattern> hosts,
+            Set<HostPattern> patterns,
+            Inventory inventory) {}
 
     /**
      * Returns the parts of the runbook that could be parsed and reports any problems. Returns empty if the file is not
@@ -70,8 +74,10 @@ record RunbookReader(
             Function<DeclaredInputs, Map<String, Object>> values,
             Optional<ProbeResults> probeResults) {
         var defaults = files.readDefaults(file);
-var inventory = defaults.isEmpty() ? this.inventory : this.inventory.withVariables((_, variables) -> defaults.forEach(variables::putIfAbsent));
-var binder = new StepParameterBinder(environment, problems);
+        var inventory = defaults.isEmpty()
+                ? this.inventory
+                : this.inventory.withVariables((_, variables) -> defaults.forEach(variables::putIfAbsent));
+        var binder = new StepParameterBinder(environment, problems);
         var inputs = DeclaredInputs.read(file, files, binder, problems);
         var inputValues = values.apply(inputs);
         var probesReader = new ProbesReader(file.root(), binder, problems);
@@ -94,7 +100,7 @@ var binder = new StepParameterBinder(environment, problems);
                         : StepSettings.DEFAULTS,
                 variables);
         expander.finishHandlers();
-var finalExpander = new StepExpander(catalog, binder, files, inventory, limit, resolvers, problems);
+        var finalExpander = new StepExpander(catalog, binder, files, inventory, limit, resolvers, problems);
         finalExpander.expandFinally(file, finalExpander.createFileScope(file, declarations));
         finalExpander
                 .steps()
@@ -111,7 +117,8 @@ var finalExpander = new StepExpander(catalog, binder, files, inventory, limit, r
                 expander.steps(),
                 files.includedFiles(),
                 probes,
-                finalExpander.steps(), usesHostFacts(files, expander.steps(), inventory));
+                finalExpander.steps(),
+                usesHostFacts(files, expander.steps(), inventory));
         var patterns = new LinkedHashSet<>(expander.patterns());
         probes.forEach(probe -> patterns.add(probe.hosts()));
         return new ParsedRunbook(runbook, inputValues, hosts, patterns, inventory);
@@ -122,12 +129,17 @@ var finalExpander = new StepExpander(catalog, binder, files, inventory, limit, r
         return VariableDefinition.ofScopeVariable(input.expressionType(), name, name);
     }
 
-private static boolean usesHostFacts(RunbookFiles files, List<Step> steps, Inventory inventory) {
- var dependent = HostFacts.findDependentVariables(inventory);
- return files.mentionsHostFacts(dependent) || steps.stream().map(Step::call).anyMatch(call -> call.references().contains(HostFacts.REFERENCE) || (!dependent.isEmpty() && rendersTemplate(call.type())));
-}
+    private static boolean usesHostFacts(RunbookFiles files, List<Step> steps, Inventory inventory) {
+        var dependent = HostFacts.findDependentVariables(inventory);
+        return files.mentionsHostFacts(dependent)
+                || steps.stream()
+                        .map(Step::call)
+                        .anyMatch(call -> call.references().contains(HostFacts.REFERENCE)
+                                || (!dependent.isEmpty() && rendersTemplate(call.type())));
+    }
 
-private static boolean rendersTemplate(StepType<?> type) {
- return ParameterSchemaFactory.ofRecord(type.parameters()).fields().stream().anyMatch(ParameterSchema.ParameterField::isTemplateFile);
-}
+    private static boolean rendersTemplate(StepType<?> type) {
+        return ParameterSchemaFactory.ofRecord(type.parameters()).fields().stream()
+                .anyMatch(ParameterSchema.ParameterField::isTemplateFile);
+    }
 }

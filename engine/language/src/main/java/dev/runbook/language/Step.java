@@ -39,7 +39,8 @@ public record Step(
         List<LintRuleSuppression> suppressions,
         StepInvocation<?> call,
         List<StepBlock> blocks,
-        SourcePosition position, Optional<HandlerCall> handler) {
+        SourcePosition position,
+        Optional<HandlerCall> handler) {
     /** Specifies what happens if a step fails before the run reaches its commit step. */
     public enum FailurePolicy {
         /** A step failure rolls back the run. */
@@ -70,7 +71,23 @@ public record Step(
         return blocks.stream().filter(block -> block.serial().isPresent()).findFirst();
     }
 
-Step withPlacement(int otherIndex, Optional<HandlerCall> otherHandler) {
- return new Step(otherIndex, name, id, hosts, delegate, when, timeout, runOnce, ifPresent, tags, onFailure, suppressions, call, blocks, position, otherHandler);
-}
+    Step withPlacement(int otherIndex, Optional<HandlerCall> otherHandler) {
+        return new Step(
+                otherIndex,
+                name,
+                id,
+                hosts,
+                delegate,
+                when,
+                timeout,
+                runOnce,
+                ifPresent,
+                tags,
+                onFailure,
+                suppressions,
+                call,
+                blocks,
+                position,
+                otherHandler);
+    }
 }

@@ -1,12 +1,11 @@
 package dev.runbook.language;
 
-import dev.runbook.api.step.StepExecutionRole;
-import dev.runbook.api.step.HostStateFlag;
-import java.util.TreeSet;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.Catalog;
+import dev.runbook.api.step.HostStateFlag;
+import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -59,13 +59,13 @@ final class StepExpander {
 
     private final HandlerRegistry handlers;
 
-/** The handler whose steps are being expanded. */
-private Optional<HandlerCall> currentHandler = Optional.empty();
+    /** The handler whose steps are being expanded. */
+    private Optional<HandlerCall> currentHandler = Optional.empty();
 
-/** Whether the steps that are being expanded are only validated, and then discarded. */
-private boolean isValidatingOnly;
+    /** Whether the steps that are being expanded are only validated, and then discarded. */
+    private boolean isValidatingOnly;
 
-private int blockCount;
+    private int blockCount;
     private int expansionCount;
 
     /** The current file, visible variables and inherited settings at one point in a runbook. */
@@ -86,7 +86,8 @@ private int blockCount;
         this.inventory = inventory;
         this.limit = limit;
         this.resolvers = resolvers;
-        this.problems = problems; this.handlers = new HandlerRegistry(inventory, problems);
+        this.problems = problems;
+        this.handlers = new HandlerRegistry(inventory, problems);
     }
 
     /** Returns the valid runbook steps that have been produced so far by expanding blocks, loops and includes. */
@@ -124,91 +125,118 @@ private int blockCount;
         new HostsFieldParser(resolver, problems)
                 .readRequiredHosts(new YamlMappingReader(file.root(), "a runbook", Optional.of(resolver), problems))
                 .ifPresent(requiredHosts::add);
-        var inFile = file.root().findMappingEntry("serial").isPresent() ? applyBlockSettings(file.root(), settings, names) : settings;
-var context = new ExpansionContext(file, names, inFile, environment);
-var defined = handlers.read(context, resolver);
-if (!isValidatingOnly) { handlers.register(defined); }
-expandStepList(file.root(), "steps", "runbook", context);
-flushAtEndOfBatch(settings, inFile);
-var anyHosts = settings.hosts().orElseGet(HostPattern::all);
-for (var handler : defined) {
- var call = new HandlerCall(handler.number(), nextIndex, Set.of(), anyHosts, Optional.empty());
- validateOnly(() -> expandHandler(handler, call, StepSettings.DEFAULTS.withHosts(Optional.of(anyHosts))));
-}
+        var inFile = file.root().findMappingEntry("serial").isPresent()
+                ? applyBlockSettings(file.root(), settings, names)
+                : settings;
+        var context = new ExpansionContext(file, names, inFile, environment);
+        var defined = handlers.read(context, resolver);
+        if (!isValidatingOnly) {
+            handlers.register(defined);
+        }
+        expandStepList(file.root(), "steps", "runbook", context);
+        flushAtEndOfBatch(settings, inFile);
+        var anyHosts = settings.hosts().orElseGet(HostPattern::all);
+        for (var handler : defined) {
+            var call = new HandlerCall(handler.number(), nextIndex, Set.of(), anyHosts, Optional.empty());
+            validateOnly(() -> expandHandler(handler, call, StepSettings.DEFAULTS.withHosts(Optional.of(anyHosts))));
+        }
         return new UntypedValueParser(nextIndex, problems).readOutputs(file.root(), names);
     }
 
     /** Adds the handlers that are pending at the end of the runbook, and reports notifications that reach no handler. */
-void finishHandlers() {
- flushAtEndOfPlay(StepSettings.DEFAULTS);
- handlers.reportUnknownTopics();
- handlers.reportPendingNotifications();
-}
+    void finishHandlers() {
+        flushAtEndOfPlay(StepSettings.DEFAULTS);
+        handlers.reportUnknownTopics();
+        handlers.reportPendingNotifications();
+    }
 
-/** Flushes the handlers if a block that has just been expanded is serial, because each batch is like a play. */
-private void flushAtEndOfBatch(StepSettings outside, StepSettings inside) {
- if (inside.blocks().size() > outside.blocks().size() && inside.blocks().getLast().serial().isPresent()) {
-  flushAtEndOfPlay(inside);
- }
-}
+    /** Flushes the handlers if a block that has just been expanded is serial, because each batch is like a play. */
+    private void flushAtEndOfBatch(StepSettings outside, StepSettings inside) {
+        if (inside.blocks().size() > outside.blocks().size()
+                && inside.blocks().getLast().serial().isPresent()) {
+            flushAtEndOfPlay(inside);
+        }
+    }
 
-/** Ansible flushes after {@code tasks} and after {@code post_tasks}, so a handler can notify an earlier handler. */
-private void flushAtEndOfPlay(StepSettings settings) {
- flushHandlers(settings);
- flushHandlers(settings);
-}
+    /** Ansible flushes after {@code tasks} and after {@code post_tasks}, so a handler can notify an earlier handler. */
+    private void flushAtEndOfPlay(StepSettings settings) {
+        flushHandlers(settings);
+        flushHandlers(settings);
+    }
 
-private void flushHandlers(StepSettings flush) {
- if (isValidatingOnly || currentHandler.isPresent()) { return; }
- var flushed = flush.hosts().orElseGet(HostPattern::all);
- for (var handler : handlers.listHandlers()) {
-  var notifiers = handlers.takeNotifiers(handler, flushed, flush.when());
-  var indexes = notifiers.stream().map(Step::index).collect(Collectors.toSet());
-  var tags = notifiers.stream().flatMap(step -> step.tags().stream()).collect(Collectors.toCollection(TreeSet::new));
-  handlers.findNotifiedHosts(notifiers, flushed).ifPresent(hosts -> expandHandler(handler, new HandlerCall(handler.number(), nextIndex, indexes, hosts, flush.when()), flush.forHandler(hosts, tags)));
- }
-}
+    private void flushHandlers(StepSettings flush) {
+        if (isValidatingOnly || currentHandler.isPresent()) {
+            return;
+        }
+        var flushed = flush.hosts().orElseGet(HostPattern::all);
+        for (var handler : handlers.listHandlers()) {
+            var notifiers = handlers.takeNotifiers(handler, flushed, flush.when());
+            var indexes = notifiers.stream().map(Step::index).collect(Collectors.toSet());
+            var tags = notifiers.stream()
+                    .flatMap(step -> step.tags().stream())
+                    .collect(Collectors.toCollection(TreeSet::new));
+            handlers.findNotifiedHosts(notifiers, flushed)
+                    .ifPresent(hosts -> expandHandler(
+                            handler,
+                            new HandlerCall(handler.number(), nextIndex, indexes, hosts, flush.when()),
+                            flush.forHandler(hosts, tags)));
+        }
+    }
 
-private void expandHandler(HandlerRegistry.Handler handler, HandlerCall call, StepSettings settings) {
- if (tryCountExpansion(handler.body().position())) {
-  var outer = currentHandler;
-  var file = handler.context();
-  currentHandler = Optional.of(call);
-  expandItem(handler.body(), new ExpansionContext(file.file(), file.names().withSeparateIds(createIdSuffix()), settings.withSuppressions(file.settings().suppressions()), file.environment()));
-  currentHandler = outer;
- }
-}
+    private void expandHandler(HandlerRegistry.Handler handler, HandlerCall call, StepSettings settings) {
+        if (tryCountExpansion(handler.body().position())) {
+            var outer = currentHandler;
+            var file = handler.context();
+            currentHandler = Optional.of(call);
+            expandItem(
+                    handler.body(),
+                    new ExpansionContext(
+                            file.file(),
+                            file.names().withSeparateIds(createIdSuffix()),
+                            settings.withSuppressions(file.settings().suppressions()),
+                            file.environment()));
+            currentHandler = outer;
+        }
+    }
 
-private void expandMeta(Mapping mapping, ExpansionContext context) {
- var settings = readBlockOrIncludeSettings(mapping, "a meta step", RunbookKeywords.META_KEYS, context);
- var action = mapping.findMappingEntry("meta").orElseThrow().value();
- if (!(action instanceof Scalar scalar && scalar.text().equals("flush_handlers"))) {
-  problems.accept(Problem.at(action.position(), "not-supported", "the only meta action is flush_handlers", "use `when` to skip steps or hosts"));
- }
- settings.hosts().ifPresent(patterns::add);
- rejectInHandler("meta", mapping.position());
- flushHandlers(settings);
-}
+    private void expandMeta(Mapping mapping, ExpansionContext context) {
+        var settings = readBlockOrIncludeSettings(mapping, "a meta step", RunbookKeywords.META_KEYS, context);
+        var action = mapping.findMappingEntry("meta").orElseThrow().value();
+        if (!(action instanceof Scalar scalar && scalar.text().equals("flush_handlers"))) {
+            problems.accept(Problem.at(
+                    action.position(),
+                    "not-supported",
+                    "the only meta action is flush_handlers",
+                    "use `when` to skip steps or hosts"));
+        }
+        settings.hosts().ifPresent(patterns::add);
+        rejectInHandler("meta", mapping.position());
+        flushHandlers(settings);
+    }
 
-private void rejectInHandler(String type, SourcePosition position) {
- if (currentHandler.isPresent()) {
-  problems.accept(Problem.at(position, "not-supported", "a handler cannot contain a " + type + " step", "move the step to \"steps\""));
- }
-}
+    private void rejectInHandler(String type, SourcePosition position) {
+        if (currentHandler.isPresent()) {
+            problems.accept(Problem.at(
+                    position,
+                    "not-supported",
+                    "a handler cannot contain a " + type + " step",
+                    "move the step to \"steps\""));
+        }
+    }
 
-/** Reports the problems of an expansion without adding its steps to the runbook. */
-private void validateOnly(Runnable expansion) {
- var size = steps.size();
- var index = nextIndex;
- var wasValidatingOnly = isValidatingOnly;
- isValidatingOnly = true;
- expansion.run();
- isValidatingOnly = wasValidatingOnly;
- steps.subList(size, steps.size()).clear();
- nextIndex = index;
-}
+    /** Reports the problems of an expansion without adding its steps to the runbook. */
+    private void validateOnly(Runnable expansion) {
+        var size = steps.size();
+        var index = nextIndex;
+        var wasValidatingOnly = isValidatingOnly;
+        isValidatingOnly = true;
+        expansion.run();
+        isValidatingOnly = wasValidatingOnly;
+        steps.subList(size, steps.size()).clear();
+        nextIndex = index;
+    }
 
-/** Expands the steps in the {@code finally} section, which run on the runbook controller. */
+    /** Expands the steps in the {@code finally} section, which run on the runbook controller. */
     void expandFinally(RunbookFile file, NameScope names) {
         if (file.root().findMappingEntry("finally").isPresent()) {
             expandStepList(
@@ -219,7 +247,8 @@ private void validateOnly(Runnable expansion) {
                             file,
                             names.with("run.outcome", FinallyStepValidator.OUTCOME),
                             StepSettings.DEFAULTS.withHosts(Optional.of(FinallyStepValidator.CONTROLLER)),
-                            InheritedEnvironment.NONE)); handlers.reportUnknownTopics();
+                            InheritedEnvironment.NONE));
+            handlers.reportUnknownTopics();
         }
     }
 
@@ -281,8 +310,8 @@ private void validateOnly(Runnable expansion) {
     /** Validates the body of a loop that has no iterations, without adding its steps to the runbook. */
     private NameScope validateEmptyLoopBody(Mapping mapping, ExpansionContext context) {
         var names = new ArrayList<NameScope>();
-validateOnly(() -> names.add(expandIteration(mapping, LoopReader.PLACEHOLDER, context)));
-return names.getFirst();
+        validateOnly(() -> names.add(expandIteration(mapping, LoopReader.PLACEHOLDER, context)));
+        return names.getFirst();
     }
 
     /** Returns the hosts on which a loop may run, or empty if there is no inventory or the host pattern is invalid. */
@@ -313,7 +342,9 @@ return names.getFirst();
             expandBlock(mapping, context);
         } else if (mapping.findMappingEntry("include").isPresent()) {
             expandInclude(mapping, context);
-        } else if (mapping.findMappingEntry("meta").isPresent()) { expandMeta(mapping, context); } else {
+        } else if (mapping.findMappingEntry("meta").isPresent()) {
+            expandMeta(mapping, context);
+        } else {
             addStep(mapping, context);
         }
     }
@@ -329,27 +360,36 @@ return names.getFirst();
         var settings = reader.readSettings(keys, context.settings(), index);
         settings.hosts().ifPresent(patterns::add);
         handlers.recordUsedTopics(settings.notifications());
-reader.read(keys, settings, context.environment(), id.map(names::qualifyId), index)
+        reader.read(keys, settings, context.environment(), id.map(names::qualifyId), index)
                 .ifPresent(step -> {
                     new RollingUpdateValidator(problems).checkStepType(step);
-                    steps.add(step.withPlacement(limitsRollback(step) ? flushBefore(step, settings) : index, currentHandler));
-if (!isValidatingOnly) { handlers.addNotifications(steps.getLast(), settings.notifications(), context.file()); }
-}); }
+                    steps.add(step.withPlacement(
+                            limitsRollback(step) ? flushBefore(step, settings) : index, currentHandler));
+                    if (!isValidatingOnly) {
+                        handlers.addNotifications(steps.getLast(), settings.notifications(), context.file());
+                    }
+                });
+    }
 
-private boolean limitsRollback(Step step) {
- return !handlers.listHandlers().isEmpty() && (step.call().type().hasRole(StepExecutionRole.CHECKPOINT) || step.call().resolvePreconditionsAndEffects(Map.of()).sets().contains(HostStateFlag.COMMITTED));
-}
+    private boolean limitsRollback(Step step) {
+        return !handlers.listHandlers().isEmpty()
+                && (step.call().type().hasRole(StepExecutionRole.CHECKPOINT)
+                        || step.call()
+                                .resolvePreconditionsAndEffects(Map.of())
+                                .sets()
+                                .contains(HostStateFlag.COMMITTED));
+    }
 
-/**
- * Runs the pending handlers before a checkpoint or commit, and returns the new index of that step. A handler that
- * failed after the step could not get the old files back.
- */
-private int flushBefore(Step step, StepSettings settings) {
- rejectInHandler(step.call().type().name(), step.position());
- nextIndex = step.index();
- flushHandlers(settings.withHosts(step.findEnclosingRollingUpdateBlock().map(StepBlock::hosts)));
- return nextIndex++;
-}
+    /**
+     * Runs the pending handlers before a checkpoint or commit, and returns the new index of that step. A handler that
+     * failed after the step could not get the old files back.
+     */
+    private int flushBefore(Step step, StepSettings settings) {
+        rejectInHandler(step.call().type().name(), step.position());
+        nextIndex = step.index();
+        flushHandlers(settings.withHosts(step.findEnclosingRollingUpdateBlock().map(StepBlock::hosts)));
+        return nextIndex++;
+    }
 
     /**
      * Declares the {@code result} variable, which lets an {@code until} condition read the outputs of the step's latest
@@ -400,7 +440,7 @@ private int flushBefore(Step step, StepSettings settings) {
 
     private void expandBlock(Mapping mapping, ExpansionContext context) {
         var settings = readBlockOrIncludeSettings(mapping, "a block", RunbookKeywords.BLOCK_KEYS, context);
-var inBlock = applyBlockSettings(mapping, settings, context.names());
+        var inBlock = applyBlockSettings(mapping, settings, context.names());
         expandStepList(
                 mapping,
                 "block",
@@ -408,8 +448,9 @@ var inBlock = applyBlockSettings(mapping, settings, context.names());
                 new ExpansionContext(
                         context.file(),
                         context.names(),
-                        inBlock, readEnvironment(mapping, context.environment(), context.names())));
-flushAtEndOfBatch(settings, inBlock);
+                        inBlock,
+                        readEnvironment(mapping, context.environment(), context.names())));
+        flushAtEndOfBatch(settings, inBlock);
     }
 
     private void expandInclude(Mapping mapping, ExpansionContext context) {
@@ -489,9 +530,9 @@ flushAtEndOfBatch(settings, inBlock);
             settings = settings.withHosts(new HostsFieldParser(resolver, problems).read(keys));
         }
         var inBlock = applyBlockSettings(include, settings, context.names());
-var outputs = expandFile(file, names, inBlock, readEnvironment(file.root(), context.environment(), names));
-flushAtEndOfBatch(settings, inBlock);
-return outputs;
+        var outputs = expandFile(file, names, inBlock, readEnvironment(file.root(), context.environment(), names));
+        flushAtEndOfBatch(settings, inBlock);
+        return outputs;
     }
 
     private StepSettings readBlockOrIncludeSettings(

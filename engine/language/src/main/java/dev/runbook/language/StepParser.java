@@ -1,7 +1,5 @@
 package dev.runbook.language;
 
-import java.util.stream.Stream;
-import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.StepConditionsRule;
@@ -20,6 +18,7 @@ import dev.runbook.language.bind.StepInvocation;
 import dev.runbook.language.bind.StepParameterBinder;
 import dev.runbook.language.expression.Expression;
 import dev.runbook.language.expression.ExpressionCompiler;
+import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.ExpressionType;
 import dev.runbook.language.expression.JinjaSyntaxDetector;
 import java.time.Duration;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Parses runbook steps. Each step has exactly one step type, plus common keys such as {@code name}. */
 record StepParser(
@@ -63,17 +63,22 @@ record StepParser(
                         tags,
                         keys.readEnum("on_failure", FailurePolicy.class).orElse(inherited.onFailure()),
                         inherited.suppressions(),
-                        inherited.blocks(), keys.has("notify") ? readNotifications(keys) : inherited.notifications())
+                        inherited.blocks(),
+                        keys.has("notify") ? readNotifications(keys) : inherited.notifications())
                 .withSuppressions(keys.readSuppressions());
     }
 
     private List<Scalar> readNotifications(YamlMappingReader keys) {
- boolean isList = keys.find("notify").orElse(null) instanceof Sequence;
- return keys.readStrings("notify").stream().filter(name -> !JinjaSyntaxDetector.hasJinjaSyntax(name))
-   .flatMap(name -> isList && ExpressionTemplateParser.hasExpression(name) ? resolver.resolveExpression("notify", name).stream() : Stream.of(name)).toList();
-}
+        boolean isList = keys.find("notify").orElse(null) instanceof Sequence;
+        return keys.readStrings("notify").stream()
+                .filter(name -> !JinjaSyntaxDetector.hasJinjaSyntax(name))
+                .flatMap(name -> isList && ExpressionTemplateParser.hasExpression(name)
+                        ? resolver.resolveExpression("notify", name).stream()
+                        : Stream.of(name))
+                .toList();
+    }
 
-/** Parses a step. If the step is invalid, reports all of its problems and returns empty. */
+    /** Parses a step. If the step is invalid, reports all of its problems and returns empty. */
     Optional<Step> read(
             YamlMappingReader keys,
             StepSettings settings,
@@ -118,7 +123,8 @@ record StepParser(
                 settings.suppressions(),
                 call.get().withEnvironment(environment),
                 settings.blocks(),
-                mapping.position(), Optional.empty()));
+                mapping.position(),
+                Optional.empty()));
     }
 
     private Optional<StepInvocation<?>> readStepInvocation(Mapping mapping, int index) {

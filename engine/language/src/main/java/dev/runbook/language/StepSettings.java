@@ -31,7 +31,8 @@ record StepSettings(
         Set<String> tags,
         FailurePolicy onFailure,
         List<LintRuleSuppression> suppressions,
-        List<StepBlock> blocks, List<YamlValue.Scalar> notifications) {
+        List<StepBlock> blocks,
+        List<YamlValue.Scalar> notifications) {
     static final StepSettings DEFAULTS = new StepSettings(
             Optional.empty(),
             "",
@@ -44,7 +45,8 @@ record StepSettings(
             Set.of(),
             FailurePolicy.ROLLBACK,
             List.of(),
-            List.of(), List.of());
+            List.of(),
+            List.of());
 
     StepSettings withHosts(Optional<HostPattern> pattern) {
         return new StepSettings(
@@ -59,13 +61,26 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                blocks, notifications);
+                blocks,
+                notifications);
     }
 
     StepSettings withSuppressions(List<LintRuleSuppression> added) {
         var all = Stream.concat(added.stream(), suppressions.stream()).toList();
         return new StepSettings(
-                name, nameSuffix, hosts, declaresHosts, delegate, when, timeout, runOnce, tags, onFailure, all, blocks, notifications);
+                name,
+                nameSuffix,
+                hosts,
+                declaresHosts,
+                delegate,
+                when,
+                timeout,
+                runOnce,
+                tags,
+                onFailure,
+                all,
+                blocks,
+                notifications);
     }
 
     StepSettings inBlock(StepBlock block) {
@@ -82,7 +97,8 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                all, notifications);
+                all,
+                notifications);
     }
 
     StepSettings inIteration(LoopReader.Iteration iteration) {
@@ -98,11 +114,25 @@ record StepSettings(
                 tags,
                 onFailure,
                 suppressions,
-                blocks, notifications);
+                blocks,
+                notifications);
     }
 
-/** Returns the settings that a handler inherits when a flush with these settings runs it. */
-StepSettings forHandler(HostPattern notifiedHosts, Set<String> notifierTags) {
- return new StepSettings(Optional.empty(), "", Optional.of(notifiedHosts), true, Optional.empty(), Optional.empty(), Optional.empty(), false, notifierTags, onFailure == FailurePolicy.STOP ? onFailure : FailurePolicy.ROLLBACK, List.of(), blocks, List.of());
-}
+    /** Returns the settings that a handler inherits when a flush with these settings runs it. */
+    StepSettings forHandler(HostPattern notifiedHosts, Set<String> notifierTags) {
+        return new StepSettings(
+                Optional.empty(),
+                "",
+                Optional.of(notifiedHosts),
+                true,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                notifierTags,
+                onFailure == FailurePolicy.STOP ? onFailure : FailurePolicy.ROLLBACK,
+                List.of(),
+                blocks,
+                List.of());
+    }
 }

@@ -38,7 +38,8 @@ class AnsibleReferenceTest {
             case TASK -> "Task keywords";
             case MODULE -> "Modules";
             case PARAMETER -> "Module parameters";
-            case VARIABLE -> "Variables"; case FILTER -> "Filters and tests in the runbook file";
+            case VARIABLE -> "Variables";
+            case FILTER -> "Filters and tests in the runbook file";
         };
     }
 

@@ -1,68 +1,94 @@
 package dev.runbook.runner;
 
-import java.util.TreeMap;
-import java.util.Optional;
-import dev.runbook.transport.NodeSet;
-import java.util.regex.Pattern;
-import dev.runbook.api.model.ActionResult;
-import dev.runbook.inventory.InventoryHost;
-import dev.runbook.runtime.journal.SupplementaryPlanData;
-import dev.runbook.formats.yaml.YamlDocument;
-import dev.runbook.api.action.ShellScript;
-import dev.runbook.language.ProbeDeclaration;
-import java.util.Map;
-import java.util.stream.Stream;
-import dev.runbook.api.model.Problem;
-import java.time.Duration;
-import java.util.LinkedHashMap;
-import dev.runbook.api.facts.FileFacts;
-import java.util.HashMap;
-import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.api.action.RunCommandAction;
-import java.util.ArrayList;
-import java.util.List;
+import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.facts.FileFacts;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.Problem;
 import dev.runbook.formats.yaml.YamlDialect;
+import dev.runbook.formats.yaml.YamlDocument;
+import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.MappingEntry;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
+import dev.runbook.inventory.InventoryHost;
+import dev.runbook.language.ProbeDeclaration;
+import dev.runbook.runtime.journal.SupplementaryPlanData;
+import dev.runbook.transport.NodeSet;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Gathers the host facts of expressions and templates, with the values of Ansible's {@code setup} module. */
 final class HostFactGatherer {
- /** The name under which a plan records the facts. No probe of a runbook can have this name. */
- static final String PROBE = "host facts";
+    /** The name under which a plan records the facts. No probe of a runbook can have this name. */
+    static final String PROBE = "host facts";
 
- private record Distribution(String name, String family) {}
+    private record Distribution(String name, String family) {}
 
- /** The distributions by their ID in os-release(5). Any other host has no distribution facts, rather than wrong ones. */
- private static final Map<String, Distribution> DISTRIBUTIONS = Map.of(
-   "debian", new Distribution("Debian", "Debian"), "ubuntu", new Distribution("Ubuntu", "Debian"),
-   "rhel", new Distribution("RedHat", "RedHat"), "centos", new Distribution("CentOS", "RedHat"),
-   "rocky", new Distribution("Rocky", "RedHat"), "almalinux", new Distribution("AlmaLinux", "RedHat"),
-   "fedora", new Distribution("Fedora", "RedHat"), "ol", new Distribution("OracleLinux", "RedHat"),
-   "sles", new Distribution("SLES", "Suse"), "flatcar", new Distribution("Flatcar", "Flatcar"));
+    /** The distributions by their ID in os-release(5). Any other host has no distribution facts, rather than wrong ones. */
+    private static final Map<String, Distribution> DISTRIBUTIONS = Map.of(
+            "debian",
+            new Distribution("Debian", "Debian"),
+            "ubuntu",
+            new Distribution("Ubuntu", "Debian"),
+            "rhel",
+            new Distribution("RedHat", "RedHat"),
+            "centos",
+            new Distribution("CentOS", "RedHat"),
+            "rocky",
+            new Distribution("Rocky", "RedHat"),
+            "almalinux",
+            new Distribution("AlmaLinux", "RedHat"),
+            "fedora",
+            new Distribution("Fedora", "RedHat"),
+            "ol",
+            new Distribution("OracleLinux", "RedHat"),
+            "sles",
+            new Distribution("SLES", "Suse"),
+            "flatcar",
+            new Distribution("Flatcar", "Flatcar"));
 
- private final Map<String, String> outputs = new TreeMap<>();
+    private final Map<String, String> outputs = new TreeMap<>();
 
- /** Queries all hosts in parallel, and returns the failures. */
- List<Problem> gather(NodeSet fleet) {
-  var command = createCommand();
-  var problems = new ArrayList<Problem>();
-  NodeSet.runInParallel(fleet.nodes().keySet(), host -> fleet.node(host).executeReadOnlyActionWithoutLock(command)).forEach((host, result) -> {
-    if (result instanceof ActionResult.SuccessResult success) {
-      outputs.put(host, success.output().orElseThrow().getField("stdout").toString());
-    } else {
-      problems.add(Problem.onHost(host, "unreachable", "cannot gather the host facts: " + result.findFailure().orElseThrow().summary(),
-         "if the host is down, pass `--unreachable " + host + "` to continue without it"));
+    /** Queries all hosts in parallel, and returns the failures. */
+    List<Problem> gather(NodeSet fleet) {
+        var command = createCommand();
+        var problems = new ArrayList<Problem>();
+        NodeSet.runInParallel(
+                        fleet.nodes().keySet(), host -> fleet.node(host).executeReadOnlyActionWithoutLock(command))
+                .forEach((host, result) -> {
+                    if (result instanceof ActionResult.SuccessResult success) {
+                        outputs.put(
+                                host,
+                                success.output()
+                                        .orElseThrow()
+                                        .getField("stdout")
+                                        .toString());
+                    } else {
+                        problems.add(Problem.onHost(
+                                host,
+                                "unreachable",
+                                "cannot gather the host facts: "
+                                        + result.findFailure().orElseThrow().summary(),
+                                "if the host is down, pass `--unreachable " + host + "` to continue without it"));
+                    }
+                });
+        return problems;
     }
-  });
-  return problems;
- }
 
- /** Makes up the facts of simulated hosts. */
- void assumeSamples(List<InventoryHost> hosts) {
-  for (var host : hosts) {
-   var address = host.variableText("ansible_host").orElse("192.0.2." + (outputs.size() % 254 + 1));
-   outputs.put(host.name(), """
+    /** Makes up the facts of simulated hosts. */
+    void assumeSamples(List<InventoryHost> hosts) {
+        for (var host : hosts) {
+            var address = host.variableText("ansible_host").orElse("192.0.2." + (outputs.size() % 254 + 1));
+            outputs.put(host.name(), """
                 ID=debian
                 VERSION_ID=13
                 VERSION_CODENAME=trixie
@@ -74,111 +100,149 @@ final class HostFactGatherer {
                 route4=dev eth0 src %s
                 addresses=%s
                 """.formatted(host.name(), address, address));
-  }
- }
+        }
+    }
 
- /** Returns the checks that notice a change of the facts before the plan is applied. */
- Stream<SupplementaryPlanData.RecordedProbeResult> streamChecks() {
-  return outputs.entrySet().stream().map(output -> new SupplementaryPlanData.RecordedProbeResult(PROBE, output.getKey(), createCommand(), Map.of("stdout", FileFacts.sha256(output.getValue()))));
- }
+    /** Returns the checks that notice a change of the facts before the plan is applied. */
+    Stream<SupplementaryPlanData.RecordedProbeResult> streamChecks() {
+        return outputs.entrySet().stream()
+                .map(output -> new SupplementaryPlanData.RecordedProbeResult(
+                        PROBE,
+                        output.getKey(),
+                        createCommand(),
+                        Map.of("stdout", FileFacts.sha256(output.getValue()))));
+    }
 
- private static RunCommandAction createCommand() {
-  var script = ShellScript.of(HostFactGatherer.class, "host-facts.sh").readText();
-  return new ProbeDeclaration.ProbeParameters(List.of("sh", "-c", script), List.of(0), Map.of(), Duration.ofSeconds(30), Optional.empty()).toCommand();
- }
+    private static RunCommandAction createCommand() {
+        var script = ShellScript.of(HostFactGatherer.class, "host-facts.sh").readText();
+        return new ProbeDeclaration.ProbeParameters(
+                        List.of("sh", "-c", script), List.of(0), Map.of(), Duration.ofSeconds(30), Optional.empty())
+                .toCommand();
+    }
 
- /** Returns {@code ansible_facts} and the variables {@code ansible_NAME} of each host. */
- Map<String, Map<String, YamlValue>> toVariables() {
-  var byHost = new HashMap<String, Map<String, YamlValue>>();
-  outputs.forEach((host, output) -> {
-    var facts = parse(output);
-    var variables = new LinkedHashMap<String, YamlValue>();
-    variables.put("ansible_facts", toYaml(facts));
-    facts.forEach((name, value) -> variables.put("ansible_" + name, toYaml(value)));
-    byHost.put(host, variables);
-  });
-  return byHost;
- }
+    /** Returns {@code ansible_facts} and the variables {@code ansible_NAME} of each host. */
+    Map<String, Map<String, YamlValue>> toVariables() {
+        var byHost = new HashMap<String, Map<String, YamlValue>>();
+        outputs.forEach((host, output) -> {
+            var facts = parse(output);
+            var variables = new LinkedHashMap<String, YamlValue>();
+            variables.put("ansible_facts", toYaml(facts));
+            facts.forEach((name, value) -> variables.put("ansible_" + name, toYaml(value)));
+            byHost.put(host, variables);
+        });
+        return byHost;
+    }
 
- /** Converts a fact. Text from a host is always a plain string, so it is never evaluated as a template. */
- private static YamlValue toYaml(Object value) {
-  var text = YamlDocument.createStringScalar(PROBE, value.toString());
-  return switch (value) {
-   case Map<?, ?> map -> new Mapping(text.position(), map.entrySet().stream().map(entry -> new MappingEntry(text.withText(entry.getKey().toString()), toYaml(entry.getValue()))).toList());
-   case List<?> list -> new Sequence(text.position(), list.stream().map(HostFactGatherer::toYaml).toList());
-   case Long _ -> YamlDocument.createPlainScalar(PROBE, text.text(), YamlDialect.RUNBOOK);
-   case Object _ -> text;
-  };
- }
+    /** Converts a fact. Text from a host is always a plain string, so it is never evaluated as a template. */
+    private static YamlValue toYaml(Object value) {
+        var text = YamlDocument.createStringScalar(PROBE, value.toString());
+        return switch (value) {
+            case Map<?, ?> map ->
+                new Mapping(
+                        text.position(),
+                        map.entrySet().stream()
+                                .map(entry -> new MappingEntry(
+                                        text.withText(entry.getKey().toString()), toYaml(entry.getValue())))
+                                .toList());
+            case List<?> list ->
+                new Sequence(
+                        text.position(),
+                        list.stream().map(HostFactGatherer::toYaml).toList());
+            case Long _ -> YamlDocument.createPlainScalar(PROBE, text.text(), YamlDialect.RUNBOOK);
+            case Object _ -> text;
+        };
+    }
 
- private static Map<String, Object> parse(String output) {
-  var raw = new HashMap<String, String>();
-  output.lines().map(line -> line.split("=", 2)).filter(parts -> parts.length == 2).forEach(parts -> raw.put(parts[0], parts[1].strip().replaceAll("^[\"']|[\"']$", "")));
-  var facts = new TreeMap<String, Object>();
-  addDistribution(raw, facts);
-  addNetwork(raw, facts);
-  var uname = splitWords(raw.getOrDefault("uname", ""));
-  if (uname.size() == 3) {
-    facts.put("system", uname.get(0));
-    facts.put("kernel", uname.get(1));
-    facts.put("machine", uname.get(2));
-    facts.put("architecture", uname.get(2).replaceFirst("^i[3-6]86$", "i386"));
-  }
-  Optional.ofNullable(raw.get("service_mgr")).ifPresent(name -> facts.put("service_mgr", name));
-  parseNumber(raw.getOrDefault("vcpus", "")).ifPresent(count -> facts.put("processor_vcpus", count));
-  parseNumber(raw.getOrDefault("memory", "")).ifPresent(kibibytes -> facts.put("memtotal_mb", kibibytes / 1024));
-  return facts;
- }
+    private static Map<String, Object> parse(String output) {
+        var raw = new HashMap<String, String>();
+        output.lines()
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> raw.put(parts[0], parts[1].strip().replaceAll("^[\"']|[\"']$", "")));
+        var facts = new TreeMap<String, Object>();
+        addDistribution(raw, facts);
+        addNetwork(raw, facts);
+        var uname = splitWords(raw.getOrDefault("uname", ""));
+        if (uname.size() == 3) {
+            facts.put("system", uname.get(0));
+            facts.put("kernel", uname.get(1));
+            facts.put("machine", uname.get(2));
+            facts.put("architecture", uname.get(2).replaceFirst("^i[3-6]86$", "i386"));
+        }
+        Optional.ofNullable(raw.get("service_mgr")).ifPresent(name -> facts.put("service_mgr", name));
+        parseNumber(raw.getOrDefault("vcpus", "")).ifPresent(count -> facts.put("processor_vcpus", count));
+        parseNumber(raw.getOrDefault("memory", "")).ifPresent(kibibytes -> facts.put("memtotal_mb", kibibytes / 1024));
+        return facts;
+    }
 
- private static void addDistribution(Map<String, String> raw, Map<String, Object> facts) {
-  var id = raw.getOrDefault("ID", "");
-  var distribution = DISTRIBUTIONS.get(id);
-  if (distribution == null) { return; }
-  var pointRelease = raw.getOrDefault("debian_version", "");
-  var version = id.equals("debian") && pointRelease.matches("\\d+\\.\\d+") ? pointRelease : raw.getOrDefault("VERSION_ID", "NA");
-  var major = version.replaceFirst("\\..*", "");
-  facts.put("distribution", distribution.name());
-  facts.put("os_family", distribution.family());
-  facts.put("distribution_version", version);
-  facts.put("distribution_major_version", major);
-  Optional.ofNullable(raw.get("VERSION_CODENAME"))
-    .or(() -> Pattern.compile("\\((.+)\\)").matcher(raw.getOrDefault("VERSION", "")).results().map(name -> name.group(1)).findFirst())
-    .ifPresent(name -> facts.put("distribution_release", name));
-  var dnf = id.equals("fedora") && parseNumber(major).orElse(0L) >= 41 ? "dnf5" : "dnf";
-  Optional.ofNullable(Map.of("Debian", "apt", "RedHat", dnf, "Suse", "zypper").get(distribution.family())).ifPresent(name -> facts.put("pkg_mgr", name));
- }
+    private static void addDistribution(Map<String, String> raw, Map<String, Object> facts) {
+        var id = raw.getOrDefault("ID", "");
+        var distribution = DISTRIBUTIONS.get(id);
+        if (distribution == null) {
+            return;
+        }
+        var pointRelease = raw.getOrDefault("debian_version", "");
+        var version = id.equals("debian") && pointRelease.matches("\\d+\\.\\d+")
+                ? pointRelease
+                : raw.getOrDefault("VERSION_ID", "NA");
+        var major = version.replaceFirst("\\..*", "");
+        facts.put("distribution", distribution.name());
+        facts.put("os_family", distribution.family());
+        facts.put("distribution_version", version);
+        facts.put("distribution_major_version", major);
+        Optional.ofNullable(raw.get("VERSION_CODENAME"))
+                .or(() -> Pattern.compile("\\((.+)\\)")
+                        .matcher(raw.getOrDefault("VERSION", ""))
+                        .results()
+                        .map(name -> name.group(1))
+                        .findFirst())
+                .ifPresent(name -> facts.put("distribution_release", name));
+        var dnf = id.equals("fedora") && parseNumber(major).orElse(0L) >= 41 ? "dnf5" : "dnf";
+        Optional.ofNullable(
+                        Map.of("Debian", "apt", "RedHat", dnf, "Suse", "zypper").get(distribution.family()))
+                .ifPresent(name -> facts.put("pkg_mgr", name));
+    }
 
- private static void addNetwork(Map<String, String> raw, Map<String, Object> facts) {
-  var node = raw.getOrDefault("nodename", "");
-  var names = splitWords(raw.getOrDefault("names", ""));
-  var fqdn = names.stream().filter(name -> name.contains(".")).findFirst().orElse(names.isEmpty() ? node : names.getFirst());
-  facts.put("nodename", node);
-  facts.put("hostname", node.replaceFirst("\\..*", ""));
-  facts.put("fqdn", fqdn);
-  facts.put("domain", fqdn.replaceFirst("^[^.]*\\.?", ""));
-  var addresses = raw.get("addresses");
-  if (addresses != null) {
-    facts.put("all_ipv4_addresses", splitWords(addresses).stream().filter(address -> !address.startsWith("127.")).toList());
-    facts.put("default_ipv4", parseRoute(raw.getOrDefault("route4", "")));
-    facts.put("default_ipv6", parseRoute(raw.getOrDefault("route6", "")));
-  }
- }
+    private static void addNetwork(Map<String, String> raw, Map<String, Object> facts) {
+        var node = raw.getOrDefault("nodename", "");
+        var names = splitWords(raw.getOrDefault("names", ""));
+        var fqdn = names.stream()
+                .filter(name -> name.contains("."))
+                .findFirst()
+                .orElse(names.isEmpty() ? node : names.getFirst());
+        facts.put("nodename", node);
+        facts.put("hostname", node.replaceFirst("\\..*", ""));
+        facts.put("fqdn", fqdn);
+        facts.put("domain", fqdn.replaceFirst("^[^.]*\\.?", ""));
+        var addresses = raw.get("addresses");
+        if (addresses != null) {
+            facts.put(
+                    "all_ipv4_addresses",
+                    splitWords(addresses).stream()
+                            .filter(address -> !address.startsWith("127."))
+                            .toList());
+            facts.put("default_ipv4", parseRoute(raw.getOrDefault("route4", "")));
+            facts.put("default_ipv6", parseRoute(raw.getOrDefault("route6", "")));
+        }
+    }
 
- private static Map<String, String> parseRoute(String route) {
-  var words = splitWords(route);
-  var fields = new TreeMap<String, String>();
-  Map.of("src", "address", "dev", "interface", "via", "gateway").forEach((word, field) -> {
-    int value = words.indexOf(word) + 1;
-    if (value > 0 && value < words.size()) { fields.put(field, words.get(value)); }
-  });
-  return fields;
- }
+    private static Map<String, String> parseRoute(String route) {
+        var words = splitWords(route);
+        var fields = new TreeMap<String, String>();
+        Map.of("src", "address", "dev", "interface", "via", "gateway").forEach((word, field) -> {
+            int value = words.indexOf(word) + 1;
+            if (value > 0 && value < words.size()) {
+                fields.put(field, words.get(value));
+            }
+        });
+        return fields;
+    }
 
- private static List<String> splitWords(String text) {
-  return text.isEmpty() ? List.of() : List.of(text.split("\\s+", -1));
- }
+    private static List<String> splitWords(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split("\\s+", -1));
+    }
 
- private static Optional<Long> parseNumber(String text) {
-  return Optional.of(text).filter(digits -> digits.matches("\\d{1,18}")).map(Long::valueOf);
- }
+    private static Optional<Long> parseNumber(String text) {
+        return Optional.of(text).filter(digits -> digits.matches("\\d{1,18}")).map(Long::valueOf);
+    }
 }

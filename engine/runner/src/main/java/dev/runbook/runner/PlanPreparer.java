@@ -1,6 +1,5 @@
 package dev.runbook.runner;
 
-import java.util.stream.Stream;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Secrets;
@@ -37,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Loads a runbook, connects to the hosts, gathers facts, and builds the plan. Changes nothing. */
 final class PlanPreparer {
@@ -48,7 +48,7 @@ final class PlanPreparer {
     private final ControllerFileAccess files;
     private final List<FactProvider> providers;
     private final List<PlanRule> rules;
-private final HostFactGatherer hostFacts = new HostFactGatherer();
+    private final HostFactGatherer hostFacts = new HostFactGatherer();
 
     /**
      * Supplies the probe results that the plan depends on, so that they can be checked for changes before the plan is
@@ -88,29 +88,35 @@ private final HostFactGatherer hostFacts = new HostFactGatherer();
         };
     }
 
-    private PlanResult addHostFactsAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
- var hosts = findTargetHosts(loaded).stream().filter(host -> !host.isImplicitLocalhost() && !loaded.unreachable().contains(host.name())).toList();
- if (hosts.isEmpty() || engine.connector().isSimulated(hosts)) {
-   listener.onNotice("Host facts are not recorded; assuming Debian 13 on x86_64.");
-   hostFacts.assumeSamples(hosts);
- } else {
-   try (var fleet = engine.connector().open(hosts)) {
-     var problems = hostFacts.gather(fleet);
-     if (!problems.isEmpty()) {
-       return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, problems));
-     }
-   }
- }
- return switch (new RunbookLoader(engine.catalog()).applyHostFacts(request, loaded, hostFacts.toVariables())) {
-   case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
-   case RunbookLoadResult.LoadedRunbook expanded -> probeAndPlan(expanded, run);
- };
-}
+    private PlanResult addHostFactsAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run)
+            throws UsageException {
+        var hosts = findTargetHosts(loaded).stream()
+                .filter(host ->
+                        !host.isImplicitLocalhost() && !loaded.unreachable().contains(host.name()))
+                .toList();
+        if (hosts.isEmpty() || engine.connector().isSimulated(hosts)) {
+            listener.onNotice("Host facts are not recorded; assuming Debian 13 on x86_64.");
+            hostFacts.assumeSamples(hosts);
+        } else {
+            try (var fleet = engine.connector().open(hosts)) {
+                var problems = hostFacts.gather(fleet);
+                if (!problems.isEmpty()) {
+                    return new PlanResult.PreflightFailure(withInventoryWarnings(loaded, problems));
+                }
+            }
+        }
+        return switch (new RunbookLoader(engine.catalog()).applyHostFacts(request, loaded, hostFacts.toVariables())) {
+            case RunbookLoadResult.LoadFailure failed -> new PlanResult.InvalidInput(failed.problems());
+            case RunbookLoadResult.LoadedRunbook expanded -> probeAndPlan(expanded, run);
+        };
+    }
 
-/** Runs the runbook's probes, expands the runbook again with their results, and builds the plan. */
+    /** Runs the runbook's probes, expands the runbook again with their results, and builds the plan. */
     private PlanResult probeAndPlan(RunbookLoadResult.LoadedRunbook loaded, RunIdentity run) throws UsageException {
-        if (loaded.runbook().probes().isEmpty()) { return lintAndPlan(loaded, run); }
-var probes = new ProbeRunner(loaded, run.id());
+        if (loaded.runbook().probes().isEmpty()) {
+            return lintAndPlan(loaded, run);
+        }
+        var probes = new ProbeRunner(loaded, run.id());
         if (!probes.problems().isEmpty()) {
             return new PlanResult.InvalidInput(probes.problems());
         }
@@ -298,7 +304,8 @@ var probes = new ProbeRunner(loaded, run.id());
                 var secrets = Secrets.of(loaded.inputs());
                 var supplement = new SupplementaryPlanData(
                         finalActions,
-                        Stream.concat(hostFacts.streamChecks(), probeChecks.get().stream()).toList(),
+                        Stream.concat(hostFacts.streamChecks(), probeChecks.get().stream())
+                                .toList(),
                         RunSecrets.computeSecretChecksums(plan, secrets),
                         PluginUsage.listExternalPlugins(plan, engine.catalog()));
                 listener.onProblems(plan.warnings());

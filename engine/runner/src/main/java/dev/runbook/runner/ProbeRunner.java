@@ -147,7 +147,9 @@ final class ProbeRunner {
                 .entrySet().stream()
                         .filter(used -> (now.truncated() && used.getKey().startsWith("stdout"))
                                 || !computeDigest(now.getField(used.getKey())).equals(used.getValue()))
-                        .map(used -> check.probe().equals(HostFactGatherer.PROBE) ? "a host fact, such as the name or an address, has changed" : "probes." + check.probe() + "." + used.getKey() + " has changed")
+                        .map(used -> check.probe().equals(HostFactGatherer.PROBE)
+                                ? "a host fact, such as the name or an address, has changed"
+                                : "probes." + check.probe() + "." + used.getKey() + " has changed")
                         .findFirst();
     }
 

@@ -2,6 +2,18 @@ package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.model.Problem;
+import dev.runbook.runtime.execute.RunOutcome;
+import dev.runbook.testkit.StepContract;
+import java.io.IOException;
+import java.nio.file.Files;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Tests handlers, and the other parts of the language that a port of an Ansible role needs. */
 class HandlersTest extends LocalShellsTestBase {
     private static final String RELOAD = """
@@ -13,7 +25,8 @@ class HandlersTest extends LocalShellsTestBase {
         steps:
         """;
     private static final String COMMAND = "- command: {argv: [echo], undo: ['true']}\n";
-    private static final String CONFIGURE = "- {copy: {dest: 'DIR/${{ host.name }}.conf', content: new}, notify: reload}\n";
+    private static final String CONFIGURE =
+            "- {copy: {dest: 'DIR/${{ host.name }}.conf', content: new}, notify: reload}\n";
     private static final String FAIL = "- command: {argv: ['false'], read_only: true}\n";
 
     @BeforeEach
@@ -115,6 +128,9 @@ class HandlersTest extends LocalShellsTestBase {
             - copy: {dest: $DIR/last, content: last}
             handlers: [{name: never, command: {argv: [echo], undo: [echo]}}]
             """)
-            .withFile("same", "same").withoutComparingSimulation().changing(StepContract.Change.EVERY_RUN).verify();
+                .withFile("same", "same")
+                .withoutComparingSimulation()
+                .changing(StepContract.Change.EVERY_RUN)
+                .verify();
     }
 }

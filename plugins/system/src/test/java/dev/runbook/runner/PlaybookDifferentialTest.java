@@ -1,7 +1,21 @@
 package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.runtime.execute.RunOutcome;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /** Compares handlers and host facts with ansible-core. The property {@code playbooks} sets the number of generated plays. */
 @Tag("slow")
 class PlaybookDifferentialTest extends LocalShellsTestBase {
@@ -9,15 +23,26 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
 
     /** A task in both languages, as the entries of a YAML mapping. */
     private record Task(String ansible, String runbook) {
-        Task with(String keys) { return new Task(ansible + ", " + keys, runbook + ", " + keys); }
+        Task with(String keys) {
+            return new Task(ansible + ", " + keys, runbook + ", " + keys);
+        }
 
         Task onlyOn(String host) {
-            return new Task(ansible + ", when: inventory_hostname == '" + host + "'", runbook + ", when: host.name == '" + host + "'");
+            return new Task(
+                    ansible + ", when: inventory_hostname == '" + host + "'",
+                    runbook + ", when: host.name == '" + host + "'");
         }
 
         static Task list(String key, List<Task> tasks) {
-            return new Task(key.replace("steps", "tasks") + ": " + tasks.stream().map(task -> "{" + task.ansible() + "}").toList(),
-                key + ": " + tasks.stream().map(task -> "{" + task.runbook() + "}").toList());
+            return new Task(
+                    key.replace("steps", "tasks") + ": "
+                            + tasks.stream()
+                                    .map(task -> "{" + task.ansible() + "}")
+                                    .toList(),
+                    key + ": "
+                            + tasks.stream()
+                                    .map(task -> "{" + task.runbook() + "}")
+                                    .toList());
         }
     }
 
@@ -27,8 +52,13 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
     @Test
     void runsTheSameHandlersInTheSameOrder() throws Exception {
         var roleHandler = log("role").with("name: role, listen: topic");
-        Files.writeString(Files.createDirectories(directory.resolve("roles/role/handlers")).resolve("main.yml"), "- {" + roleHandler.ansible() + "}");
-        Files.writeString(directory.resolve("role.yml"), "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
+        Files.writeString(
+                Files.createDirectories(directory.resolve("roles/role/handlers"))
+                        .resolve("main.yml"),
+                "- {" + roleHandler.ansible() + "}");
+        Files.writeString(
+                directory.resolve("role.yml"),
+                "steps: [assert: {that: true}]\nhandlers: [{" + roleHandler.runbook() + "}]");
         var playbook = new StringBuilder();
         for (int play = 0; play < Integer.getInteger("playbooks", 5); play++) {
             var serial = "serial: " + (1 + random.nextInt(2));
@@ -36,23 +66,47 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
             IntStream.range(0, 6).forEach(_ -> tasks.add(generateTask(true)));
             tasks.add(log("end-of-play-" + play));
             var steps = Task.list("steps", tasks);
-            var handlers = Task.list("handlers", IntStream.range(0, 4).mapToObj(this::generateHandler).toList());
-            playbook.append("- {hosts: all, gather_facts: false, %s, %s, %s}\n".formatted(serial, steps.ansible(), handlers.ansible()));
-            var result = apply(String.join("\n", serial.endsWith("1") ? serial : "", steps.runbook(), handlers.runbook()));
+            var handlers = Task.list(
+                    "handlers",
+                    IntStream.range(0, 4).mapToObj(this::generateHandler).toList());
+            playbook.append("- {hosts: all, gather_facts: false, %s, %s, %s}\n"
+                    .formatted(serial, steps.ansible(), handlers.ansible()));
+            var result =
+                    apply(String.join("\n", serial.endsWith("1") ? serial : "", steps.runbook(), handlers.runbook()));
             assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         }
 
         var expected = runAnsible(playbook.toString());
 
         for (var host : List.of("a", "b")) {
-            assertThat(Files.readAllLines(directory.resolve(host + ".log"))).as("%s", playbook).contains(host + ": role")
-               .containsExactlyElementsOf(expected.stream().filter(line -> line.startsWith(host + ": ")).toList());
+            assertThat(Files.readAllLines(directory.resolve(host + ".log")))
+                    .as("%s", playbook)
+                    .contains(host + ": role")
+                    .containsExactlyElementsOf(expected.stream()
+                            .filter(line -> line.startsWith(host + ": "))
+                            .toList());
         }
     }
 
     @Test
     void gathersTheSameFacts() throws Exception {
-        var names = List.of("architecture", "machine", "system", "kernel", "hostname", "nodename", "fqdn", "domain", "os_family", "distribution", "distribution_version", "distribution_major_version", "distribution_release", "pkg_mgr", "memtotal_mb", "processor_vcpus");
+        var names = List.of(
+                "architecture",
+                "machine",
+                "system",
+                "kernel",
+                "hostname",
+                "nodename",
+                "fqdn",
+                "domain",
+                "os_family",
+                "distribution",
+                "distribution_version",
+                "distribution_major_version",
+                "distribution_release",
+                "pkg_mgr",
+                "memtotal_mb",
+                "processor_vcpus");
         var cel = new StringBuilder();
         var jinja = new StringBuilder();
         for (var name : names) {
@@ -60,13 +114,17 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
             jinja.append(name + "={{ ansible_facts." + name + " }} ");
         }
         for (var field : List.of("address", "interface", "gateway")) {
-            cel.append("${{ has(vars.ansible_default_ipv4) && has(vars.ansible_default_ipv4.%s) ? vars.ansible_facts.default_ipv4.%s : 'none' }},".formatted(field, field));
+            cel.append(
+                    "${{ has(vars.ansible_default_ipv4) && has(vars.ansible_default_ipv4.%s) ? vars.ansible_facts.default_ipv4.%s : 'none' }},"
+                            .formatted(field, field));
             jinja.append("{{ ansible_facts.default_ipv4." + field + " | default('none') }},");
         }
 
         apply("steps: [{hosts: a, debug: {msg: \"" + cel + "\"}}]");
 
-        assertThat(messages).hasSize(1).isEqualTo(runAnsible("- {hosts: a, tasks: [debug: {msg: \"a: " + jinja + "\"}]}"));
+        assertThat(messages)
+                .hasSize(1)
+                .isEqualTo(runAnsible("- {hosts: a, tasks: [debug: {msg: \"a: " + jinja + "\"}]}"));
     }
 
     /** Handlers notify later handlers, or the first handler, which notifies none. */
@@ -83,10 +141,17 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         if (kind == 0) {
             return addCondition(new Task("meta: flush_handlers", "meta: flush_handlers"));
         }
-        var task = kind == 1 ? log("task" + taskCount++) : kind == 6 ? Task.list("block", List.of(generateTask(false), generateTask(false))) : generateCopy();
-        if (kind == 2) { task = task.with("loop: [1, 2]"); }
+        var task = kind == 1
+                ? log("task" + taskCount++)
+                : kind == 6 ? Task.list("block", List.of(generateTask(false), generateTask(false))) : generateCopy();
+        if (kind == 2) {
+            task = task.with("loop: [1, 2]");
+        }
         if (random.nextInt(4) > 0) {
-            task = task.with("notify: " + random.ints(1 + random.nextInt(2), 0, TOPICS.size()).mapToObj(TOPICS::get).toList());
+            task = task.with("notify: "
+                    + random.ints(1 + random.nextInt(2), 0, TOPICS.size())
+                            .mapToObj(TOPICS::get)
+                            .toList());
         }
         return addCondition(task);
     }
@@ -106,20 +171,36 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Task("debug: {msg: copy}, changed_when: inventory_hostname in '" + changed + "'", "copy: {content: new, dest: '" + path + "${{ host.name }}'}");
+        return new Task(
+                "debug: {msg: copy}, changed_when: inventory_hostname in '" + changed + "'",
+                "copy: {content: new, dest: '" + path + "${{ host.name }}'}");
     }
 
     private Task log(String text) {
-        return new Task("debug: {msg: '{{ inventory_hostname }}: " + text + "'}, changed_when: true",
-          "command: {argv: [sh, -c, 'echo $0: " + text + " >>" + directory + "/$0.log', '${{ host.name }}'], undo: [echo]}");
+        return new Task(
+                "debug: {msg: '{{ inventory_hostname }}: " + text + "'}, changed_when: true",
+                "command: {argv: [sh, -c, 'echo $0: " + text + " >>" + directory
+                        + "/$0.log', '${{ host.name }}'], undo: [echo]}");
     }
 
     /** Returns the messages that a playbook prints. */
     private List<String> runAnsible(String playbook) throws IOException, InterruptedException {
-        var binary = run(Repository.ROOT.resolve("fleet/ansible").toString(), "trixie").lines().toList().getLast();
-        var output = run("env", "LC_ALL=C.UTF-8", "ANSIBLE_HOME=" + directory.resolve("ansible"), "ANSIBLE_PIPELINING=1", binary, "--inventory=a,b", "--connection=local",
-            "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}", Files.writeString(directory.resolve("playbook.yml"), playbook).toString());
-        return Pattern.compile("\"msg\": \"(.*)\"").matcher(output).results().map(match -> match.group(1)).toList();
+        var binary = run("../../fleet/ansible", "trixie").lines().toList().getLast();
+        var output = run(
+                "env",
+                "LC_ALL=C.UTF-8",
+                "ANSIBLE_HOME=" + directory.resolve("ansible"),
+                "ANSIBLE_PIPELINING=1",
+                binary,
+                "--inventory=a,b",
+                "--connection=local",
+                "--extra-vars=ansible_python_interpreter={{ansible_playbook_python}}",
+                Files.writeString(directory.resolve("playbook.yml"), playbook).toString());
+        return Pattern.compile("\"msg\": \"(.*)\"")
+                .matcher(output)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     private static String run(String... command) throws IOException, InterruptedException {

@@ -117,14 +117,16 @@ public sealed interface Action
     }
 
     /**
- * Returns whether the action notifies the handlers of its step, unless the host reports that nothing had to change.
- * An action that only prepares a change, such as an upload, must return false.
- */
-default boolean notifiesHandlers() {
- return hasEffectToUndo() && !isTransfer() && (!effects().isEmpty() || this instanceof RunCommandAction || this instanceof PluginAction);
-}
+     * Returns whether the action notifies the handlers of its step, unless the host reports that nothing had to change.
+     * An action that only prepares a change, such as an upload, must return false.
+     */
+    default boolean notifiesHandlers() {
+        return hasEffectToUndo()
+                && !isTransfer()
+                && (!effects().isEmpty() || this instanceof RunCommandAction || this instanceof PluginAction);
+    }
 
-/**
+    /**
      * Returns a probe that succeeds if this action never ran or was already undone, or empty if no probe is needed. If
      * an undo action finds the host in an unexpected state, the rollback runs this probe to learn whether anything is
      * left to undo.

@@ -1,6 +1,5 @@
 package dev.runbook.api.action;
 
-
 /**
  * A planned step that notifies a handler if it changes a host.
  *

@@ -23,8 +23,9 @@ public final class AnsibleEquivalents {
         PARAMETER,
         /** A variable that Ansible defines, such as a fact. */
         VARIABLE,
-/** A filter, test or function of Jinja, used outside a template file. */
-FILTER }
+        /** A filter, test or function of Jinja, used outside a template file. */
+        FILTER
+    }
 
     /** A group of Ansible keywords, modules or parameters that have the same suggested replacement. */
     public record AnsibleEquivalent(Section section, List<String> names, String hint) {}
@@ -71,10 +72,15 @@ FILTER }
 
     /** Returns the hint for an unknown name in an expression. */
     public static Optional<String> findVariableHint(String name) {
-        return findHint(Section.VARIABLE, name); }
+        return findHint(Section.VARIABLE, name);
+    }
 
-/** Returns the hint for a filter, a function, or a test in the form {@code is NAME}. */
-public static String getFilterHint(String name) { return findHint(Section.FILTER, name).or(() -> findHint(Section.FILTER, "any other filter")).orElseThrow(); }
+    /** Returns the hint for a filter, a function, or a test in the form {@code is NAME}. */
+    public static String getFilterHint(String name) {
+        return findHint(Section.FILTER, name)
+                .or(() -> findHint(Section.FILTER, "any other filter"))
+                .orElseThrow();
+    }
 
     private static Optional<String> findHint(Section section, String name) {
         return EquivalentsTableHolder.ROWS.stream()

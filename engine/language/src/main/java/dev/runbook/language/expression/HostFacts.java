@@ -1,11 +1,11 @@
 package dev.runbook.language.expression;
 
+import dev.runbook.formats.yaml.YamlValue.Scalar;
+import dev.runbook.inventory.Inventory;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.regex.Pattern;
 import java.util.Set;
-import dev.runbook.inventory.Inventory;
-import dev.runbook.formats.yaml.YamlValue.Scalar;
+import java.util.regex.Pattern;
 
 /**
  * The facts that expressions and templates read as host variables, under Ansible's names. They are gathered only for a
@@ -16,8 +16,8 @@ public final class HostFacts {
     public static final String REFERENCE = "vars.ansible_facts";
 
     private static final Pattern NAME = Pattern.compile("\\bansible_(facts|architecture|machine|system|kernel|hostname"
-        + "|nodename|fqdn|domain|os_family|distribution(_version|_major_version|_release)?|service_mgr|pkg_mgr"
-        + "|default_ipv[46]|all_ipv4_addresses|memtotal_mb|processor_vcpus)\\b");
+            + "|nodename|fqdn|domain|os_family|distribution(_version|_major_version|_release)?|service_mgr|pkg_mgr"
+            + "|default_ipv[46]|all_ipv4_addresses|memtotal_mb|processor_vcpus)\\b");
     private static final Pattern WORD = Pattern.compile("\\w+");
 
     private HostFacts() {}
@@ -30,10 +30,14 @@ public final class HostFacts {
     /** Returns the inventory variables whose Jinja mentions a fact, directly or through other variables. */
     public static Set<String> findDependentVariables(Inventory inventory) {
         var words = new HashMap<String, Set<String>>();
-        inventory.hosts().forEach(host -> host.vars().forEach((name, value) -> value.streamScalars()
-                .filter(Scalar::isEncryptedOrTemplated)
-                .flatMap(scalar -> WORD.matcher(scalar.text()).results())
-                .forEach(word -> words.computeIfAbsent(name, _ -> new HashSet<>()).add(word.group()))));
+        inventory
+                .hosts()
+                .forEach(host -> host.vars()
+                        .forEach((name, value) -> value.streamScalars()
+                                .filter(Scalar::isEncryptedOrTemplated)
+                                .flatMap(scalar -> WORD.matcher(scalar.text()).results())
+                                .forEach(word -> words.computeIfAbsent(name, _ -> new HashSet<>())
+                                        .add(word.group()))));
         var dependent = new HashSet<String>();
         for (int known = -1; known < dependent.size(); ) {
             known = dependent.size();

@@ -45,9 +45,9 @@ public final class JsonSchemas {
         addStepKeys(definitions.withObject("/block/properties"), RunbookKeywords.BLOCK_KEYS);
         addStepKeys(definitions.withObject("/include/properties"), RunbookKeywords.INCLUDE_KEYS);
         addStepKeys(definitions.withObject("/meta/properties"), RunbookKeywords.META_KEYS);
-addStepKeys(definitions.withObject("/block/properties"), List.of("listen"));
-addStepKeys(definitions.withObject("/include/properties"), List.of("listen"));
-addInputTypes(definitions.withObject("/input"));
+        addStepKeys(definitions.withObject("/block/properties"), List.of("listen"));
+        addStepKeys(definitions.withObject("/include/properties"), List.of("listen"));
+        addInputTypes(definitions.withObject("/input"));
         for (var type : catalog.types()) {
             var name = "step-" + type.name();
             definitions.set(

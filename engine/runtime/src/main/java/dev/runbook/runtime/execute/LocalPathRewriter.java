@@ -56,7 +56,8 @@ public record LocalPathRewriter(Path from, Path to, Map<String, Path> files) {
                 step.commits(),
                 step.rollsBack(),
                 step.question(),
-                step.barrier(), step.triggers());
+                step.barrier(),
+                step.triggers());
     }
 
     private static Map<String, List<Action>> mapActions(

@@ -1,8 +1,7 @@
 package dev.runbook.runtime.execute;
 
-import dev.runbook.api.action.HandlerTrigger;
-import java.util.HashMap;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.text.ProblemFormatter;
 import dev.runbook.runtime.journal.RunEvent;
@@ -11,6 +10,7 @@ import dev.runbook.runtime.plan.Plan;
 import dev.runbook.runtime.plan.PlannedStep;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +39,8 @@ public final class PlanJournalConverter {
         // A skipped step is recorded in the journal as a step without hosts.
         var actions = step.findSkipReason().isEmpty() ? step.actionsByHost() : Map.<String, List<Action>>of();
         var triggers = new HashMap<String, List<HandlerTrigger>>();
-step.hosts().forEach((host, plan) -> plan.triggers().ifPresent(found -> triggers.put(host, found)));
-return new RunPlan.Step(
+        step.hosts().forEach((host, plan) -> plan.triggers().ifPresent(found -> triggers.put(host, found)));
+        return new RunPlan.Step(
                 step.index(),
                 step.name(),
                 step.type(),
@@ -49,7 +49,8 @@ return new RunPlan.Step(
                 step.commits(),
                 step.rollsBack(),
                 step.question(),
-                step.barrier(), triggers.isEmpty() ? Optional.empty() : Optional.of(triggers));
+                step.barrier(),
+                triggers.isEmpty() ? Optional.empty() : Optional.of(triggers));
     }
 
     private static List<RunEvent.FileEdit> collectFileEdits(Plan plan) {

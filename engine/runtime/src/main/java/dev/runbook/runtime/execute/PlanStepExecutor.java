@@ -1,9 +1,9 @@
 package dev.runbook.runtime.execute;
 
-import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.ConfirmationPrompt;
@@ -348,8 +348,10 @@ final class PlanStepExecutor {
             if (before.isPresent() && !repeated && !awaitsRunningCommand(host, hostActions)) {
                 hostActions = PendingAction.prependStaleChecks(step.index(), state, host, hostActions);
             }
-            if (log.state().skipsHandler(step, host)) { hostActions = skipHandler(host, hostActions); }
-if (!hostActions.isEmpty()) {
+            if (log.state().skipsHandler(step, host)) {
+                hostActions = skipHandler(host, hostActions);
+            }
+            if (!hostActions.isEmpty()) {
                 pending.put(host, hostActions);
                 indexes.put(host, hostActions.stream().map(PendingAction::index).toList());
             }
@@ -361,19 +363,20 @@ if (!hostActions.isEmpty()) {
     }
 
     /** Marks a handler's actions as unchanged. Returns the actions that the rollback of another step relies on. */
-private List<PendingAction> skipHandler(String host, List<PendingAction> actions) {
- var remaining = new ArrayList<PendingAction>();
- for (var each : actions) {
-  if (each.action() instanceof SystemdUnitAction.RecordUnitState) {
-   remaining.add(each);
-  } else {
-   log.write(each.toActionEndedEvent(clock.instant(), host, new ActionResult.UnchangedResult(Duration.ZERO)));
-  }
- }
- return remaining;
-}
+    private List<PendingAction> skipHandler(String host, List<PendingAction> actions) {
+        var remaining = new ArrayList<PendingAction>();
+        for (var each : actions) {
+            if (each.action() instanceof SystemdUnitAction.RecordUnitState) {
+                remaining.add(each);
+            } else {
+                log.write(each.toActionEndedEvent(
+                        clock.instant(), host, new ActionResult.UnchangedResult(Duration.ZERO)));
+            }
+        }
+        return remaining;
+    }
 
-/** Returns whether the first action reattaches to a command. The host allows this only at the start of a batch. */
+    /** Returns whether the first action reattaches to a command. The host allows this only at the start of a batch. */
     private boolean awaitsRunningCommand(String host, List<PendingAction> actions) {
         return actions.stream()
                 .limit(1)

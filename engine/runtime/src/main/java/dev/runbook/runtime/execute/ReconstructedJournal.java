@@ -95,7 +95,7 @@ final class ReconstructedJournal {
                 .filter(step -> step.index() > lastOnHost && step.index() < completed)
                 .filter(step -> !step.roles().contains(StepExecutionRole.CONTINUES_AFTER_FAILURE))
                 .filter(step -> step.triggersOn(host).isEmpty())
-.filter(step -> step.actionsOn(host).stream().anyMatch(ReconstructedJournal::isAlwaysRecorded))
+                .filter(step -> step.actionsOn(host).stream().anyMatch(ReconstructedJournal::isAlwaysRecorded))
                 .findFirst()
                 .map(step -> "another host's journal shows that step " + (step.index() + 1)
                         + " has finished, but this host never started that step");
@@ -202,7 +202,10 @@ final class ReconstructedJournal {
         step.actions().forEach((host, actions) -> {
             for (int index = 0; index < actions.size(); index++) {
                 boolean alreadyDone = actions.get(index).direction().appliesToNormalRun()
-                        && wasActionNoOp(step, host, ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index));
+                        && wasActionNoOp(
+                                step,
+                                host,
+                                ActionSequenceNumbers.computeActionSequenceNumber(step.index(), actions, index));
                 events.add(new RunEvent.ActionEnded(
                         resolveStepStartTime(step),
                         step.index(),
@@ -218,10 +221,13 @@ final class ReconstructedJournal {
 
     private boolean wasActionNoOp(RunPlan.Step step, String host, long number) {
         var journal = journals.get(host);
-        if (journal == null) { return false; }
-var records = NodeJournalReconciler.findRecords(journal, number);
-// A handler that was not notified leaves no record.
-return NodeJournalReconciler.wasActionNoOp(records) || (records.isEmpty() && !step.triggersOn(host).isEmpty());
+        if (journal == null) {
+            return false;
+        }
+        var records = NodeJournalReconciler.findRecords(journal, number);
+        // A handler that was not notified leaves no record.
+        return NodeJournalReconciler.wasActionNoOp(records)
+                || (records.isEmpty() && !step.triggersOn(host).isEmpty());
     }
 
     private boolean hasRollbackStarted() {

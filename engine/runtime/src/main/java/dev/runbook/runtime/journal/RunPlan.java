@@ -1,7 +1,7 @@
 package dev.runbook.runtime.journal;
 
-import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.StepExecutionRole;
 import java.time.Instant;
@@ -40,14 +40,25 @@ public record RunPlan(List<Step> steps) {
             boolean commits,
             boolean rollsBack,
             Optional<ConfirmationPrompt> question,
-            Optional<Integer> barrier, Optional<Map<String, List<HandlerTrigger>>> triggers) {
-public Step(int index, String name, String type, Set<StepExecutionRole> roles, Map<String, List<Action>> actions, boolean commits, boolean rollsBack, Optional<ConfirmationPrompt> question, Optional<Integer> barrier) {
-this(index, name, type, roles, actions, commits, rollsBack, question, barrier, Optional.empty()); }
-
+            Optional<Integer> barrier,
+            Optional<Map<String, List<HandlerTrigger>>> triggers) {
+        public Step(
+                int index,
+                String name,
+                String type,
+                Set<StepExecutionRole> roles,
+                Map<String, List<Action>> actions,
+                boolean commits,
+                boolean rollsBack,
+                Optional<ConfirmationPrompt> question,
+                Optional<Integer> barrier) {
+            this(index, name, type, roles, actions, commits, rollsBack, question, barrier, Optional.empty());
+        }
 
         public Step {
             roles = StepExecutionRole.copyOf(roles);
-            actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions)); triggers = triggers.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
+            actions = Collections.unmodifiableSortedMap(new TreeMap<>(actions));
+            triggers = triggers.map(byHost -> Collections.unmodifiableSortedMap(new TreeMap<>(byHost)));
         }
 
         /** Returns whether the step is a checkpoint and is not skipped by its {@code when} condition. */
@@ -56,9 +67,11 @@ this(index, name, type, roles, actions, commits, rollsBack, question, barrier, O
         }
 
         /** Returns the steps on which the actions of a host depend, or an empty list if the actions always run. */
-public List<HandlerTrigger> triggersOn(String host) { return triggers.orElse(Map.of()).getOrDefault(host, List.of()); }
+        public List<HandlerTrigger> triggersOn(String host) {
+            return triggers.orElse(Map.of()).getOrDefault(host, List.of());
+        }
 
-public List<Action> actionsOn(String host) {
+        public List<Action> actionsOn(String host) {
             return actions.getOrDefault(host, List.of());
         }
 

@@ -1,6 +1,5 @@
 package dev.runbook.runtime.journal;
 
-import java.util.stream.IntStream;
 import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.runtime.journal.RunEvent.StopCause;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * The state of a run, computed by replaying its events. The same logic drives a live run and recovers from a journal
@@ -117,19 +117,23 @@ public record RunState(
     }
 
     /** Returns whether the step is a handler that a host skips, because all notifying steps found nothing to change. */
-public boolean skipsHandler(RunPlan.Step handler, String host) {
- var triggers = handler.triggersOn(host);
- return !triggers.isEmpty() && triggers.stream().allMatch(this::hasChangedNothing);
-}
+    public boolean skipsHandler(RunPlan.Step handler, String host) {
+        var triggers = handler.triggersOn(host);
+        return !triggers.isEmpty() && triggers.stream().allMatch(this::hasChangedNothing);
+    }
 
-private boolean hasChangedNothing(HandlerTrigger trigger) {
- var step = steps.get(trigger.step());
- if (step == null) { return false; }
- var actions = step.actionsOn(trigger.host());
- return IntStream.range(0, actions.size()).filter(index -> actions.get(index).notifiesHandlers()).allMatch(index -> step.status(trigger.host(), index) == ActionStatus.ALREADY_DONE);
-}
+    private boolean hasChangedNothing(HandlerTrigger trigger) {
+        var step = steps.get(trigger.step());
+        if (step == null) {
+            return false;
+        }
+        var actions = step.actionsOn(trigger.host());
+        return IntStream.range(0, actions.size())
+                .filter(index -> actions.get(index).notifiesHandlers())
+                .allMatch(index -> step.status(trigger.host(), index) == ActionStatus.ALREADY_DONE);
+    }
 
-/** Returns the index of the run's last checkpoint. A checkpoint takes effect once its start is recorded. */
+    /** Returns the index of the run's last checkpoint. A checkpoint takes effect once its start is recorded. */
     public Optional<Integer> findLastCheckpoint() {
         return steps.entrySet().stream()
                 .filter(step -> step.getValue().isCheckpoint())

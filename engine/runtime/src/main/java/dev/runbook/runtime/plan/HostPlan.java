@@ -1,12 +1,12 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.HandlerTrigger;
-import java.util.Optional;
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.HandlerTrigger;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
@@ -14,17 +14,20 @@ import java.util.SequencedMap;
  *
  * @param triggers present for a handler whose actions run only if one of these steps turns out to change its host
  */
-public record HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs, Optional<List<HandlerTrigger>> triggers) {
+public record HostPlan(
+        List<Action> actions, List<String> notes, List<FileDiff> diffs, Optional<List<HandlerTrigger>> triggers) {
     /** The plan for a host on which the step's {@code when} condition is false. */
     static final HostPlan CONDITION_FALSE =
             new HostPlan(List.of(), List.of("skipped: the `when` condition is false on this host"), List.of());
 
     /** The plan for a handler on a host that has not notified it. */
-static final HostPlan NOT_NOTIFIED = new HostPlan(List.of(), List.of("not notified"), List.of());
+    static final HostPlan NOT_NOTIFIED = new HostPlan(List.of(), List.of("not notified"), List.of());
 
-public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) { this(actions, notes, diffs, Optional.empty()); }
+    public HostPlan(List<Action> actions, List<String> notes, List<FileDiff> diffs) {
+        this(actions, notes, diffs, Optional.empty());
+    }
 
-public HostPlan {
+    public HostPlan {
         actions = List.copyOf(actions);
         notes = List.copyOf(notes);
         diffs = List.copyOf(diffs);

@@ -106,7 +106,8 @@ public record PlannedStep(
                 (_, plan) -> new HostPlan(
                         plan.actions(),
                         Stream.concat(plan.notes().stream(), Stream.of(note)).toList(),
-                        plan.diffs(), plan.triggers()));
+                        plan.diffs(),
+                        plan.triggers()));
         return new PlannedStep(index, name, type, roles, changed, commits, rollsBack, question, barrier, serial);
     }
 

@@ -1,8 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.language.HandlerCall;
-import dev.runbook.language.StepWhenCondition;
-import dev.runbook.inventory.InventoryHost;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.PredictedHostState;
@@ -14,9 +11,12 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.inventory.InventoryHost;
+import dev.runbook.language.HandlerCall;
 import dev.runbook.language.Runbook;
 import dev.runbook.language.RunbookLoadResult;
 import dev.runbook.language.Step;
+import dev.runbook.language.StepWhenCondition;
 import dev.runbook.language.bind.StepInvocation;
 import dev.runbook.language.expression.ExpressionScope;
 import dev.runbook.language.expression.ParameterBindingResult;
@@ -68,7 +68,7 @@ public final class Planner {
 
     private final CommandOutputRegistrar results = new CommandOutputRegistrar();
     private final NotificationTracker notifications = new NotificationTracker();
-private final List<Problem> problems = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
     private final Set<String> reported = new HashSet<>();
 
     /** The confirmation prompts of the current step. */
@@ -124,7 +124,7 @@ private final List<Problem> problems = new ArrayList<>();
             refused = false;
             var nodes = Map.copyOf(states);
             var scopes = new LinkedHashMap<String, ExpressionScope>();
-var planned = planStep(scheduled, steps.size(), scopes);
+            var planned = planStep(scheduled, steps.size(), scopes);
             var pending = new PlanRule.PendingStep(facts, predicted, nodes, planned.actionsByHost());
             boolean rolling = step.call().type().hasRole(StepExecutionRole.ROLLING)
                     || rules.stream().anyMatch(rule -> rule.requiresRollingUpdate(pending));
@@ -136,7 +136,8 @@ var planned = planStep(scheduled, steps.size(), scopes);
             previousWasFree = free;
             for (var part : rolling ? planned.splitByHost(orderHosts(pending)) : List.of(planned)) {
                 applyRules(step, part, nodes);
-                steps.add(part); notifications.recordChanges(step, part, scopes, nodes);
+                steps.add(part);
+                notifications.recordChanges(step, part, scopes, nodes);
             }
             if (steps.size() > MAX_STEPS) {
                 reportProblem(Problem.at(
@@ -196,7 +197,8 @@ var planned = planStep(scheduled, steps.size(), scopes);
                 && planned.actionsByHost().values().stream()
                         .flatMap(List::stream)
                         .noneMatch(CommandOutputRegistrar::readsCommandResults)
-                && step.handler().isEmpty() && !step.runOnce();
+                && step.handler().isEmpty()
+                && !step.runOnce();
     }
 
     private void rejectCurrentStep(List<Problem> causes) {
@@ -228,39 +230,48 @@ var planned = planStep(scheduled, steps.size(), scopes);
     }
 
     /** Returns the changes that have notified a handler, for each host that has any. */
-private Map<String, List<NotificationTracker.Change>> takeNotifications(HandlerCall call, ScheduledStep scheduled) {
- var notified = new LinkedHashMap<String, List<NotificationTracker.Change>>();
- var flushed = call.hosts().select(loaded.inventory()).hosts().stream().map(InventoryHost::name).toList();
- for (var host : scheduled.hosts()) {
-  var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
-  switch (call.when().orElse(new StepWhenCondition.LiteralCondition(true)).evaluate(scope)) {
-   case ParameterBindingResult.BindFailure<Boolean>(var causes) -> rejectCurrentStep(causes);
-   case ParameterBindingResult.BoundValue<Boolean>(Boolean holds) -> {
-     if (holds && flushed.contains(host.name())) { notified.put(host.name(), notifications.takeNotifications(call, host.name())); }
-   }
-  }
- }
- notified.values().removeIf(List::isEmpty);
- return notified;
-}
+    private Map<String, List<NotificationTracker.Change>> takeNotifications(HandlerCall call, ScheduledStep scheduled) {
+        var notified = new LinkedHashMap<String, List<NotificationTracker.Change>>();
+        var flushed = call.hosts().select(loaded.inventory()).hosts().stream()
+                .map(InventoryHost::name)
+                .toList();
+        for (var host : scheduled.hosts()) {
+            var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
+            switch (call.when()
+                    .orElse(new StepWhenCondition.LiteralCondition(true))
+                    .evaluate(scope)) {
+                case ParameterBindingResult.BindFailure<Boolean>(var causes) -> rejectCurrentStep(causes);
+                case ParameterBindingResult.BoundValue<Boolean>(Boolean holds) -> {
+                    if (holds && flushed.contains(host.name())) {
+                        notified.put(host.name(), notifications.takeNotifications(call, host.name()));
+                    }
+                }
+            }
+        }
+        notified.values().removeIf(List::isEmpty);
+        return notified;
+    }
 
-private HostPlan addHandlerCauses(String host, HostPlan plan, List<NotificationTracker.Change> causes) {
- if (causes.isEmpty() || plan.actions().isEmpty()) { return plan; }
- var handler = NotificationTracker.addCauses(plan, causes);
- if (handler.triggers().isPresent()) {
-  // The handler may not run, so a later step must not rely on its changes.
-  states.computeIfPresent(host, (_, state) -> state.withUnpredictableChanges());
- }
- return handler;
-}
+    private HostPlan addHandlerCauses(String host, HostPlan plan, List<NotificationTracker.Change> causes) {
+        if (causes.isEmpty() || plan.actions().isEmpty()) {
+            return plan;
+        }
+        var handler = NotificationTracker.addCauses(plan, causes);
+        if (handler.triggers().isPresent()) {
+            // The handler may not run, so a later step must not rely on its changes.
+            states.computeIfPresent(host, (_, state) -> state.withUnpredictableChanges());
+        }
+        return handler;
+    }
 
-/** Plans a step, and fills {@code scopes} with the scope in which each executing host was planned. */
-private PlannedStep planStep(ScheduledStep scheduled, int index, Map<String, ExpressionScope> scopes) {
+    /** Plans a step, and fills {@code scopes} with the scope in which each executing host was planned. */
+    private PlannedStep planStep(ScheduledStep scheduled, int index, Map<String, ExpressionScope> scopes) {
         var step = scheduled.step();
         var plans = new LinkedHashMap<String, HostPlan>();
         boolean commits = false;
         questions.clear();
-        var notified = step.handler().map(call -> takeNotifications(call, scheduled)).orElse(Map.of());
+        var notified =
+                step.handler().map(call -> takeNotifications(call, scheduled)).orElse(Map.of());
         for (var host : scheduled.hosts()) {
             var target = scheduled.findTargetHost(host).name();
             if (!facts.hosts().containsKey(target)) {
@@ -269,12 +280,13 @@ private PlannedStep planStep(ScheduledStep scheduled, int index, Map<String, Exp
                         "unreachable",
                         "this step is delegated to " + target + ", which is unreachable",
                         "delegate the step to another host")));
-                continue; }
-if (step.handler().isPresent() && !notified.containsKey(host.name())) {
- plans.put(target, HostPlan.NOT_NOTIFIED);
- continue;
-}
-var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
+                continue;
+            }
+            if (step.handler().isPresent() && !notified.containsKey(host.name())) {
+                plans.put(target, HostPlan.NOT_NOTIFIED);
+                continue;
+            }
+            var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost(host.name()), run.id());
             switch (step.when()
                     .map(condition -> condition.evaluate(scope))
                     .orElse(new ParameterBindingResult.BoundValue<>(true))) {
@@ -298,8 +310,10 @@ var scope = new ExpressionScope(host, loaded.inputs(), collectStepOutputsForHost
         var names = List.copyOf(scopes.keySet());
         for (var each : scopes.entrySet()) {
             commits |= planOnHost(step, index, names, each.getKey(), each.getValue(), plans);
-var causes = step.runOnce() ? notified.values().stream().flatMap(List::stream).toList() : notified.getOrDefault(each.getValue().host().name(), List.of());
-plans.computeIfPresent(each.getKey(), (host, plan) -> addHandlerCauses(host, plan, causes));
+            var causes = step.runOnce()
+                    ? notified.values().stream().flatMap(List::stream).toList()
+                    : notified.getOrDefault(each.getValue().host().name(), List.of());
+            plans.computeIfPresent(each.getKey(), (host, plan) -> addHandlerCauses(host, plan, causes));
             ControllerActionValidator.checkActionsAllowedOnController(
                             step,
                             scheduled.findTargetHost(each.getValue().host()),

@@ -1,6 +1,5 @@
 package dev.runbook.simulator.prove;
 
-import java.util.Objects;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.RebootHost;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -75,8 +75,11 @@ record CommandHistory(Map<String, List<SimulatedNode.ExecutedCommandOrReboot>> b
                         long runs = countExecutionsSinceUndo(host, step.index(), command);
                         long count = command.isRepeatable() ? Math.min(runs, 1) : runs;
                         int expected = step.index() < appliedSteps ? 1 : 0;
-                        boolean isSkippedHandler = count == 0 && Objects.requireNonNull(step.hosts().get(host)).triggers().isPresent();
-if (count != expected && !isSkippedHandler) {
+                        boolean isSkippedHandler = count == 0
+                                && Objects.requireNonNull(step.hosts().get(host))
+                                        .triggers()
+                                        .isPresent();
+                        if (count != expected && !isSkippedHandler) {
                             var problem =
                                     count == 0 ? " did not run" : expected == 0 ? " was not undone" : " ran twice";
                             violations.add(new Violation("the command of " + Violation.formatStep(plan, step.index())
