@@ -272,7 +272,7 @@ final class PlanPreparer {
         try {
             all = FactCollector.addRequestedFacts(
                     facts,
-                    StepRequirementCollector.collectFactRequests(loaded, facts),
+                    StepRequirementCollector.collectFactRequests(loaded, facts, files),
                     findRequiredProviders(loaded),
                     sources);
         } catch (FactProvider.UnfulfilledRequestException e) {

@@ -67,7 +67,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
     static Map<String, String> computeSecretChecksums(Plan plan, Secrets secrets) {
         var names = plan.steps().stream()
                 .flatMap(step -> step.actionsByHost().values().stream().flatMap(List::stream))
-                .filter(PathAction.WriteFile.class::isInstance)
+                .filter(PathAction.class::isInstance)
                 .flatMap(Action::streamSecretNames)
                 .toList();
         var checks = new HashMap<String, String>();

@@ -9,7 +9,7 @@ import java.util.List;
 /** Puts the paths that were inspected on a real host into the file system of its simulated counterpart. */
 final class InspectedPathLoader {
     /** The content of a file of which the facts know only that it exists. No step writes this text. */
-    private static final String UNKNOWN_CONTENT = "\0unknown content";
+    static final String UNKNOWN_CONTENT = "\0unknown content";
 
     private InspectedPathLoader() {}
 

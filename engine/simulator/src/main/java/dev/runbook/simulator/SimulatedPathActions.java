@@ -11,14 +11,20 @@ import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.simulator.SimulatedFileSystem.FileEntry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Simulates the actions of the copy, template and file steps, as {@code paths.sh} performs them. A simulated host has no
@@ -33,13 +39,13 @@ final class SimulatedPathActions {
      *
      * @param attributes the earlier attributes if the change kept the inode, or empty if it replaced the path
      */
-    private record ChangeRecord(String path, Optional<PathAttributes> attributes) {}
+    private record ChangeRecord(String path, String retained, Optional<PathAttributes> attributes) {}
 
     private final SimulatedNode node;
     private final SimulatedFileSystem tree;
 
-    /** The records of the changes, by the path at which each change retains what it replaces. */
-    private final Map<String, ChangeRecord> records = new HashMap<>();
+    /** The changes of each action in order, by the prefix of the paths at which the action retains what it replaces. */
+    private final Map<String, List<ChangeRecord>> records = new HashMap<>();
 
     SimulatedPathActions(SimulatedNode node) {
         this.node = node;
@@ -51,13 +57,30 @@ final class SimulatedPathActions {
         if (partial || records.containsKey(toRetainedPath(action.number()))) {
             return createSuccessResult();
         }
+        var result = change(action);
+        if (!result.succeeded()) {
+            var _ = restore(action.number());
+        }
+        return result;
+    }
+
+    private ActionResult change(PathAction action) {
         return switch (action) {
             case PathAction.WriteFile write -> {
                 var text = write.content().toString();
-                yield write(action, write.fileName(), write.attributes(), text, FileFacts.sha256(text));
+                yield write(action, action.path(), write.fileName(), write.attributes(), text, FileFacts.sha256(text));
             }
             case PathAction.WriteUploadedFile write ->
-                write(action, Optional.of(write.fileName()), write.attributes(), write.sha256(), write.sha256());
+                write(
+                        action,
+                        action.path(),
+                        Optional.of(write.fileName()),
+                        write.attributes(),
+                        write.sha256(),
+                        write.sha256());
+            case PathAction.CopyHostPath copy -> copy(copy);
+            case PathAction.EditFile edit -> edit(edit);
+            case PathAction.SetTreeAttributes set -> setTreeAttributes(set);
             case PathAction.EnsureDirectory ensure -> ensureDirectory(ensure);
             case PathAction.EnsureLink link -> ensureLink(link);
             case PathAction.TouchPath touch -> touch(touch);
@@ -67,19 +90,20 @@ final class SimulatedPathActions {
     }
 
     ActionResult restore(int number) {
-        var retained = toRetainedPath(number);
-        var change = records.remove(retained);
-        if (change == null) {
+        var changes = records.remove(toRetainedPath(number));
+        if (changes == null) {
             return createUnchangedResult();
         }
-        if (change.attributes().isPresent()) {
-            // As on a real host, nothing is left to undo if another program has removed the path.
-            var _ = tree.setAttributes(change.path(), change.attributes().get());
-            return createSuccessResult();
+        for (var change : changes.reversed()) {
+            if (change.attributes().isPresent()) {
+                // As on a real host, nothing is left to undo if another program has removed the path.
+                var _ = tree.setAttributes(change.path(), change.attributes().get());
+            } else {
+                var _ = tree.removeAll(List.of(change.retained() + ".displaced"));
+                tree.renamePath(change.path(), change.retained() + ".displaced");
+                tree.renamePath(change.retained(), change.path());
+            }
         }
-        var _ = tree.removeAll(List.of(retained + ".displaced"));
-        tree.renamePath(change.path(), retained + ".displaced");
-        tree.renamePath(retained, change.path());
         return createSuccessResult();
     }
 
@@ -100,16 +124,140 @@ final class SimulatedPathActions {
         return createUnchangedResult();
     }
 
+    private ActionResult edit(PathAction.EditFile action) {
+        if (!hasTarget(action.path()) && action.ifMissing() != PathAction.EditFile.IfMissing.CREATE) {
+            return action.ifMissing() == PathAction.EditFile.IfMissing.SKIP
+                    ? createUnchangedResult()
+                    : refuseUnlessCommandMayHaveHelped(action, action.path() + " does not exist");
+        }
+        var before = tree.findEntry(action.path())
+                .map(file -> readContent(action.path(), file))
+                .orElse(new byte[0]);
+        String after;
+        try {
+            after = new String(action.edit().apply(before, action.edit().text().toString()), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            return createPreconditionFailedResult(String.valueOf(e.getMessage()));
+        }
+        return write(
+                action,
+                tree.resolve(action.path()),
+                Optional.empty(),
+                action.attributes(),
+                after,
+                FileFacts.sha256(after));
+    }
+
+    private byte[] readContent(String path, FileEntry file) {
+        var upload = tree.findUpload(file.content()).filter(found -> found.size() <= PathAction.EditFile.MAX_BYTES);
+        if (upload.isPresent()) {
+            try {
+                return Files.readAllBytes(upload.get().source());
+            } catch (IOException e) {
+                node.commands.recordAssumption("cannot read " + upload.get().source() + ": " + e.getMessage());
+            }
+        }
+        if (file.content().equals(InspectedPathLoader.UNKNOWN_CONTENT)
+                || tree.computeSha256(file).equals(file.content())) {
+            node.commands.recordAssumption(
+                    "the content of " + path + " is unknown; assuming that the edit matches no line");
+        }
+        return file.content().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private ActionResult copy(PathAction.CopyHostPath copy) {
+        if (!hasTarget(copy.source())) {
+            return refuseUnlessCommandMayHaveHelped(copy, "the source " + copy.source() + " does not exist");
+        }
+        var source = tree.findEntry(copy.source()).orElseThrow();
+        if (!source.isDirectory()) {
+            var requested = copy.preservesMode()
+                    ? copy.attributes().withMode(Optional.of(source.attributes().mode()))
+                    : copy.attributes();
+            return write(
+                    copy,
+                    copy.path(),
+                    Optional.of(copy.fileName()),
+                    requested,
+                    source.content(),
+                    tree.computeSha256(source));
+        }
+        var from = tree.resolve(copy.source());
+        var to = tree.resolve(copy.fileName().isEmpty() ? copy.path() : copy.path() + "/" + copy.fileName());
+        if (to.startsWith(from + "/")) {
+            return createPreconditionFailedResult("cannot copy directory " + from + " into itself");
+        }
+        var result = ensureDirectory(
+                new PathAction.EnsureDirectory(copy.number(), getParentPath(to), RequestedFileAttributes.NONE, false));
+        for (var entry : tree.copyEntries().entrySet()) {
+            if (result.succeeded() && (entry.getKey() + "/").startsWith(from + "/")) {
+                result = copyEntry(copy, entry.getValue(), to + entry.getKey().substring(from.length()));
+            }
+        }
+        if (!result.succeeded() || !tree.isDirectory(to)) {
+            return result;
+        }
+        var _ = changeInPlace(
+                copy,
+                to,
+                RequestedFileAttributes.NONE.withMode(copy.attributes().mode()));
+        return summarize(copy);
+    }
+
+    private ActionResult copyEntry(PathAction.CopyHostPath copy, FileEntry source, String path) {
+        var owner = copy.attributes().withMode(Optional.empty());
+        var withMode = owner.withMode(Optional.of(source.attributes().mode()));
+        if (copy.writeOptions().keepsExisting() && tree.exists(path)) {
+            return createUnchangedResult();
+        }
+        if (source.findLinkTarget().isPresent()) {
+            var result = ensureLink(new PathAction.EnsureLink(
+                    copy.number(), path, source.findLinkTarget().get(), Optional.of(true)));
+            return result.succeeded() && tree.exists(path)
+                    ? changeInPlace(copy, tree.resolveParents(path), owner)
+                    : result;
+        }
+        return source.isDirectory()
+                ? ensureDirectory(new PathAction.EnsureDirectory(
+                        copy.number(), path, tree.isDirectory(path) ? owner : withMode, true))
+                : write(copy, path, Optional.empty(), withMode, source.content(), tree.computeSha256(source));
+    }
+
+    private ActionResult setTreeAttributes(PathAction.SetTreeAttributes set) {
+        var prefix = tree.resolve(set.path()) + "/";
+        tree.copyEntries().forEach((path, entry) -> {
+            if (path.startsWith(prefix)) {
+                var _ = changeInPlace(
+                        set,
+                        path,
+                        entry.findLinkTarget().isPresent()
+                                ? set.attributes().withMode(Optional.empty())
+                                : set.attributes());
+            }
+        });
+        return summarize(set);
+    }
+
+    private ActionResult summarize(PathAction action) {
+        return records.containsKey(toRetainedPath(action.number())) ? createSuccessResult() : createUnchangedResult();
+    }
+
     private ActionResult write(
             PathAction action,
+            String destination,
             Optional<String> fileName,
             RequestedFileAttributes requested,
             String content,
             String sha256) {
-        var named = action.path()
-                + fileName.filter(_ -> tree.isDirectory(action.path()))
+        var named = destination
+                + fileName.filter(_ -> tree.isDirectory(destination))
                         .map(name -> "/" + name)
                         .orElse("");
+        if (action.writeOptions().keepsExisting()
+                && tree.exists(named)
+                && (fileName.isPresent() || !tree.isDirectory(named))) {
+            return createUnchangedResult();
+        }
         var path = tree.resolveParents(named);
         var old = tree.findEntryAt(path).filter(entry -> entry.findLinkTarget().isEmpty());
         if (old.filter(FileEntry::isDirectory).isPresent() || (fileName.isEmpty() && tree.isDirectory(named))) {
@@ -118,6 +266,10 @@ final class SimulatedPathActions {
         if (old.filter(file -> tree.computeSha256(file).equals(sha256)).isPresent()) {
             return changeInPlace(action, path, requested);
         }
+        action.writeOptions()
+                .validator()
+                .ifPresent(validator -> node.commands.recordAssumption(
+                        "assuming that `" + CommandText.formatCommandLine(validator.argv()) + "` accepts " + named));
         var result = replace(action, path, content);
         if (result instanceof ActionResult.SuccessResult) {
             old.ifPresent(file -> {
@@ -131,7 +283,9 @@ final class SimulatedPathActions {
     private ActionResult ensureLink(PathAction.EnsureLink link) {
         var path = tree.resolveParents(link.path());
         var old = tree.findEntryAt(path);
-        if (old.isPresent() && old.get().findLinkTarget().isEmpty()) {
+        if (old.isPresent()
+                && old.get().findLinkTarget().isEmpty()
+                && (old.get().isDirectory() || !link.replacesFile().orElse(false))) {
             return refuseUnlessCommandMayHaveHelped(link, link.path() + " exists and is not a symbolic link");
         }
         return old.flatMap(FileEntry::findLinkTarget).equals(Optional.of(link.target()))
@@ -182,9 +336,7 @@ final class SimulatedPathActions {
         if (!tree.isDirectory(existing) || missing.stream().anyMatch(path -> path.endsWith("/.."))) {
             return refuseUnlessCommandMayHaveHelped(ensure, existing + " exists but is not a directory");
         }
-        records.put(
-                toRetainedPath(ensure.number()),
-                new ChangeRecord(tree.resolveParents(missing.getFirst()), Optional.empty()));
+        var _ = addRecord(ensure, tree.resolveParents(missing.getFirst()), Optional.empty());
         for (var directory : missing) {
             var path = tree.resolveParents(directory);
             if (!tree.exists(path)) {
@@ -223,21 +375,26 @@ final class SimulatedPathActions {
     }
 
     private void retain(PathAction action, String path) {
-        var retained = toRetainedPath(action.number());
-        records.put(retained, new ChangeRecord(path, Optional.empty()));
-        tree.renamePath(path, retained);
+        tree.renamePath(path, addRecord(action, path, Optional.empty()).retained());
+    }
+
+    private ChangeRecord addRecord(PathAction action, String path, Optional<PathAttributes> attributes) {
+        var prefix = toRetainedPath(action.number());
+        var changes = records.computeIfAbsent(prefix, _ -> new ArrayList<>());
+        changes.add(new ChangeRecord(path, changes.isEmpty() ? prefix : prefix + "-" + changes.size(), attributes));
+        return changes.getLast();
     }
 
     private ActionResult changeInPlace(PathAction action, String path, RequestedFileAttributes requested) {
         var before = tree.findEntryAt(path).orElseThrow().attributes();
-        return requested.applyTo(before).isEquivalentTo(before)
+        return assumeIds(requested).applyTo(before, tree.isDirectory(path)).isEquivalentTo(before)
                 ? createUnchangedResult()
                 : recordAndApply(action, path, requested);
     }
 
     private ActionResult recordAndApply(PathAction action, String path, RequestedFileAttributes requested) {
         var before = tree.findEntryAt(path).orElseThrow().attributes();
-        records.put(toRetainedPath(action.number()), new ChangeRecord(path, Optional.of(before)));
+        var _ = addRecord(action, path, Optional.of(before));
         applyAttributes(path, requested);
         return createSuccessResult();
     }
@@ -245,12 +402,22 @@ final class SimulatedPathActions {
     /** Runs chown and then chmod. chown(2) clears the setuid bit of a file, and the setgid bit of an executable. */
     private void applyAttributes(String path, RequestedFileAttributes requested) {
         var entry = tree.findEntryAt(path).orElseThrow();
-        var after = requested.applyTo(entry.attributes());
+        var after = assumeIds(requested).withMode(Optional.empty()).applyTo(entry.attributes());
         int mode = Integer.parseInt(after.mode(), 8);
-        if (requested.mode().isEmpty() && !entry.isDirectory() && !after.isEquivalentTo(entry.attributes())) {
+        if (!entry.isDirectory() && !after.isEquivalentTo(entry.attributes())) {
             mode &= ~(SETUID | ((mode & GROUP_EXECUTE) != 0 ? SimulatedFileSystem.SETGID : 0));
         }
-        var _ = tree.setAttributes(path, new PathAttributes("%04o".formatted(mode), after.uid(), after.gid()));
+        var owned = new PathAttributes("%04o".formatted(mode), after.uid(), after.gid());
+        var _ = tree.setAttributes(path, requested.applyTo(owned, entry.isDirectory()));
+    }
+
+    /** Gives an arbitrary but constant ID to each name that the plan could not look up. */
+    private static RequestedFileAttributes assumeIds(RequestedFileAttributes requested) {
+        Function<String, Integer> assume =
+                name -> name.equals("root") ? 0 : 10_000 + Math.floorMod(name.hashCode(), 50_000);
+        return requested.withIds(
+                requested.owner().or(() -> requested.ownerName().map(assume)),
+                requested.group().or(() -> requested.groupName().map(assume)));
     }
 
     /** Returns whether a path leads to a file or directory, like {@code test -e}. */

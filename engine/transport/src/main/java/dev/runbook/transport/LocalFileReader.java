@@ -5,12 +5,15 @@ import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.RemoteFileResolver;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,6 +24,7 @@ import java.util.function.Supplier;
 public final class LocalFileReader implements ControllerFileAccess {
     private final Map<Class<?>, Object> readers = new ConcurrentHashMap<>();
     private final Map<Path, Optional<LocalFile>> files = new ConcurrentHashMap<>();
+    private final Map<Path, List<Path>> trees = new ConcurrentHashMap<>();
     private final RemoteFileResolver remote;
 
     public LocalFileReader() {
@@ -61,6 +65,31 @@ public final class LocalFileReader implements ControllerFileAccess {
     @Override
     public boolean isDirectory(Path path) {
         return Files.isDirectory(path);
+    }
+
+    @Override
+    public List<Path> listTree(Path directory) throws IOException {
+        var tree = trees.get(directory);
+        if (tree != null) {
+            return tree;
+        }
+        try (var paths = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+            tree = paths.sorted().toList();
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        for (var path : tree) {
+            if (!Files.isDirectory(path) && !Files.isRegularFile(path)) {
+                throw new IOException(path + " is a special file, or a symbolic link without a target");
+            }
+        }
+        trees.put(directory, tree);
+        return tree;
+    }
+
+    @Override
+    public String readMode(Path path) throws IOException {
+        return "%04o".formatted((int) Files.getAttribute(path, "unix:mode") & 07777);
     }
 
     @Override

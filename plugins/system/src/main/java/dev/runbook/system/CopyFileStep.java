@@ -3,8 +3,10 @@ package dev.runbook.system;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.LocalFileChecks;
@@ -13,20 +15,26 @@ import dev.runbook.api.step.RelativeToRunbook;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /** Writes a file on a host. */
 public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters> {
+    private static final String PRESERVE = "preserve";
     private static final String MISSING_SOURCE_HINT =
             "correct the src parameter of the copy step. A relative path starts in the directory of the runbook";
 
     public record Parameters(
-            @Doc("File on the controller to upload. A relative path starts in the directory of the runbook."
-                    + " Mutually exclusive with content.")
+            @Doc("File or directory on the controller to upload. A directory is copied into `dest`, or only its"
+                    + " contents if it is written with a trailing slash. A relative path starts in the directory"
+                    + " of the runbook. Mutually exclusive with content.")
             @RelativeToRunbook
-            Optional<Path> src,
+            Optional<SourcePath> src,
 
             @Doc("Text to write, encoded as UTF-8. May contain secrets. Mutually exclusive with `src`.")
             Optional<SecretText> content,
@@ -36,9 +44,21 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
                     + " missing.")
             String dest,
 
-            @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
-            @Doc(PathSteps.OWNER_DOC) Optional<Integer> owner,
-            @Doc(PathSteps.GROUP_DOC) Optional<Integer> group) {
+            @Doc(PathSteps.FILE_MODE_DOC + " `preserve` uses the mode of `src`.")
+            Optional<String> mode,
+
+            @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
+            @Doc(PathSteps.GROUP_DOC) Optional<String> group,
+            @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
+            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
+            @Doc(PathSteps.FORCE_DOC) @Default("true") boolean force,
+
+            @Doc("Whether `src` is an absolute path on the host. An earlier step may create that path.")
+            @Default("false")
+            boolean remoteSrc,
+
+            @Doc("Mode of the directories that are uploaded, and of a `dest` directory that the step creates.")
+            Optional<String> directoryMode) {
         public Parameters {
             PathSteps.validatePath("dest", dest);
             if (src.isPresent() == content.isPresent()) {
@@ -47,13 +67,39 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
             if (content.isPresent() && PathSteps.namesDirectory(dest)) {
                 throw new IllegalArgumentException("with `content`, `dest` must end with a file name, but is " + dest);
             }
-            var attributes = new RequestedFileAttributes(mode, owner, group);
-            attributes.validate();
+            if (content.isPresent() && (remoteSrc || mode.equals(Optional.of(PRESERVE)))) {
+                throw new IllegalArgumentException("`remote_src` and `mode: preserve` require `src`");
+            }
+            if (remoteSrc) {
+                PathSteps.validatePath("src", src.orElseThrow().text());
+            }
+            directoryMode = RequestedFileAttributes.parse(directoryMode, Optional.empty(), Optional.empty())
+                    .mode();
+            var attributes = RequestedFileAttributes.parse(mode.filter(text -> !text.equals(PRESERVE)), owner, group);
+            PathSteps.checkValidator(validate);
             content.ifPresent(text -> FileWritePlanner.requirePrivateModeForSecrets(text, attributes));
         }
 
+        boolean preservesMode() {
+            return mode.equals(Optional.of(PRESERVE));
+        }
+
+        Optional<Path> localSource() {
+            return src.filter(_ -> !remoteSrc).map(SourcePath::local);
+        }
+
+        Optional<String> hostSource() {
+            return src.filter(_ -> remoteSrc).map(source -> PathSteps.tidy(source.text()));
+        }
+
+        /** Returns the name that the source gets in a directory, or empty if only its contents are copied. */
+        Optional<String> sourceName() {
+            return src.filter(source -> !PathSteps.namesDirectory("/" + source.text()))
+                    .map(source -> String.valueOf(source.local().getFileName()));
+        }
+
         RequestedFileAttributes attributes() {
-            return new RequestedFileAttributes(mode, owner, group);
+            return RequestedFileAttributes.parse(mode.filter(text -> !text.equals(PRESERVE)), owner, group);
         }
     }
 
@@ -61,10 +107,10 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
         super(
                 "copy",
                 Parameters.class,
-                "Writes a file on the host, from a file on the controller or from inline text. The plan shows a diff,"
-                        + " and a file that is up to date is left unchanged. A rollback restores the replaced file."
-                        + " Replacing the manifest of a running etcd or API server pod restarts the pod, on one host at"
-                        + " a time. See [File steps](file-steps.md) for the details.");
+                "Writes a file on the host, from inline text or from a file or directory on the controller or the"
+                        + " host. The plan shows a diff, and a file that is up to date is left unchanged. A rollback"
+                        + " restores the replaced file. Replacing the manifest of a running etcd or API server pod"
+                        + " restarts the pod, on one host at a time. See [File steps](file-steps.md) for the details.");
     }
 
     @Override
@@ -74,28 +120,85 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
 
     @Override
     public List<Problem> checkLocalFiles(Parameters parameters, ControllerFileAccess files) {
-        return LocalFileChecks.checkReadable(files, parameters.src(), MISSING_SOURCE_HINT);
+        return LocalFileChecks.checkReadable(
+                files, parameters.localSource().filter(source -> !files.isDirectory(source)), MISSING_SOURCE_HINT);
     }
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        return FileWritePlanner.listFactRequests(
-                parameters.dest(),
-                parameters.src().map(source -> String.valueOf(source.getFileName())),
-                parameters.content());
+        var paths = new ArrayList<>(
+                FileWritePlanner.listFactRequests(parameters.dest(), parameters.sourceName(), parameters.content()));
+        parameters.hostSource().ifPresent(source -> paths.add(new FactRequest.PathRequest(source, true)));
+        return PathSteps.listFactRequests(parameters.attributes(), paths);
+    }
+
+    @Override
+    public List<FactRequest> listFactRequestsForLocalFiles(Parameters parameters, ControllerFileAccess files) {
+        if (parameters.localSource().filter(files::isDirectory).isEmpty()) {
+            return List.of();
+        }
+        try {
+            return listTargets(parameters, files).values().stream()
+                    .<FactRequest>map(path -> new FactRequest.PathRequest(path, true))
+                    .toList();
+        } catch (IOException e) {
+            // Planning lists the directory again, and reports the error.
+            return List.of();
+        }
+    }
+
+    /** Returns the path on the host for each path in the source directory, parents first. */
+    private static SequencedMap<Path, String> listTargets(Parameters parameters, ControllerFileAccess files)
+            throws IOException {
+        var source = parameters.localSource().orElseThrow();
+        var top = parameters.dest() + "/" + parameters.sourceName().orElse("");
+        var targets = new LinkedHashMap<Path, String>();
+        files.listTree(source).forEach(path -> targets.put(path, PathSteps.tidy(top + "/" + source.relativize(path))));
+        if (parameters.sourceName().isEmpty()) {
+            targets.remove(source);
+        }
+        return targets;
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var planner = new FileWritePlanner(context, parameters.dest(), parameters.attributes());
+        return PathSteps.planWithAttributes(
+                context,
+                parameters.attributes(),
+                attributes -> planCopy(
+                        parameters,
+                        new FileWritePlanner(
+                                context,
+                                parameters.dest(),
+                                attributes,
+                                PathSteps.createWriteOptions(context, parameters.force(), parameters.validate()),
+                                PathSteps.applyUmask(context, parameters.directoryMode()))));
+    }
+
+    private static StepPlan planCopy(Parameters parameters, FileWritePlanner planner) {
         if (parameters.content().isPresent()) {
             return planner.planTextWrite(Optional.empty(), parameters.content().get());
         }
-        var source = parameters.src().orElseThrow();
-        return context.files()
-                .read(source)
-                .map(file -> planner.planUpload(source, file))
-                .orElseGet(() -> StepPlan.PlanningFailure.createFailure(
-                        LocalFileChecks.createUnreadableFileProblem(context.files(), source, MISSING_SOURCE_HINT)));
+        if (parameters.remoteSrc()) {
+            return planner.planHostCopy(
+                    parameters.hostSource().orElseThrow(),
+                    parameters.sourceName().orElse(""),
+                    parameters.preservesMode());
+        }
+        var source = parameters.localSource().orElseThrow();
+        var files = planner.context().files();
+        try {
+            return files.isDirectory(source)
+                    ? planner.planTreeUpload(listTargets(parameters, files), parameters.preservesMode())
+                    : planner.planUpload(source, parameters.preservesMode());
+        } catch (IOException e) {
+            return StepPlan.PlanningFailure.createFailure(
+                    files.isDirectory(source)
+                            ? Problem.onCommandLine(
+                                    "no-such-file",
+                                    "cannot copy directory " + source + ": " + e.getMessage(),
+                                    "repair or remove that path")
+                            : LocalFileChecks.createMissingFileProblem(source, MISSING_SOURCE_HINT));
+        }
     }
 }

@@ -1,18 +1,17 @@
 package dev.runbook.system;
 
-import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
 import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,17 +40,31 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
                     + " target.")
             Optional<String> src,
 
-            @Doc("Mode, in octal. By default, an existing path keeps its mode. The mode of a new path follows from"
-                    + " the host's umask or the default ACL of its directory, and is usually 0755 for a directory"
-                    + " and 0644 for a file.")
+            @Doc("Mode, in octal or symbolic as in `u=rwX,go=rX`. By default, an existing path keeps its mode. The"
+                    + " mode of a new path follows from the host's umask or the default ACL of its directory, and"
+                    + " is usually 0755 for a directory and 0644 for a file.")
             Optional<String> mode,
 
-            @Doc(PathSteps.OWNER_DOC) Optional<Integer> owner,
-            @Doc(PathSteps.GROUP_DOC) Optional<Integer> group) {
+            @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
+            @Doc(PathSteps.GROUP_DOC) Optional<String> group,
+
+            @Doc("Whether everything in the directory gets `mode`, `owner` and `group` too. Symbolic links in the"
+                    + " directory are not followed. Implies `state: directory`.")
+            @Default("false")
+            boolean recurse,
+
+            @Doc("Whether `state: link` may replace a file.") @Default("false")
+            boolean force) {
         public Parameters {
             PathSteps.validatePath("path", path);
-            var attributes = new RequestedFileAttributes(mode, owner, group);
-            attributes.validate();
+            var attributes = RequestedFileAttributes.parse(mode, owner, group);
+
+            if (recurse) {
+                if (state.orElse(DesiredState.DIRECTORY) != DesiredState.DIRECTORY) {
+                    throw new IllegalArgumentException("`recurse` can be used only with `state: directory`");
+                }
+                state = Optional.of(DesiredState.DIRECTORY);
+            }
             var desired = state.orElse(DesiredState.FILE);
             if (desired == DesiredState.LINK && src.orElse("").isEmpty()) {
                 throw new IllegalArgumentException("`state: link` requires `src`, which is the target of the link");
@@ -77,7 +90,7 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
         }
 
         RequestedFileAttributes attributes() {
-            return new RequestedFileAttributes(mode, owner, group);
+            return RequestedFileAttributes.parse(mode, owner, group);
         }
 
         boolean hasState(DesiredState expected) {
@@ -108,49 +121,50 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
     public List<FactRequest> listFactRequests(Parameters parameters) {
         var path = parameters.pathOnHost();
         var request = new FactRequest.PathRequest(path, false, parameters.src());
-        return parameters.changesLinkTarget()
-                ? List.of(request, new FactRequest.PathRequest(path, false))
-                : List.of(request);
+        return PathSteps.listFactRequests(
+                parameters.attributes(),
+                parameters.changesLinkTarget()
+                        ? List.of(request, new FactRequest.PathRequest(path, false))
+                        : List.of(request));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var state = context.predictedHostState();
-        var action = createAction(parameters, PathSteps.nextNumber(state));
-        var prediction = action.predict(state);
-        var known = PathSteps.planWithoutAction(context, prediction);
-        if (known.isPresent() && (known.get() instanceof StepPlan.PlanningFailure || !parameters.changesLinkTarget())) {
-            return known.get();
-        }
-        if (parameters.hasState(DesiredState.ABSENT)) {
-            return PlannedActions.builder()
-                    .actions(List.of(action))
-                    .warnings(
-                            parameters.path().contains("//")
-                                    ? List.of(warnAboutEmptyName(parameters, context))
-                                    : List.of())
-                    .build();
-        }
-        var actions = new ArrayList<Action>();
-        if (known.isEmpty()) {
-            actions.add(action);
-        }
-        if (parameters.changesLinkTarget()) {
-            var linked = known.isEmpty() ? action.predictState(state) : state;
-            var change = new PathAction.SetPathAttributes(
-                    PathSteps.nextNumber(linked), action.path(), parameters.attributes(), ExpectedPath.OPTIONAL_TARGET);
-            if (linked.hasReliableFiles()
-                    && change.predict(linked) instanceof PathPrediction.NoChange(var _, var note)) {
-                return PlannedActions.of(actions, List.of(note));
-            }
-            actions.add(change);
-        }
-        return PlannedActions.of(actions);
+        return PathSteps.planWithAttributes(
+                context, parameters.attributes(), attributes -> planChange(parameters, attributes, context));
     }
 
-    private static PathAction createAction(Parameters parameters, int number) {
+    private static StepPlan planChange(Parameters parameters, RequestedFileAttributes attributes, StepContext context) {
+        var plan = new PathPlanBuilder(context);
+        plan.add(createAction(parameters, attributes, plan.nextNumber()));
+        if (parameters.changesLinkTarget()) {
+            var change = new PathAction.SetPathAttributes(
+                    plan.nextNumber(), parameters.pathOnHost(), attributes, ExpectedPath.OPTIONAL_TARGET);
+            if (plan.state().hasReliableFiles()
+                    && change.predict(plan.state()) instanceof PathPrediction.NoChange(var _, var note)) {
+                plan.addNote(note);
+            }
+            plan.add(change);
+        }
+        if (parameters.recurse() && !attributes.isEmpty()) {
+            plan.add(new PathAction.SetTreeAttributes(plan.nextNumber(), parameters.pathOnHost(), attributes));
+        }
+        var result = plan.build();
+        if (parameters.hasState(DesiredState.ABSENT)
+                && parameters.path().contains("//")
+                && result instanceof PlannedActions planned
+                && !planned.actions().isEmpty()) {
+            return PlannedActions.builder()
+                    .actions(planned.actions())
+                    .warnings(List.of(warnAboutEmptyName(parameters, context)))
+                    .build();
+        }
+        return result;
+    }
+
+    private static PathAction createAction(Parameters parameters, RequestedFileAttributes attributes, int number) {
         var path = parameters.pathOnHost();
-        var attributes = parameters.attributes();
+
         return switch (parameters.state().orElse(DesiredState.FILE)) {
             case FILE ->
                 new PathAction.SetPathAttributes(
@@ -160,7 +174,11 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
                         parameters.state().isPresent() ? ExpectedPath.FILE : ExpectedPath.FILE_OR_DIRECTORY);
             case DIRECTORY -> new PathAction.EnsureDirectory(number, path, attributes, /* updatesExisting= */ true);
             case LINK ->
-                new PathAction.EnsureLink(number, path, parameters.src().orElseThrow());
+                new PathAction.EnsureLink(
+                        number,
+                        path,
+                        parameters.src().orElseThrow(),
+                        parameters.force() ? Optional.of(true) : Optional.empty());
             case TOUCH -> new PathAction.TouchPath(number, path, attributes);
             case ABSENT -> new PathAction.RemovePath(number, path);
         };

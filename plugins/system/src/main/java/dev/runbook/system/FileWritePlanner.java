@@ -4,11 +4,11 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
-import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -20,10 +20,9 @@ import dev.runbook.api.step.StepPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -31,11 +30,21 @@ import java.util.stream.Stream;
  * Plans the actions with which the copy and template steps write a file on a host.
  *
  * @param dest the destination as the runbook writes it
+ * @param directoryMode the mode of the directories that the step creates or copies
  */
-record FileWritePlanner(StepContext context, String dest, RequestedFileAttributes attributes) {
+record FileWritePlanner(
+        StepContext context,
+        String dest,
+        RequestedFileAttributes attributes,
+        WriteOptions options,
+        Optional<String> directoryMode) {
 
     /** The attributes that a file is assumed to get if the step specifies none. */
     private static final PathAttributes NEW_FILE = new PathAttributes("0644", 0, 0);
+
+    FileWritePlanner(StepContext context, String dest, RequestedFileAttributes attributes) {
+        this(context, dest, attributes, WriteOptions.NONE, Optional.empty());
+    }
 
     static StepConditions buildStepConditions(RawStepParameter parameters) {
         var isUnspecified = parameters.field("owner") instanceof RawStepParameter.AbsentValue;
@@ -79,59 +88,95 @@ record FileWritePlanner(StepContext context, String dest, RequestedFileAttribute
      * file always has an action.
      */
     StepPlan planTextWrite(Optional<String> fileName, SecretText content) {
-        return planInDirectory((actions, before) -> {
-            var write = new PathAction.WriteFile(
-                    PathSteps.nextNumber(before), toPathOnHost(dest, fileName), attributes, fileName, content);
-            actions.add(write);
-            return planWrite(actions, write, before, _ -> content.findPlainText());
-        });
+        var plan = startPlan(PathSteps.namesDirectory(dest));
+        addWrite(
+                plan,
+                List.of(),
+                new PathAction.WriteFile(
+                        plan.nextNumber(),
+                        toPathOnHost(dest, fileName),
+                        attributes,
+                        fileName,
+                        content,
+                        storedOptions()),
+                _ -> content.findPlainText());
+        return plan.build();
     }
 
-    StepPlan planUpload(Path source, ControllerFileAccess.LocalFile file) {
-        var fileName = String.valueOf(source.getFileName());
-        return planInDirectory((actions, before) -> {
-            var write = new PathAction.WriteUploadedFile(
-                    PathSteps.nextNumber(before),
-                    toPathOnHost(dest, Optional.of(fileName)),
-                    attributes,
-                    fileName,
-                    file.size(),
-                    file.sha256());
-            actions.add(new TransferAction.SendFile(
-                    source,
-                    write.uploadPath(context.run().id()),
-                    file.size(),
-                    file.sha256(),
-                    PathAttributes.PRIVATE_FILE));
-            actions.add(write);
-            return planWrite(
-                    actions,
-                    write,
-                    before,
-                    written -> written.isWorldReadable() ? readText(source, file) : Optional.empty());
-        });
+    StepPlan planUpload(Path source, boolean preservesMode) throws IOException {
+        var plan = startPlan(PathSteps.namesDirectory(dest));
+        addUpload(plan, source, toPathOnHost(dest, Optional.of(String.valueOf(source.getFileName()))), preservesMode);
+        return plan.build();
     }
 
-    /** Plans the creation of a destination directory that is written with a trailing slash, and then the write. */
-    private StepPlan planInDirectory(BiFunction<List<Action>, PredictedHostState, StepPlan> write) {
-        var state = context.predictedHostState();
-        var actions = new ArrayList<Action>();
-        if (PathSteps.namesDirectory(dest)) {
-            // As in Ansible, the new directories get the owner and group of the file, but not its mode.
-            var directory = new PathAction.EnsureDirectory(
-                    PathSteps.nextNumber(state),
-                    PathSteps.tidy(dest),
-                    new RequestedFileAttributes(Optional.empty(), attributes.owner(), attributes.group()),
-                    /* updatesExisting= */ false);
-            var known = PathSteps.planWithoutAction(context, directory.predict(state));
-            if (known.isEmpty()) {
-                actions.add(directory);
-                state = directory.predictState(state);
-            } else if (known.get() instanceof StepPlan.PlanningFailure failure) {
-                return failure;
+    /** Plans the upload of files and directories, which are given with their paths on the host, parents first. */
+    StepPlan planTreeUpload(SequencedMap<Path, String> targets, boolean preservesMode) throws IOException {
+        var plan = startPlan(true);
+        for (var target : targets.entrySet()) {
+            if (context.files().isDirectory(target.getKey())) {
+                plan.add(new PathAction.EnsureDirectory(
+                        plan.nextNumber(),
+                        target.getValue(),
+                        attributes.withMode(directoryMode),
+                        /* updatesExisting= */ true));
+            } else {
+                addUpload(plan, target.getKey(), target.getValue(), preservesMode);
             }
         }
-        return write.apply(actions, state);
+        return plan.build();
+    }
+
+    /** Plans a copy within the host. The plan shows no diff, because the source may be private. */
+    StepPlan planHostCopy(String source, String fileName, boolean preservesMode) {
+        var plan = startPlan(PathSteps.namesDirectory(dest));
+        plan.add(new PathAction.CopyHostPath(
+                plan.nextNumber(),
+                PathSteps.tidy(dest),
+                attributes,
+                source,
+                fileName,
+                preservesMode,
+                Optional.empty(),
+                /* isSecret= */ false,
+                options));
+        return plan.build();
+    }
+
+    private void addUpload(PathPlanBuilder plan, Path source, String path, boolean preservesMode) throws IOException {
+        var file = context.files().read(source).orElseThrow(() -> new IOException(source + " cannot be read"));
+        var write = new PathAction.WriteUploadedFile(
+                plan.nextNumber(),
+                path,
+                preservesMode ? attributes.withMode(Optional.of(context.files().readMode(source))) : attributes,
+                String.valueOf(source.getFileName()),
+                file.size(),
+                file.sha256(),
+                storedOptions());
+        var send = new TransferAction.SendFile(
+                source, write.uploadPath(context.run().id()), file.size(), file.sha256(), PathAttributes.PRIVATE_FILE);
+        addWrite(
+                plan,
+                List.of(send),
+                write,
+                written -> written.isWorldReadable() ? readText(source, file) : Optional.empty());
+    }
+
+    private Optional<WriteOptions> storedOptions() {
+        return options.equals(WriteOptions.NONE) ? Optional.empty() : Optional.of(options);
+    }
+
+    /** Starts a plan, with the creation of the destination if that must be a directory. */
+    private PathPlanBuilder startPlan(boolean isDirectory) {
+        var plan = new PathPlanBuilder(context);
+        if (isDirectory) {
+            // As in Ansible, the new directories get the owner and group of the file, but not its mode.
+            plan.add(new PathAction.EnsureDirectory(
+                    plan.nextNumber(),
+                    PathSteps.tidy(dest),
+                    attributes.withMode(directoryMode),
+                    /* updatesExisting= */ false));
+        }
+        return plan;
     }
 
     /** Returns the text of the source file for a diff, or empty if the file is large or binary. */
@@ -152,53 +197,45 @@ record FileWritePlanner(StepContext context, String dest, RequestedFileAttribute
     }
 
     /**
-     * Plans the given actions, unless the file is up to date.
+     * Adds a write, unless the file is up to date.
      *
-     * @param before the state of the host just before the write
      * @param text returns the new content of a file with the given attributes, or empty if the plan must not show it
      */
-    private StepPlan planWrite(
-            List<Action> actions,
+    private static void addWrite(
+            PathPlanBuilder plan,
+            List<Action> preparation,
             PathAction write,
-            PredictedHostState before,
             Function<PathAttributes, Optional<String>> text) {
-        var prediction = write.predict(before);
-
-        return PathSteps.planWithoutAction(context, prediction).orElseGet(() -> {
-            var plan = StepPlan.PlannedActions.builder().actions(actions);
+        plan.add(preparation, write, prediction -> {
             switch (prediction) {
                 case PathPrediction.NoChange _ ->
-                    plan.notes(List.of(
-                            write.path() + " is up to date now, and is written only if an earlier step changes it"));
-                case PathPrediction.Change change -> describeChange(change, before, text, plan);
+                    plan.addNote(
+                            write.path() + " is up to date now, and is written only if an earlier step changes it");
+                case PathPrediction.Change change -> describeChange(change, text, plan);
                 case PathPrediction.Refusal _ ->
-                    plan.notes(List.of("no diff is shown, because the path depends on what earlier steps do"));
+                    plan.addNote("no diff is shown, because the path depends on what earlier steps do");
             }
-            return plan.build();
         });
     }
 
     private static void describeChange(
-            PathPrediction.Change change,
-            PredictedHostState before,
-            Function<PathAttributes, Optional<String>> text,
-            StepPlan.PlannedActions.Builder plan) {
+            PathPrediction.Change change, Function<PathAttributes, Optional<String>> text, PathPlanBuilder plan) {
         var path = change.path();
-        var current = before.findPathState(path).orElse(null);
+        var current = plan.state().findPathState(path).orElse(null);
         var written = change.after()
                 .findPathState(path)
                 .flatMap(PathState::findAttributes)
                 .flatMap(text);
         if (change.isInPlace()) {
-            plan.notes(List.of("the content is up to date, so only the owner or mode of " + path + " changes"));
+            plan.addNote("the content is up to date, so only the owner or mode of " + path + " changes");
         } else if (current instanceof PathState.SymbolicLink(var target)) {
-            plan.notes(List.of(path + " is a symbolic link to " + target + ", and the file replaces the link"));
+            plan.addNote(path + " is a symbolic link to " + target + ", and the file replaces the link");
         } else if (current instanceof PathState.TextFile old && written.isPresent()) {
-            plan.diffs(List.of(new StepPlan.FileDiff(path, old.text(), written.get())));
+            plan.addDiff(path, old.text(), written.get());
         } else if (current instanceof PathState.AbsentPath && written.isPresent()) {
-            plan.diffs(List.of(new StepPlan.FileDiff(path, "", written.get())));
+            plan.addDiff(path, "", written.get());
         } else if (current != null) {
-            plan.notes(List.of("no diff is shown, because the file is private, binary or large"));
+            plan.addNote("no diff is shown, because the file is private, binary or large");
         }
     }
 }

@@ -27,6 +27,8 @@ public final class SystemPlugin implements Plugin {
                 new CopyFileStep(),
                 new TemplateStep(),
                 new FileStep(),
+                new LineInFileStep(),
+                new BlockInFileStep(),
                 new FetchFileStep(),
                 new WaitForStep(),
                 new UriStep(),

@@ -3,6 +3,7 @@ package dev.runbook.system;
 import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
@@ -28,17 +29,20 @@ public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters
             String dest,
 
             @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
-            @Doc(PathSteps.OWNER_DOC) Optional<Integer> owner,
-            @Doc(PathSteps.GROUP_DOC) Optional<Integer> group) {
+            @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
+            @Doc(PathSteps.GROUP_DOC) Optional<String> group,
+            @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
+            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup,
+            @Doc(PathSteps.FORCE_DOC) @Default("true") boolean force) {
         public Parameters {
             PathSteps.validatePath("dest", dest);
-            var attributes = new RequestedFileAttributes(mode, owner, group);
-            attributes.validate();
+            var attributes = RequestedFileAttributes.parse(mode, owner, group);
+            PathSteps.checkValidator(validate);
             FileWritePlanner.requirePrivateModeForSecrets(src.text(), attributes);
         }
 
         RequestedFileAttributes attributes() {
-            return new RequestedFileAttributes(mode, owner, group);
+            return RequestedFileAttributes.parse(mode, owner, group);
         }
     }
 
@@ -57,17 +61,27 @@ public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        return FileWritePlanner.listFactRequests(
-                parameters.dest(),
-                Optional.of(parameters.src().fileName()),
-                Optional.of(parameters.src().text()));
+        return PathSteps.listFactRequests(
+                parameters.attributes(),
+                FileWritePlanner.listFactRequests(
+                        parameters.dest(),
+                        Optional.of(parameters.src().fileName()),
+                        Optional.of(parameters.src().text())));
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        return new FileWritePlanner(context, parameters.dest(), parameters.attributes())
-                .planTextWrite(
-                        Optional.of(parameters.src().fileName()),
-                        parameters.src().text());
+        return PathSteps.planWithAttributes(
+                context,
+                parameters.attributes(),
+                attributes -> new FileWritePlanner(
+                                context,
+                                parameters.dest(),
+                                attributes,
+                                PathSteps.createWriteOptions(context, parameters.force(), parameters.validate()),
+                                Optional.empty())
+                        .planTextWrite(
+                                Optional.of(parameters.src().fileName()),
+                                parameters.src().text()));
     }
 }

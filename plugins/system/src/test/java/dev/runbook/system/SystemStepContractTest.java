@@ -56,6 +56,17 @@ class SystemStepContractTest {
                 .verify();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "- lineinfile: {path: $DIR/app.conf, regexp: ^o, line: new, validate: grep -q new %s, mode: g+w}",
+                "- blockinfile: {path: $DIR/new/file, block: 'a ${{ inputs.token }}', create: true, mode: '0600'}",
+                "- copy: {src: $DIR/app.conf, dest: $DIR/copy, remote_src: true, mode: preserve}"
+            })
+    void derivesFileFromFileOfHost(String steps) throws Exception {
+        createContract(steps).withSecret("token", "tiger-lily").verify();
+    }
+
     @Test
     void fetchesFile(@TempDir Path controller) throws Exception {
         createContract("- fetch: {src: $DIR/app.conf, dest: '" + controller + "/${{ run.id }}'}")

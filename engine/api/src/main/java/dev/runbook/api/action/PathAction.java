@@ -35,6 +35,16 @@ public sealed interface PathAction extends FileAction {
         return RequestedFileAttributes.NONE;
     }
 
+    /** Returns the conditions under which the action writes a file. */
+    default WriteOptions writeOptions() {
+        return WriteOptions.NONE;
+    }
+
+    @Override
+    default Duration deadline() {
+        return writeOptions().extend(FileAction.super.deadline());
+    }
+
     /** Predicts what the action does on a host in the given state. */
     PathPrediction predict(PredictedHostState before);
 
@@ -69,8 +79,27 @@ public sealed interface PathAction extends FileAction {
      */
     @StoredName("path.write")
     record WriteFile(
-            int number, String path, RequestedFileAttributes attributes, Optional<String> fileName, SecretText content)
+            int number,
+            String path,
+            RequestedFileAttributes attributes,
+            Optional<String> fileName,
+            SecretText content,
+            Optional<WriteOptions> options)
             implements PathAction {
+        public WriteFile(
+                int number,
+                String path,
+                RequestedFileAttributes attributes,
+                Optional<String> fileName,
+                SecretText content) {
+            this(number, path, attributes, fileName, content, Optional.empty());
+        }
+
+        @Override
+        public WriteOptions writeOptions() {
+            return options.orElse(WriteOptions.NONE);
+        }
+
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.OverwritesPath(path));
@@ -79,6 +108,7 @@ public sealed interface PathAction extends FileAction {
         @Override
         public String describe() {
             return "write " + path + attributes.describe()
+                    + writeOptions().describe()
                     + (content.findPlainText().isPresent()
                             ? ""
                             : ", which contains these secrets: "
@@ -96,6 +126,7 @@ public sealed interface PathAction extends FileAction {
             return new PathPredictor(before, path)
                     .predictWrite(
                             fileName,
+                            writeOptions(),
                             attributes,
                             text.map(FileFacts::sha256),
                             owner -> text.<PathState>map(plain -> new PathState.TextFile(plain, owner))
@@ -111,8 +142,29 @@ public sealed interface PathAction extends FileAction {
      */
     @StoredName("path.write-upload")
     record WriteUploadedFile(
-            int number, String path, RequestedFileAttributes attributes, String fileName, long size, String sha256)
+            int number,
+            String path,
+            RequestedFileAttributes attributes,
+            String fileName,
+            long size,
+            String sha256,
+            Optional<WriteOptions> options)
             implements PathAction {
+        public WriteUploadedFile(
+                int number,
+                String path,
+                RequestedFileAttributes attributes,
+                String fileName,
+                long size,
+                String sha256) {
+            this(number, path, attributes, fileName, size, sha256, Optional.empty());
+        }
+
+        @Override
+        public WriteOptions writeOptions() {
+            return options.orElse(WriteOptions.NONE);
+        }
+
         /** Returns the name of the uploaded file in the run's directory on the host. */
         public String uploadName() {
             return "path-" + number + ".upload";
@@ -129,12 +181,12 @@ public sealed interface PathAction extends FileAction {
 
         @Override
         public String describe() {
-            return "write " + path + attributes.describe();
+            return "write " + path + attributes.describe() + writeOptions().describe();
         }
 
         @Override
         public Duration deadline() {
-            return Duration.ofSeconds(60 + size / TransferAction.SLOWEST_BYTES_PER_SECOND);
+            return writeOptions().extend(Duration.ofSeconds(60 + size / TransferAction.SLOWEST_BYTES_PER_SECOND));
         }
 
         @Override
@@ -142,9 +194,121 @@ public sealed interface PathAction extends FileAction {
             return new PathPredictor(before, path)
                     .predictWrite(
                             Optional.of(fileName),
+                            writeOptions(),
                             attributes,
                             Optional.of(sha256),
                             owner -> new PathState.HashedFile(sha256, owner));
+        }
+    }
+
+    /**
+     * Copies a file of the same host like {@link WriteFile}, or merges a directory of that host into the path.
+     *
+     * @param source an absolute path, or a result of {@link TransferAction#toPathInRunDirectory}
+     * @param fileName the name that the copy gets inside the path, if the path or the source is a directory. If it is empty,
+     *     the source must be a directory, and only its contents are copied.
+     * @param preservesMode whether the file gets the mode of the source
+     * @param sha256 the hash that the source must have
+     * @param isSecret whether retained copies of the new content must be deleted when the run ends
+     */
+    @StoredName("path.copy")
+    record CopyHostPath(
+            int number,
+            String path,
+            RequestedFileAttributes attributes,
+            String source,
+            String fileName,
+            boolean preservesMode,
+            Optional<String> sha256,
+            boolean isSecret,
+            WriteOptions writeOptions)
+            implements PathAction {
+        @Override
+        public List<Effect> effects() {
+            return List.of(new Effect.OverwritesPath(path));
+        }
+
+        /** Returns whether the source is a file that an earlier action puts into the run's directory. */
+        public boolean hasStagedSource() {
+            return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX);
+        }
+
+        @Override
+        public String describe() {
+            return (hasStagedSource() ? "write " : "copy " + source + (fileName.isEmpty() ? "/" : "") + " to ")
+                    + path
+                    + attributes.describe()
+                    + writeOptions.describe();
+        }
+
+        @Override
+        public Duration deadline() {
+            return writeOptions.extend(SLOW_DEADLINE);
+        }
+
+        @Override
+        public PathPrediction predict(PredictedHostState before) {
+            return new PathPredictor(before, path).predictCopy(this);
+        }
+    }
+
+    /**
+     * Edits the content that a file has when the action runs. Follows a symbolic link.
+     *
+     * <p>The controller reads the file and edits it in memory. The host installs the result only if the file has not changed
+     * in the meantime, and otherwise the controller starts again. The content is never journaled.
+     */
+    @StoredName("path.edit")
+    record EditFile(
+            int number,
+            String path,
+            RequestedFileAttributes attributes,
+            TextEdit edit,
+            IfMissing ifMissing,
+            WriteOptions writeOptions)
+            implements PathAction {
+        /** The size limit of the file. */
+        public static final int MAX_BYTES = 4 << 20;
+
+        /** What the action does if the file does not exist. */
+        public enum IfMissing {
+            FAIL,
+            CREATE,
+            SKIP
+        }
+
+        @Override
+        public String describe() {
+            return "edit " + path + attributes.describe() + ": " + edit.describe() + writeOptions.describe();
+        }
+
+        @Override
+        public Stream<String> streamSecretNames() {
+            return edit.text().streamSecretNames();
+        }
+
+        @Override
+        public PathPrediction predict(PredictedHostState before) {
+            return new PathPredictor(before, path).predictEdit(this);
+        }
+    }
+
+    /** Sets the attributes of everything below a directory. Symbolic links below the directory are not followed. */
+    @StoredName("path.set-tree-attributes")
+    record SetTreeAttributes(int number, String path, RequestedFileAttributes attributes) implements PathAction {
+        @Override
+        public String describe() {
+            return "set the attributes of everything in " + path + attributes.describe();
+        }
+
+        @Override
+        public Duration deadline() {
+            return SLOW_DEADLINE;
+        }
+
+        @Override
+        public PathPrediction predict(PredictedHostState before) {
+            return new PathPredictor(before, path).predictTreeAttributes(attributes);
         }
     }
 
@@ -167,9 +331,17 @@ public sealed interface PathAction extends FileAction {
         }
     }
 
-    /** Creates a symbolic link, or changes the target of an existing link. */
+    /**
+     * Creates a symbolic link, or changes the target of an existing link.
+     *
+     * @param replacesFile whether the link may take the place of a file. By default, a file is refused.
+     */
     @StoredName("path.ensure-link")
-    record EnsureLink(int number, String path, String target) implements PathAction {
+    record EnsureLink(int number, String path, String target, Optional<Boolean> replacesFile) implements PathAction {
+        public EnsureLink(int number, String path, String target) {
+            this(number, path, target, Optional.empty());
+        }
+
         @Override
         public List<Effect> effects() {
             return List.of(new Effect.OverwritesPath(path));
@@ -182,7 +354,7 @@ public sealed interface PathAction extends FileAction {
 
         @Override
         public PathPrediction predict(PredictedHostState before) {
-            return new PathPredictor(before, path).predictLink(target);
+            return new PathPredictor(before, path).predictLink(target, replacesFile.orElse(false));
         }
     }
 

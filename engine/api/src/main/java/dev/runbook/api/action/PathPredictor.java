@@ -4,6 +4,7 @@ import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
 import dev.runbook.api.action.PathPrediction.Change;
 import dev.runbook.api.action.PathPrediction.NoChange;
 import dev.runbook.api.action.PathPrediction.Refusal;
+import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathResolution.MissingParent;
@@ -35,20 +36,28 @@ record PathPredictor(PredictedHostState host, String path) {
      */
     PathPrediction predictWrite(
             Optional<String> fileName,
+            WriteOptions options,
             RequestedFileAttributes requested,
             Optional<String> sha256,
             Function<PathAttributes, PathState> file) {
         if (!isDirectory()) {
-            return predictWrite(requested, sha256, file);
+            return predictWrite(options, requested, sha256, file);
         }
-        return fileName.map(name -> new PathPredictor(host, path + "/" + name).predictWrite(requested, sha256, file))
+        return fileName.map(name ->
+                        new PathPredictor(host, path + "/" + name).predictWrite(options, requested, sha256, file))
                 .orElseGet(this::refuseDirectoryAsDestination);
     }
 
     private PathPrediction predictWrite(
-            RequestedFileAttributes requested, Optional<String> sha256, Function<PathAttributes, PathState> file) {
+            WriteOptions options,
+            RequestedFileAttributes requested,
+            Optional<String> sha256,
+            Function<PathAttributes, PathState> file) {
         var created = file.apply(requested.applyTo(NEW_FILE));
         return resolve("write", false, created, found -> {
+            if (options.keepsExisting() && !(found.state() instanceof PathState.AbsentPath)) {
+                return new NoChange(found.path(), path + " already exists, and `force` is false");
+            }
             if (found.state() instanceof PathState.Directory) {
                 return refuseDirectoryAsDestination();
             }
@@ -63,13 +72,157 @@ record PathPredictor(PredictedHostState host, String path) {
         });
     }
 
-    PathPrediction predictLink(String target) {
+    PathPrediction predictCopy(PathAction.CopyHostPath copy) {
+        if (copy.hasStagedSource()) {
+            return predictFileCopy(
+                    copy,
+                    copy.attributes(),
+                    copy.sha256()
+                            .<PathState>map(hash -> new PathState.HashedFile(hash, NEW_FILE))
+                            .orElse(new PathState.FileWithUnknownContent(NEW_FILE)));
+        }
+        var resolution =
+                PathResolution.resolve(host, copy.source() + (copy.fileName().isEmpty() ? "/" : ""), true);
+        if (resolution instanceof Resolved(var source, PathState.Directory _)) {
+            return predictTreeCopy(copy, source);
+        }
+        if (resolution instanceof NotInspected || !host.hasReliableFiles()) {
+            return new PathPredictor(host.withStaleFiles(), path)
+                    .predictFileCopy(copy, copy.attributes(), new PathState.FileWithUnknownContent(NEW_FILE));
+        }
+        if (!(resolution instanceof Resolved(var source, var file)) || file instanceof PathState.AbsentPath) {
+            return new Refusal(
+                    "no-such-path",
+                    "cannot copy " + copy.source() + ", because "
+                            + (resolution instanceof Unresolvable(var reason)
+                                    ? reason
+                                    : "it does not exist on the host"),
+                    "correct `src`, or remove `remote_src` to copy from the controller");
+        }
+        if (!copy.preservesMode()) {
+            return predictFileCopy(copy, copy.attributes(), file);
+        }
+        var requested = copy.attributes().withMode(file.findAttributes().map(PathAttributes::mode));
+        return host.files().guessedAttributes().contains(source)
+                ? new PathPredictor(host.withStaleFiles(), path)
+                        .predictFileCopy(copy, requested, new PathState.FileWithUnknownContent(NEW_FILE))
+                : predictFileCopy(copy, requested, file);
+    }
+
+    private PathPrediction predictFileCopy(
+            PathAction.CopyHostPath copy, RequestedFileAttributes requested, PathState source) {
+        return predictWrite(
+                Optional.of(copy.fileName()),
+                copy.writeOptions(),
+                requested,
+                source.findContentHash(),
+                source::withAttributes);
+    }
+
+    /** The plan does not list the source. Any known file in the destination may therefore get other content. */
+    private PathPrediction predictTreeCopy(PathAction.CopyHostPath copy, String source) {
+        var top = new PathPredictor(host, copy.fileName().isEmpty() ? path : path + "/" + copy.fileName());
+        var prediction = top.predictDirectory(RequestedFileAttributes.NONE, true);
+        if (prediction instanceof NoChange(var directory, var _)) {
+            var after = host;
+            for (var name : listKnownPathsBelow(directory)) {
+                var state = host.findPathState(name).orElseThrow();
+                if (state.findContentHash().isPresent()) {
+                    after = after.withPath(
+                            name,
+                            new PathState.FileWithUnknownContent(
+                                    state.findAttributes().orElseThrow()));
+                }
+            }
+            prediction = new Change(directory, true, after);
+        }
+        if (!(prediction instanceof Change(var changed, var isInPlace, var after))) {
+            return prediction;
+        }
+        return changed.startsWith(source + "/")
+                ? new Refusal(
+                        "wrong-file-type",
+                        "cannot copy directory " + copy.source() + " into itself",
+                        "choose a `dest` outside of `src`")
+                : new Change(changed, isInPlace, after.withStaleFiles());
+    }
+
+    PathPrediction predictEdit(PathAction.EditFile action) {
+        var resolution = PathResolution.resolve(host, path, true);
+        boolean isMissing = resolution instanceof Resolved(var _, var state)
+                ? state instanceof PathState.AbsentPath
+                : !(resolution instanceof NotInspected);
+        if (isMissing && action.ifMissing() != PathAction.EditFile.IfMissing.CREATE) {
+            return action.ifMissing() == PathAction.EditFile.IfMissing.SKIP
+                    ? new NoChange(path, path + " does not exist")
+                    : new Refusal(
+                            "no-such-path",
+                            "cannot edit " + path + ", because it does not exist",
+                            "correct the path, or set `create: true`");
+        }
+        return resolve(
+                "edit", true, new PathState.FileWithUnknownContent(NEW_FILE), found -> predictEdit(action, found));
+    }
+
+    private PathPrediction predictEdit(PathAction.EditFile action, Resolved found) {
+        if (found.state() instanceof PathState.Directory) {
+            return new Refusal("wrong-file-type", path + " is a directory", "add the file name to `path`");
+        }
+        var before = found.state() instanceof PathState.TextFile file
+                ? Optional.of(file.text())
+                : Optional.of("").filter(_ -> found.state() instanceof PathState.AbsentPath);
+        Optional<String> after;
+        try {
+            after = before.flatMap(action.edit()::predictText);
+        } catch (IllegalArgumentException e) {
+            return new Refusal("invalid-value", "cannot edit " + path + ": " + e.getMessage(), "");
+        }
+        // An edit that turns out to change nothing keeps the inode, and then sets the attributes of its other names
+        // too.
+        boolean mayAffectOtherNames =
+                after.isEmpty() && host.files().listNamesOf(found.path()).size() > 1;
+        return new PathPredictor(mayAffectOtherNames ? host.withStaleFiles() : host, found.path())
+                .predictWrite(
+                        action.writeOptions(),
+                        action.attributes(),
+                        after.map(FileFacts::sha256),
+                        owner -> after.<PathState>map(text -> new PathState.TextFile(text, owner))
+                                .orElse(new PathState.FileWithUnknownContent(owner)));
+    }
+
+    PathPrediction predictTreeAttributes(RequestedFileAttributes requested) {
+        return resolve("set the owner and mode of", true, toDirectory(requested), found -> {
+            var after = host;
+            for (var name : listKnownPathsBelow(found.path())) {
+                var state = after.findPathState(name).orElseThrow();
+                if (state.findAttributes().isPresent()) {
+                    after = new PathPredictor(after, name)
+                            .setAttributes(new Resolved(name, state), requested)
+                            .after();
+                }
+            }
+            // Any file with several names may have one in the directory.
+            for (var name : host.files().hardLinks().keySet()) {
+                after = after.withFileDetails(after.files().withGuessedAttributes(name, true));
+            }
+            return new Change(found.path(), true, after);
+        });
+    }
+
+    private List<String> listKnownPathsBelow(String directory) {
+        return host.paths().keySet().stream()
+                .filter(name -> name.startsWith(directory + "/"))
+                .toList();
+    }
+
+    PathPrediction predictLink(String target, boolean replacesFile) {
         var link = new PathState.SymbolicLink(target);
         return resolve("create the link", false, link, found -> {
             if (found.state().equals(link)) {
                 return new NoChange(found.path(), path + " already links to " + target);
             }
             return found.state().findAttributes().isEmpty()
+                            || (replacesFile && !(found.state() instanceof PathState.Directory))
                     ? replace(found.path(), link, false)
                     : new Refusal(
                             "wrong-file-type",
@@ -209,20 +362,26 @@ record PathPredictor(PredictedHostState host, String path) {
     }
 
     private static PathState toDirectory(RequestedFileAttributes requested) {
-        return new PathState.Directory(requested.applyTo(NEW_DIRECTORY));
+        return new PathState.Directory(requested.applyTo(NEW_DIRECTORY, /* isDirectory= */ true));
     }
 
     private PathPrediction changeAttributes(Resolved found, RequestedFileAttributes requested, String subject) {
         var current = found.state().findAttributes().orElseThrow();
-        boolean isKnown = !host.files().guessedAttributes().contains(found.path());
-        return requested.isEmpty() || (isKnown && requested.applyTo(current).isEquivalentTo(current))
+        boolean isKnown =
+                !requested.hasUnknownId() && !host.files().guessedAttributes().contains(found.path());
+        return requested.isEmpty()
+                        || (isKnown
+                                && requested
+                                        .applyTo(current, found.state() instanceof PathState.Directory)
+                                        .isEquivalentTo(current))
                 ? new NoChange(found.path(), path + " already has the requested " + subject)
                 : setAttributes(found, requested);
     }
 
     /** Changes the attributes of an inode, and therefore of all its hard links. */
     private Change setAttributes(Resolved found, RequestedFileAttributes requested) {
-        var attributes = requested.applyTo(found.state().findAttributes().orElseThrow());
+        var attributes = requested.applyTo(
+                found.state().findAttributes().orElseThrow(), found.state() instanceof PathState.Directory);
         var after = host;
         for (var name : host.files().listNamesOf(found.path())) {
             after = after.withPath(name, host.findPathState(name).orElseThrow().withAttributes(attributes))
@@ -234,11 +393,13 @@ record PathPredictor(PredictedHostState host, String path) {
     /** A new owner or group may clear the setuid and setgid bits, depending on the type and mode of the path. */
     private boolean isGuessedAfter(Resolved found, RequestedFileAttributes requested) {
         var old = found.state().findAttributes().orElseThrow();
-        boolean mayClearBits = requested.mode().isEmpty()
+        boolean mayClearBits = !requested.hasOctalMode()
                 && !requested.applyTo(old).isEquivalentTo(old)
                 && (Integer.parseInt(old.mode(), 8) & SETUID_AND_SETGID) != 0;
         return !requested.isComplete()
-                && (mayClearBits || host.files().guessedAttributes().contains(found.path()));
+                && (mayClearBits
+                        || requested.hasUnknownId()
+                        || host.files().guessedAttributes().contains(found.path()));
     }
 
     private boolean isLink() {

@@ -8,11 +8,79 @@ import java.util.stream.Stream;
  * The mode, owner and group that a step specifies. As in Ansible, an existing path keeps the unspecified values, and a
  * new path gets them from the host.
  *
- * @param mode three or four octal digits
+ * @param mode three or four octal digits, or a symbolic mode as in {@link FileMode}
+ * @param ownerName a name that the host looks up when the action runs. {@code owner} is then only the expected ID, and
+ *     is empty if the user does not exist yet.
+ * @param groupName the same for the group
  */
-public record RequestedFileAttributes(Optional<String> mode, Optional<Integer> owner, Optional<Integer> group) {
+public record RequestedFileAttributes(
+        Optional<String> mode,
+        Optional<Integer> owner,
+        Optional<Integer> group,
+        Optional<String> ownerName,
+        Optional<String> groupName) {
     public static final RequestedFileAttributes NONE =
             new RequestedFileAttributes(Optional.empty(), Optional.empty(), Optional.empty());
+
+    public RequestedFileAttributes(Optional<String> mode, Optional<Integer> owner, Optional<Integer> group) {
+        this(mode, owner, group, Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * Converts the parameters of a step, in which the owner and the group are names or IDs.
+     *
+     * @throws IllegalArgumentException if a value is invalid
+     */
+    public static RequestedFileAttributes parse(Optional<String> mode, Optional<String> owner, Optional<String> group) {
+        var uid = owner.flatMap(text -> parseId("owner", text));
+        var gid = group.flatMap(text -> parseId("group", text));
+        var attributes = new RequestedFileAttributes(
+                mode.map(text -> text.replaceFirst("^0o?(?=[0-7]{4}$)|^0o", "")),
+                uid,
+                gid,
+                owner.filter(_ -> uid.isEmpty()),
+                group.filter(_ -> gid.isEmpty()));
+        attributes.validate();
+        return attributes;
+    }
+
+    private static Optional<Integer> parseId(String field, String text) {
+        if (text.matches("-?[0-9]{1,10}") && Math.abs(Long.parseLong(text)) <= Integer.MAX_VALUE) {
+            return Optional.of(Integer.parseInt(text));
+        }
+        if (text.matches("[-+ 0-9]*") || !text.matches("[^:\\p{Cntrl}]+")) {
+            throw new IllegalArgumentException(
+                    "`" + field + "` must be one name, or an ID up to " + Integer.MAX_VALUE + ", not \"" + text + "\"");
+        }
+        return Optional.empty();
+    }
+
+    public RequestedFileAttributes withMode(Optional<String> other) {
+        return new RequestedFileAttributes(other, owner, group, ownerName, groupName);
+    }
+
+    public RequestedFileAttributes withIds(Optional<Integer> uid, Optional<Integer> gid) {
+        return new RequestedFileAttributes(mode, uid, gid, ownerName, groupName);
+    }
+
+    /** Returns the name of the owner if the step has one, and otherwise the ID. */
+    public Optional<String> formatOwner() {
+        return ownerName.or(() -> owner.map(String::valueOf));
+    }
+
+    /** Returns the name of the group if the step has one, and otherwise the ID. */
+    public Optional<String> formatGroup() {
+        return groupName.or(() -> group.map(String::valueOf));
+    }
+
+    /** Returns whether only the host can know the ID of the owner or group. */
+    public boolean hasUnknownId() {
+        return (ownerName.isPresent() && owner.isEmpty()) || (groupName.isPresent() && group.isEmpty());
+    }
+
+    public boolean hasOctalMode() {
+        return mode.filter(FileMode::isOctal).isPresent();
+    }
 
     /** Throws an IllegalArgumentException if the mode or an ID is invalid. */
     public void validate() {
@@ -23,14 +91,22 @@ public record RequestedFileAttributes(Optional<String> mode, Optional<Integer> o
         return equals(NONE);
     }
 
-    /** Returns whether the mode, the owner and the group are all specified. */
+    /** Returns whether the mode, the owner and the group are known, whatever they were before. */
     public boolean isComplete() {
-        return mode.isPresent() && owner.isPresent() && group.isPresent();
+        return hasOctalMode() && owner.isPresent() && group.isPresent();
     }
 
+    /** Returns the attributes that a file gets. */
     public PathAttributes applyTo(PathAttributes current) {
+        return applyTo(current, /* isDirectory= */ false);
+    }
+
+    public PathAttributes applyTo(PathAttributes current, boolean isDirectory) {
         return new PathAttributes(
-                mode.orElse(current.mode()), owner.orElse(current.uid()), group.orElse(current.gid()));
+                mode.map(text -> FileMode.apply(text, current.mode(), isDirectory))
+                        .orElse(current.mode()),
+                owner.orElse(current.uid()),
+                group.orElse(current.gid()));
     }
 
     /** Returns a suffix for a description, such as {@code " (mode 0600, owner 0)"}, or an empty string. */
@@ -39,8 +115,8 @@ public record RequestedFileAttributes(Optional<String> mode, Optional<Integer> o
                 ? ""
                 : Stream.of(
                                 mode.map(it -> "mode " + it),
-                                owner.map(it -> "owner " + it),
-                                group.map(it -> "group " + it))
+                                formatOwner().map(it -> "owner " + it),
+                                formatGroup().map(it -> "group " + it))
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining(", ", " (", ")"));
     }

@@ -2,6 +2,7 @@ package dev.runbook.api.step;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -32,6 +33,16 @@ public interface ControllerFileAccess {
     /** Returns whether the path is a local directory, or a symbolic link to one. */
     default boolean isDirectory(Path path) {
         return false;
+    }
+
+    /** Returns a directory and all paths below it, parents first. Follows symbolic links, and fails on a loop. */
+    default List<Path> listTree(Path directory) throws IOException {
+        throw new IOException("cannot list " + directory + ", because this command has no access to local files");
+    }
+
+    /** Returns the mode of a file as four octal digits. */
+    default String readMode(Path path) throws IOException {
+        throw new IOException("cannot read " + path + ", because this command has no access to local files");
     }
 
     /** Returns the free space, in bytes, that is available for a new file at the path. */

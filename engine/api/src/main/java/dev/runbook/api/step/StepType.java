@@ -100,6 +100,11 @@ public interface StepType<P extends Record> {
         return listFactRequests(parameters);
     }
 
+    /** Returns further requests that depend on files of the controller, such as the names in a directory. */
+    default List<FactRequest> listFactRequestsForLocalFiles(P parameters, ControllerFileAccess files) {
+        return List.of();
+    }
+
     /** Plans the step on one host. Called once per host, in inventory order. */
     StepPlan plan(P parameters, StepContext context);
 

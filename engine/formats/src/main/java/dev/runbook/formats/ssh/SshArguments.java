@@ -1,5 +1,6 @@
 package dev.runbook.formats.ssh;
 
+import dev.runbook.api.model.ShellArgumentSplitter;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,6 +1,7 @@
 package dev.runbook.formats.ssh;
 
 import dev.runbook.api.model.PathGlob;
+import dev.runbook.api.model.ShellArgumentSplitter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

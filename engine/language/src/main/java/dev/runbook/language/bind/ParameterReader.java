@@ -115,7 +115,7 @@ record ParameterReader(
                     "use one step for each template, and select the step with a \"when\" condition"));
             return Optional.empty();
         }
-        return readLiteral(value, new ParameterSchema.PathSchema())
+        return readLiteral(value, new ParameterSchema.PathSchema(false))
                 .flatMap(ParameterReader::getConstantValue)
                 .flatMap(path -> switch (TextFile.read((Path) path, path.toString())) {
                     case TextFile.UnreadableFile(var problem) -> {
@@ -284,7 +284,7 @@ record ParameterReader(
             case ParameterSchema.RunTimeTemplateSchema() -> true;
             case ParameterSchema.IntegerSchema integer -> type == ValueType.INT;
             case ParameterSchema.DurationSchema() -> type == ValueType.DURATION || type == ValueType.STRING;
-            case ParameterSchema.PathSchema() -> type == ValueType.PATH || type == ValueType.STRING;
+            case ParameterSchema.PathSchema _ -> type == ValueType.PATH || type == ValueType.STRING;
             case ParameterSchema.SecretSchema() -> type == ValueType.SECRET || type == ValueType.STRING;
             case ParameterSchema.SecretTextSchema() -> type != ValueType.STRING_LIST;
             case ParameterSchema.EnumSchema choice -> type == ValueType.STRING;

@@ -17,7 +17,7 @@ public sealed interface ParameterSchema {
             case BooleanSchema() -> "true or false";
             case IntegerSchema integer -> "an integer, such as 3";
             case DurationSchema() -> "a duration, such as 90s, 10m or 1h30m";
-            case PathSchema() -> "a local path, such as ./data.db";
+            case PathSchema _ -> "a local path, such as ./data.db";
             case SecretSchema() -> "a secret";
             case SecretTextSchema _, RunTimeTemplateSchema _ -> "a string";
             case ConditionSchema() -> "a condition";
@@ -41,7 +41,8 @@ public sealed interface ParameterSchema {
 
     record DurationSchema() implements ParameterSchema {}
 
-    record PathSchema() implements ParameterSchema {}
+    /** A path on the controller. With {@code keepsText}, the value is a {@link dev.runbook.api.model.SourcePath}. */
+    record PathSchema(boolean keepsText) implements ParameterSchema {}
 
     record SecretSchema() implements ParameterSchema {}
 

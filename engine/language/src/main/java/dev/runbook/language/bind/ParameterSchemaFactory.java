@@ -5,6 +5,7 @@ import dev.runbook.api.model.RunTimeExpression;
 import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.OneOrMany;
@@ -33,7 +34,8 @@ public final class ParameterSchemaFactory {
             Map.entry(int.class, new ParameterSchema.IntegerSchema(true)),
             Map.entry(long.class, new ParameterSchema.IntegerSchema(false)),
             Map.entry(Duration.class, new ParameterSchema.DurationSchema()),
-            Map.entry(Path.class, new ParameterSchema.PathSchema()),
+            Map.entry(Path.class, new ParameterSchema.PathSchema(false)),
+            Map.entry(SourcePath.class, new ParameterSchema.PathSchema(true)),
             Map.entry(SensitiveString.class, new ParameterSchema.SecretSchema()),
             Map.entry(SecretText.class, new ParameterSchema.SecretTextSchema()),
             Map.entry(RenderedTemplate.class, new ParameterSchema.SecretTextSchema()),
@@ -63,7 +65,7 @@ public final class ParameterSchemaFactory {
             case INT -> new ParameterSchema.IntegerSchema(false);
             case BOOL -> new ParameterSchema.BooleanSchema();
             case DURATION -> new ParameterSchema.DurationSchema();
-            case PATH -> new ParameterSchema.PathSchema();
+            case PATH -> new ParameterSchema.PathSchema(false);
             case SECRET -> new ParameterSchema.SecretSchema();
             case STRING_LIST -> new ParameterSchema.ListSchema(new ParameterSchema.StringSchema(), false);
         };

@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RunTimeText;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.model.TextParseException;
 import dev.runbook.api.step.Durations;
@@ -56,7 +57,8 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
             case IntegerSchema(var isInt)
             when value instanceof Long number -> isInt ? convertToInt(number) : Optional.of(number);
             case DurationSchema() -> convertDuration(value, shape);
-            case PathSchema() -> convertPath(value, shape);
+            case PathSchema(var keepsText) ->
+                convertPath(value, shape).map(path -> keepsText ? new SourcePath(value.toString(), (Path) path) : path);
             case SecretSchema() when value instanceof SensitiveString -> Optional.of(value);
             case SecretSchema() ->
                 ScalarFormatter.of(value)
@@ -75,7 +77,7 @@ record ValueConverter(InvocationEnvironment environment, SourcePosition position
                                 "wrong-value",
                                 describeTypeMismatch(shape, value),
                                 SpellingSuggester.buildSuggestionOrFallback(value.toString(), names.keySet(), "")));
-            case OptionalSchema(PathSchema()) when value.equals("") -> Optional.of(Optional.empty());
+            case OptionalSchema(PathSchema _) when value.equals("") -> Optional.of(Optional.empty());
             case OptionalSchema(var inner) -> convert(value, inner).map(Optional::of);
             case ListSchema(var item, var _) when value instanceof List<?> elements -> convertList(elements, item);
             case ListSchema many when many.acceptsSingleValue() -> convertList(List.of(value), many.item());

@@ -113,7 +113,7 @@ public final class JsonSchemas {
                         .put("minimum", isInt ? Integer.MIN_VALUE : Long.MIN_VALUE)
                         .put("maximum", isInt ? Integer.MAX_VALUE : Long.MAX_VALUE);
             case ParameterSchema.DurationSchema() -> createSchemaReference("duration");
-            case ParameterSchema.PathSchema() -> createSchemaReference("path");
+            case ParameterSchema.PathSchema _ -> createSchemaReference("path");
             case ParameterSchema.SecretSchema _,
                     ParameterSchema.SecretTextSchema _,
                     ParameterSchema.RunTimeTemplateSchema _ -> createTypeSchema("string", "number", "boolean");

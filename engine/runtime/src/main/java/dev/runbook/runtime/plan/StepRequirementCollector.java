@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Collects the files and other inputs that the steps of a runbook require, before the plan is built. */
 public final class StepRequirementCollector {
@@ -31,12 +32,12 @@ public final class StepRequirementCollector {
 
     /** Returns the distinct facts that the steps request, in step order. Unreachable hosts are skipped. */
     public static List<FactProvider.HostFactRequest> collectFactRequests(
-            RunbookLoadResult.LoadedRunbook loaded, Facts facts) {
+            RunbookLoadResult.LoadedRunbook loaded, Facts facts, ControllerFileAccess files) {
         var requests = new LinkedHashSet<FactProvider.HostFactRequest>();
         forEachStepAndHost(loaded, (step, scope) -> {
             var host = loaded.findDelegateHost(step).orElse(scope.host()).name();
             if (facts.hosts().containsKey(host)) {
-                listFactRequests(step.call(), scope, host, facts)
+                listFactRequests(step.call(), scope, host, facts, files)
                         .forEach(request -> requests.add(new FactProvider.HostFactRequest(host, request)));
             }
         });
@@ -44,9 +45,12 @@ public final class StepRequirementCollector {
     }
 
     private static <P extends Record> List<FactRequest> listFactRequests(
-            StepInvocation<P> call, ExpressionScope scope, String host, Facts facts) {
+            StepInvocation<P> call, ExpressionScope scope, String host, Facts facts, ControllerFileAccess files) {
         return call.bindParameters(scope) instanceof ParameterBindingResult.BoundValue<P>(P parameters)
-                ? call.type().listFactRequests(parameters, host, facts)
+                ? Stream.concat(
+                                call.type().listFactRequests(parameters, host, facts).stream(),
+                                call.type().listFactRequestsForLocalFiles(parameters, files).stream())
+                        .toList()
                 : List.of();
     }
 

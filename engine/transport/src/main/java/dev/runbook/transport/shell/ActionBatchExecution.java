@@ -5,6 +5,7 @@ import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.HostConnection;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RebootHost;
 import dev.runbook.api.action.RunCommandAction;
@@ -23,6 +24,7 @@ import dev.runbook.transport.shell.result.FileChecksum;
 import dev.runbook.transport.shell.script.ActionExecution;
 import dev.runbook.transport.shell.script.ActionScriptRenderer;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
+import dev.runbook.transport.shell.script.PathScriptRenderer;
 import dev.runbook.transport.shell.script.PluginScriptLoader;
 import dev.runbook.transport.shell.wire.Deadline;
 import dev.runbook.transport.shell.wire.RemoteShellSession;
@@ -45,6 +47,8 @@ import java.util.function.UnaryOperator;
  * that need the runbook process run between those scripts.
  */
 final class ActionBatchExecution {
+    private static final int MAX_EDIT_ATTEMPTS = 4;
+
     private final ActionBatch batch;
     private final List<String> calls;
     private final RemoteShellSession shell;
@@ -104,6 +108,7 @@ final class ActionBatchExecution {
                         controllerActions.recordUploadResult(send, sent.succeeded());
                         recordResult(sent);
                     }
+                    case ActionExecution.FileEditExecution(var edit) -> recordResult(editFile(index, edit));
                     case ActionExecution.RebootExecution(var reboot) -> reboot(index, reboot);
                     case ActionExecution.FileDownloadExecution(var fetch) -> recordResult(downloadFile(index, fetch));
                     case ActionExecution.PluginTaskExecution(var task) -> {
@@ -226,6 +231,39 @@ final class ActionBatchExecution {
                 batch, index, ActionScriptRenderer.renderUploadCompletionCommand(send), true));
         sendBufferedScript();
         return ActionResultParser.parseActionResult(send, awaitScriptResult(index), watch);
+    }
+
+    private ActionResult editFile(int index, PathAction.EditFile edit)
+            throws ShellDisconnectedException, PreviousBatchStillRunningException {
+        for (int attempt = 1; ; attempt++) {
+            script.append(calls.get(index));
+            sendBufferedScript();
+            var read = awaitScriptResult(index);
+            // These are failures rather than refusals, because an attempt whose result was lost may have changed the
+            // file.
+            if (read.status() != 0) {
+                return ActionResultParser.createFailedResult(read.describeFailure(), watch);
+            }
+            var content = Optional.of(read.collectOutput())
+                    .filter(_ -> read.findMarker("missing").isEmpty());
+            try {
+                script.append(BatchScriptRenderer.renderAction(
+                        batch, index, PathScriptRenderer.renderEditCompletion(edit, content, secrets), true));
+            } catch (IllegalArgumentException e) {
+                return ActionResultParser.createFailedResult(e.getMessage(), watch);
+            }
+            sendBufferedScript();
+            var written = awaitScriptResult(index);
+            if (written.findMarker("outdated").isEmpty() || attempt == MAX_EDIT_ATTEMPTS) {
+                return ActionResultParser.parseActionResult(edit, written, watch);
+            }
+            listener.onWaiting(index, written.describeFailure());
+            shell.sendScript(BatchScriptRenderer.renderRetryPause(index, Duration.ofSeconds(1)));
+            var pause = awaitScriptResult(index);
+            if (pause.status() != 0) {
+                return ActionResultParser.parseActionResult(edit, pause, watch);
+            }
+        }
     }
 
     private ActionResult downloadFile(int index, TransferAction.FetchFile fetch)

@@ -2,7 +2,7 @@ package dev.runbook.transport.ssh;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.formats.ssh.ShellArgumentSplitter;
+import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.formats.ssh.SshArguments;
 import dev.runbook.formats.ssh.SshDestination;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.formats.ssh.ShellArgumentSplitter;
+import dev.runbook.api.model.ShellArgumentSplitter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostConnectionConfig;
-import dev.runbook.formats.ssh.ShellArgumentSplitter;
+import dev.runbook.api.model.ShellArgumentSplitter;
 import dev.runbook.transport.shell.wire.ProcessTermination;
 import java.io.IOException;
 import java.nio.file.Path;

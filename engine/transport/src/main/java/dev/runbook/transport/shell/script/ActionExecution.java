@@ -7,6 +7,7 @@ import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.FileAction;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.RebootHost;
@@ -24,6 +25,8 @@ public sealed interface ActionExecution {
     record FileUploadExecution(TransferAction.SendFile action) implements ActionExecution {}
 
     record FileDownloadExecution(TransferAction.FetchFile action) implements ActionExecution {}
+
+    record FileEditExecution(PathAction.EditFile action) implements ActionExecution {}
 
     record ProbePollingExecution(WaitForProbeAction action, Probe probe) implements ActionExecution {}
 
@@ -45,6 +48,7 @@ public sealed interface ActionExecution {
         return switch (action) {
             case TransferAction.SendFile send -> new FileUploadExecution(send);
             case TransferAction.FetchFile fetch -> new FileDownloadExecution(fetch);
+            case PathAction.EditFile edit -> new FileEditExecution(edit);
             case DeferredRestartAction deferred -> of(deferred.undo(), id);
             case RebootHost reboot -> new RebootExecution(reboot);
             case ControllerEvaluatedAction result -> new ExpressionEvaluation(result);

@@ -100,6 +100,7 @@ public final class BatchScriptRenderer {
                         // host has only a .part file.
                         case ActionExecution.FileUploadExecution _, ActionExecution.FileDownloadExecution _ ->
                             renderAction(batch, index, script.render(action), false);
+                        case ActionExecution.FileEditExecution _ -> renderQuery(index, script.render(action));
                         case ActionExecution.PluginTaskExecution _,
                                 ActionExecution.ExpressionEvaluation _,
                                 ActionExecution.ProbePollingExecution _ -> "";

@@ -51,7 +51,11 @@ public final class ScriptArguments {
     }
 
     public static String computeSha256(String content) {
-        return HexFormat.of().formatHex(newSha256Digest().digest(content.getBytes(StandardCharsets.UTF_8)));
+        return computeSha256(content.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public static String computeSha256(byte[] content) {
+        return HexFormat.of().formatHex(newSha256Digest().digest(content));
     }
 
     public static MessageDigest newSha256Digest() {

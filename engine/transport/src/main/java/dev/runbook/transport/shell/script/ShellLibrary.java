@@ -19,6 +19,8 @@ public final class ShellLibrary {
                     "cleanup",
                     "files",
                     "paths",
+                    "contents",
+                    "trees",
                     "transfer",
                     "download",
                     "services",

@@ -190,10 +190,15 @@ rb_install_staged_path() { # secret|public
     fi
     rb_version=secret
     [ "$1" = secret ] || rb_version=$(stat -c %s:%.9Y -- "$rb_holding/new")
+    # A file that is only partly secret has a version too, so that a rollback retains the edits of other programs.
+    [ "$rb_secrecy" = public ] || rb_version="$rb_version secret"
     set -- "$rb_holding"
     if [ ! -L "$rb_holding/new" ] && [ -r "$rb_holding/new" ]; then set -- "$@" "$rb_holding/new"; fi
     rb_write_path_record "$rb_change $rb_version" - "$@"
+    rb_require_edited_version "$rb_path"
     rb_rename "$rb_holding/new" "$rb_path"
+    # A write between the check and the rename has gone to the retained file.
+    rb_require_edited_version "$rb_holding/original"
     rb_finish_path_change "$rb_parent"
 }
 
@@ -212,11 +217,19 @@ rb_compare_attributes() { # mode uid gid
     if [ "${2:-$rb_old_uid}:${3:-$rb_old_gid}" != "$rb_old_uid:$rb_old_gid" ]; then
         rb_new_owner=+${2:-$rb_old_uid}:+${3:-$rb_old_gid}
     fi
-    if [ -n "$1" ] && { [ -n "$rb_new_owner" ] || [ "$((0$1))" != "$((0$rb_old_mode))" ]; }; then rb_new_mode=$1; fi
+    [ -n "$1" ] || return 0
+    rb_evaluate_mode "$1" "$rb_old_mode" "$rb_path"
+    if [ -n "$rb_new_owner" ] || [ "$((0$rb_mode))" != "$((0$rb_old_mode))" ]; then rb_new_mode=$1; fi
 }
 
 rb_apply_attributes() { # path
     [ -z "$rb_new_owner" ] || chown -h -- "$rb_new_owner" "$1"
+    case $rb_new_mode in *[!0-7]*)
+        rb_mode=$(stat -c %a -- "$1")
+        rb_evaluate_mode "$rb_new_mode" "$rb_mode" "$1"
+        rb_new_mode=$rb_mode
+        ;;
+    esac
     # Without the leading zeros, chmod would keep the setuid and setgid bits of a directory.
     [ -z "$rb_new_mode" ] || chmod -- "00$rb_new_mode" "$1"
 }
@@ -284,11 +297,12 @@ rb_touch_path() { # number path mode uid gid
     rb_install_staged_path public
 }
 
-# The content is the text itself, or the name of an uploaded file in the run's directory.
-rb_write_file() { # number path mode uid gid name-in-directory public|secret|upload content size sha256
+# The content is the text itself, its base64 form, the name of an upload in the run's directory, or the path of a file.
+rb_write_file() { # number path mode uid gid name-in-directory public|secret|base64|upload|file content size sha256
     rb_begin_path_change "$1"
     rb_destination=$2
     if [ -d "$2" ] && [ -n "$6" ]; then rb_destination=$2/$6; fi
+    if [ "$rb_if_exists" = keep ] && rb_exists "$rb_destination" && { [ -n "$6" ] || [ ! -d "$2" ]; }; then rb_exit_already_done; fi
     if [ -d "$rb_destination" ] && { [ ! -L "$rb_destination" ] || [ -z "$6" ]; }; then
         rb_refuse "$rb_destination is a directory"
     fi
@@ -311,15 +325,19 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|upl
     rb_staged_mode=$3
     if [ -n "$rb_replaces_file" ]; then
         : >"$rb_holding/new"
-    elif [ -L "$rb_path" ] && [ -z "$3" ]; then
+    elif [ -L "$rb_path" ] && [ "$3" = "${3#[0-7]}" ]; then
         rb_stage_new_file default
     else
         rb_stage_new_file private
         rb_mode=$((0666 & ~0$rb_umask))
-        rb_staged_mode=${3:-$((rb_mode / 64))$((rb_mode / 8 % 8))$((rb_mode % 8))}
+        case $3 in [0-7]*) ;; *) rb_staged_mode=$((rb_mode / 64))$((rb_mode / 8 % 8))$((rb_mode % 8))${3:+,$3} ;; esac
     fi
     if [ "$7" = upload ]; then
         cat -- "$rb_run/$8" >"$rb_holding/new"
+    elif [ "$7" = file ]; then
+        cat -- "$8" >"$rb_holding/new"
+    elif [ "$7" = base64 ]; then
+        printf '%s' "$8" | base64 -d >"$rb_holding/new"
     else
         # The shell's built-in printf reports a full disk as an I/O error.
         printf '%s' "$8" >"$rb_holding/new" || rb_fail "cannot write $rb_path. Is its file system full?"
@@ -334,15 +352,16 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|upl
     else
         rb_apply_attributes_to_new_path "$rb_holding/new" "$rb_staged_mode" "$4" "$5"
     fi
+    [ -z "$rb_validator" ] || rb_validate_staged_file "$7"
     if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
 }
 
-rb_ensure_link() { # number path target
+rb_ensure_link() { # number path target [replace]
     rb_begin_path_change "$1"
     rb_require_parent "$2"
     if [ -L "$rb_path" ]; then
         [ "$(readlink -n -- "$rb_path" && echo .)" != "$3." ] || rb_exit_already_done
-    elif [ -e "$rb_path" ]; then
+    elif [ -e "$rb_path" ] && { [ -z "${4:-}" ] || [ -d "$rb_path" ]; }; then
         rb_refuse "$2 exists and is not a symbolic link"
     fi
     rb_create_holding "$rb_parent"
@@ -456,6 +475,8 @@ rb_undo_recorded_change() {
             directories) rb_undo_directories ;;
             created | replaced) rb_exists "$rb_holding/new" || rb_undo_installation "$1" "$2" ;;
             removed) rb_undo_removal ;;
+            link-owner) rb_undo_link_owner "$2" "$3" ;;
+            group) rb_undo_group ;;
         esac
     fi
     # The record goes first, because it would be misread without the holding directory.
@@ -623,7 +644,7 @@ rb_delete_duplicate_original() {
 
 # Tidies up after changes that will not be undone. The numbers are in the order of the changes.
 rb_archive_retained_paths() { # number...
-    rb_numbers=$*
+    rb_expand_groups "$@"
     rb_left=
     set --
     for rb_each in $rb_numbers; do

@@ -168,6 +168,10 @@ public final class SystemStepRule implements PlanRule {
         for (var action : actions) {
             var prediction = action instanceof PathAction change ? change.predict(state) : null;
             if (writesOneFile(type)
+                    && actions.stream()
+                                    .filter(other -> other.hasEffect(Effect.OverwritesPath.class))
+                                    .count()
+                            == 1
                     && prediction instanceof PathPrediction.NoChange(var path, var note)
                     && isManifest(path, context)) {
                 return Optional.of(PlannedActions.noOp(note));

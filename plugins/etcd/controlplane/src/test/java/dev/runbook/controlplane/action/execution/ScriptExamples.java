@@ -2,6 +2,7 @@ package dev.runbook.controlplane.action.execution;
 
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.BlockEdit;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
@@ -18,6 +19,7 @@ import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.action.WriteOptions;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.RemoteTemporaryDirectory;
 import dev.runbook.api.model.RequestedFileAttributes;
@@ -235,6 +237,27 @@ final class ScriptExamples {
                 new PathAction.EnsureDirectory(5, "/opt/releases/2", RequestedFileAttributes.NONE, true),
                 new PathAction.EnsureLink(6, "/opt/current", "releases/2"),
                 new PathAction.TouchPath(7, "/run/flag", PRIVATE),
+                new PathAction.SetTreeAttributes(
+                        20,
+                        "/srv",
+                        RequestedFileAttributes.parse(Optional.of("go-w"), Optional.of("app"), Optional.empty())),
+                new PathAction.CopyHostPath(
+                        21,
+                        "/etc/b",
+                        PRIVATE,
+                        "/etc/a",
+                        "a",
+                        false,
+                        Optional.empty(),
+                        false,
+                        new WriteOptions(true, Optional.empty())),
+                new PathAction.EditFile(
+                        22,
+                        "/etc/b",
+                        PRIVATE,
+                        new BlockEdit(TOKEN, "# begin", "# end", Optional.empty(), Optional.empty(), false, false),
+                        PathAction.EditFile.IfMissing.FAIL,
+                        WriteOptions.NONE),
                 new FileAction.RestorePath(7, "/run/flag"),
                 new FileAction.ArchiveRetainedPaths(List.of(1, 2, 3)));
     }

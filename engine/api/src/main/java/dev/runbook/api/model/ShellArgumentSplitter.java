@@ -1,4 +1,4 @@
-package dev.runbook.formats.ssh;
+package dev.runbook.api.model;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,10 @@ public final class ShellArgumentSplitter {
         var quote = '\0';
         for (var i = 0; i < line.length(); i++) {
             var character = line.charAt(i);
-            if (character == '\\' && quote != '\'' && i + 1 < line.length()) {
+            if (character == '\\'
+                    && quote != '\''
+                    && i + 1 < line.length()
+                    && (quote != '"' || "\\\"".indexOf(line.charAt(i + 1)) >= 0)) {
                 i++;
                 word.append(line.charAt(i));
                 inWord = true;

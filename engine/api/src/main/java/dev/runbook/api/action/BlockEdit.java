@@ -1,0 +1,98 @@
+package dev.runbook.api.action;
+
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.StoredName;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Sets the lines between two marker lines, like Ansible's module {@code blockinfile}. An empty text removes the block and
+ * its markers.
+ */
+@StoredName("edit.block")
+public record BlockEdit(
+        SecretText text,
+        String beginMarker,
+        String endMarker,
+        Optional<String> insertAfter,
+        Optional<String> insertBefore,
+        boolean prependsBlankLine,
+        boolean appendsBlankLine)
+        implements TextEdit {
+    @Override
+    public String describe() {
+        return (text.toString().isEmpty() ? "remove" : "set") + " the block `" + beginMarker + "`";
+    }
+
+    @Override
+    public void validate() {
+        var _ = compileAnchor();
+        var markers = beginMarker + endMarker;
+        if (beginMarker.equals(endMarker) || markers.contains("\n") || markers.contains("\r")) {
+            throw new IllegalArgumentException(
+                    "`marker` must be one line that contains {mark}, and `marker_begin` must differ from `marker_end`;"
+                            + " otherwise every run would add the block again");
+        }
+    }
+
+    @Override
+    public byte[] apply(byte[] content, String revealed) {
+        var lines = ByteStrings.split(content, ByteStrings.ANY_LINE);
+        var begin = ByteStrings.encode(beginMarker) + "\n";
+        var end = ByteStrings.encode(endMarker) + "\n";
+        int position = Math.min(lines.lastIndexOf(begin), lines.lastIndexOf(end));
+        if (position >= 0) {
+            lines.subList(position, Math.max(lines.lastIndexOf(begin), lines.lastIndexOf(end)) + 1)
+                    .clear();
+        } else {
+            position = findInsertPosition(lines);
+        }
+        var block = new StringBuilder();
+        if (position > 0) {
+            lines.set(position - 1, ByteStrings.terminate(lines.get(position - 1)));
+            if (prependsBlankLine && !lines.get(position - 1).equals("\n")) {
+                block.append('\n');
+            }
+        }
+        if (!revealed.isEmpty()) {
+            block.append(begin)
+                    .append(ByteStrings.terminate(ByteStrings.encode(revealed)))
+                    .append(end);
+        }
+        if (appendsBlankLine && position < lines.size() && !lines.get(position).equals("\n")) {
+            block.append('\n');
+        }
+        lines.add(position, block.toString());
+        return ByteStrings.join(lines);
+    }
+
+    private int findInsertPosition(List<String> lines) {
+        if (insertBefore.equals(Optional.of("BOF"))) {
+            return 0;
+        }
+        int anchor = compileAnchor().map(pattern -> findAnchor(lines, pattern)).orElse(-1);
+        return anchor < 0 ? lines.size() : Math.min(lines.size(), insertAfter.isPresent() ? anchor + 1 : anchor);
+    }
+
+    /** Returns the last line that matches, or with the flag {@code (?m)} the line of the first match in the whole file. */
+    private int findAnchor(List<String> lines, PythonPattern pattern) {
+        if (!pattern.isMultiline()) {
+            return LineEdit.findLine(lines, pattern::isFoundIn, false);
+        }
+        var content = String.join("", lines);
+        return pattern.search(content)
+                .map(match -> insertAfter.isPresent() ? match.end() : match.start())
+                .map(offset -> (int) content.chars()
+                        .limit(offset)
+                        .filter(character -> character == '\n')
+                        .count())
+                .orElse(-1);
+    }
+
+    private Optional<PythonPattern> compileAnchor() {
+        return insertAfter
+                .filter(value -> !value.equals("EOF"))
+                .or(() -> insertBefore)
+                .map(PythonPattern::new);
+    }
+}

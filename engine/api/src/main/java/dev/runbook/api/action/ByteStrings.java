@@ -1,0 +1,48 @@
+package dev.runbook.api.action;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Handles strings that have one character for each byte, so that an edit preserves a file in any encoding. */
+final class ByteStrings {
+    /** A line for {@code lineinfile}, including its end. */
+    static final Pattern UNIX_LINE = Pattern.compile("[^\n]*+\n|[^\n]+");
+
+    /** A line for {@code blockinfile}, which a single carriage return ends too. */
+    static final Pattern ANY_LINE = Pattern.compile("[^\r\n]*+(?:\r\n?|\n)|[^\r\n]+");
+
+    private ByteStrings() {}
+
+    /** Returns the bytes of a text in UTF-8. */
+    static String encode(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns a modifiable list of the lines. */
+    static List<String> split(byte[] content, Pattern line) {
+        return line.matcher(new String(content, StandardCharsets.ISO_8859_1))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    static byte[] join(List<String> lines) {
+        return String.join("", lines).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    static String terminate(String line) {
+        return line.endsWith("\n") ? line : line + "\n";
+    }
+
+    static String stripLineEnd(String line) {
+        int end = line.length();
+        while (end > 0 && (line.charAt(end - 1) == '\n' || line.charAt(end - 1) == '\r')) {
+            end--;
+        }
+        return line.substring(0, end);
+    }
+}

@@ -1,0 +1,124 @@
+package dev.runbook.api.action;
+
+import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.StoredName;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** Sets one line or removes lines. The components are the parameters of Ansible's module {@code lineinfile}. */
+@StoredName("edit.line")
+public record LineEdit(
+        boolean isPresent,
+        SecretText text,
+        Optional<String> regexp,
+        Optional<String> searchString,
+        Optional<String> insertAfter,
+        Optional<String> insertBefore,
+        boolean expandsReferences,
+        boolean usesFirstMatch)
+        implements TextEdit {
+    @Override
+    public String describe() {
+        var line = "`" + SecretMasker.maskSecrets(text.toString()).replace("\n", "\\n") + "`";
+        var selector = regexp.or(() -> searchString).map(pattern -> "`" + pattern.replace("\n", "\\n") + "`");
+        return isPresent
+                ? selector.map(pattern -> "set the line that matches " + pattern + " to " + line)
+                        .orElse("add the line " + line)
+                : selector.map(pattern -> "remove the lines that match " + pattern)
+                        .orElse("remove the line " + line);
+    }
+
+    @Override
+    public void validate() {
+        var pattern = regexp.map(PythonPattern::new);
+        var _ = compileAnchor();
+        if (isPresent && expandsReferences) {
+            var _ = pattern.orElseThrow(() -> new IllegalArgumentException("`backrefs` requires `regexp`"))
+                    .expand(
+                            text.findPlainText()
+                                    .orElseThrow(() -> new IllegalArgumentException(
+                                            "`backrefs` cannot be used with a secret, because a backslash in"
+                                                    + " the secret would be read as an escape")),
+                            _ -> "");
+        }
+    }
+
+    @Override
+    public byte[] apply(byte[] content, String revealed) {
+        var lines = ByteStrings.split(content, ByteStrings.UNIX_LINE);
+        var line = ByteStrings.encode(revealed);
+        var pattern = regexp.map(PythonPattern::new);
+        var selector = pattern.<Predicate<String>>map(compiled -> compiled::isFoundIn)
+                .or(() -> searchString
+                        .map(ByteStrings::encode)
+                        .<Predicate<String>>map(part -> other -> other.contains(part)));
+        if (!isPresent) {
+            lines.removeIf(selector.orElse(other -> isSame(other, line)));
+            return ByteStrings.join(lines);
+        }
+        int selected =
+                selector.map(test -> findLine(lines, test, usesFirstMatch)).orElse(-1);
+        if (selected < 0) {
+            addUnlessPresent(lines, line);
+        } else if (expandsReferences) {
+            var match = pattern.orElseThrow().search(lines.get(selected)).orElseThrow();
+            lines.set(selected, ByteStrings.terminate(pattern.orElseThrow().expand(line, match::group)));
+        } else {
+            lines.set(selected, ByteStrings.terminate(line));
+        }
+        return ByteStrings.join(lines);
+    }
+
+    private void addUnlessPresent(List<String> lines, String line) {
+        int anchor = compileAnchor()
+                .map(pattern ->
+                        findLine(lines, other -> !isSame(other, line) && pattern.isFoundIn(other), usesFirstMatch))
+                .orElse(-1);
+        // With `firstmatch`, Ansible does not look for the line beyond the anchor.
+        int existing = findLine(
+                usesFirstMatch && anchor >= 0 ? lines.subList(0, anchor) : lines, other -> isSame(other, line), false);
+        if (existing >= 0) {
+            lines.set(existing, line + "\n");
+            return;
+        }
+        int position = findInsertPosition(anchor, lines.size());
+        if (expandsReferences || (position < lines.size() && isSame(lines.get(position), line))) {
+            return;
+        }
+        if (position > 0 && !lines.get(position - 1).endsWith("\r")) {
+            lines.set(position - 1, ByteStrings.terminate(lines.get(position - 1)));
+        }
+        lines.add(position, line + "\n");
+    }
+
+    private int findInsertPosition(int anchor, int end) {
+        if (anchor >= 0) {
+            return insertAfter.isPresent() ? anchor + 1 : anchor;
+        }
+        return insertAfter.or(() -> insertBefore).equals(Optional.of("BOF")) ? 0 : end;
+    }
+
+    private Optional<PythonPattern> compileAnchor() {
+        return insertAfter
+                .filter(value -> !value.equals("EOF"))
+                .or(() -> insertBefore)
+                .filter(value -> !value.equals("BOF") && !value.isEmpty())
+                .map(PythonPattern::new);
+    }
+
+    private static boolean isSame(String lineOfFile, String line) {
+        return ByteStrings.stripLineEnd(lineOfFile).equals(line);
+    }
+
+    /** Returns the index of the first or last line that passes the test, or -1. */
+    static int findLine(List<String> lines, Predicate<String> test, boolean isFirst) {
+        return IntStream.range(0, lines.size())
+                .map(index -> isFirst ? index : lines.size() - 1 - index)
+                .filter(index -> test.test(lines.get(index)))
+                .findFirst()
+                .orElse(-1);
+    }
+}

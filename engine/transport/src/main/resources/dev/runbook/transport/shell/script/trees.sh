@@ -1,0 +1,143 @@
+# The path actions that change a directory tree. Such an action is a group of the changes in paths.sh. The members of
+# group N have the numbers N-1, N-2 and so on, without gaps, and are undone in reverse order.
+
+rb_begin_group() { # number path
+    rb_group_number=$1 rb_path=$2 rb_members=0
+    rb_write_path_record group -
+}
+
+rb_change_member() { # function argument-after-number...
+    if rb_must_stop; then rb_fail "$rb_stop_reason"; fi
+    # shellcheck disable=SC2317,SC2329 # called by the function of the member
+    (
+        # One member cannot report that the whole action has changed nothing.
+        rb_exit_already_done() { exit 0; }
+        rb_refuse() { rb_fail "$@"; }
+        rb_member_function=$1
+        shift
+        "$rb_member_function" "$rb_group_number-$((rb_members + 1))" "$@"
+    )
+    if [ -e "$rb_record-$((rb_members + 1))" ]; then rb_members=$((rb_members + 1)); fi
+}
+
+rb_finish_group() {
+    if [ "$rb_members" = 0 ]; then
+        rm -- "$rb_record"
+        rb_exit_already_done
+    fi
+    rb_finish_path_change
+}
+
+# Sets rb_members to the number of members that a change has begun.
+rb_count_members() { # record
+    rb_members=0
+    while [ -e "$1-$((rb_members + 1))" ] || [ -e "$1-$((rb_members + 1)).holding" ]; do rb_members=$((rb_members + 1)); done
+}
+
+rb_undo_group() {
+    rb_count_members "$rb_record"
+    while [ "$rb_members" -gt 0 ]; do
+        (rb_restore_path "${rb_record##*/path-}-$rb_members")
+        rb_members=$((rb_members - 1))
+    done
+}
+
+# Sets rb_numbers to the given numbers, each followed by the numbers of its members.
+rb_expand_groups() { # number...
+    rb_numbers=
+    for rb_each; do
+        rb_numbers="$rb_numbers $rb_each"
+        rb_members=1
+        while [ -e "$rb_run/path-$rb_each-$rb_members" ]; do
+            rb_numbers="$rb_numbers $rb_each-$rb_members"
+            rb_members=$((rb_members + 1))
+        done
+    done
+}
+
+# Calls a function for each path below a directory, parents first. Does not follow symbolic links.
+rb_walk_tree() { # function directory
+    if [ ! -r "$2" ] || [ ! -x "$2" ]; then rb_fail "cannot list directory $2: permission denied"; fi
+    set +f
+    for rb_child in "$2"/* "$2"/.[!.]* "$2"/..?*; do
+        set -f
+        # What runs have retained must stay as it is.
+        case ${rb_child##*/} in .runbook-*) continue ;; esac
+        rb_exists "$rb_child" || continue
+        if [ -L "$rb_child" ] || [ ! -d "$rb_child" ]; then
+            "$1" "$rb_child"
+        elif ! rb_is_same_inode "$rb_child" "$rb_root"; then
+            "$1" "$rb_child"
+            rb_walk_tree "$1" "$rb_child"
+        fi
+    done
+}
+
+rb_set_tree_attributes() { # number path mode uid gid
+    rb_begin_path_change "$1"
+    [ -d "$2" ] || rb_refuse "$2 is not a directory"
+    rb_follow_links "$2"
+    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5
+    rb_begin_group "$1" "$rb_path"
+    rb_walk_tree rb_set_entry_attributes "$rb_path"
+    rb_finish_group
+}
+
+rb_set_entry_attributes() { # path
+    if [ -L "$1" ]; then
+        rb_change_member rb_set_link_owner "$1"
+    else
+        rb_change_member rb_set_path_attributes "$1" "$rb_tree_mode" "$rb_tree_uid" "$rb_tree_gid" optional
+    fi
+}
+
+rb_set_link_owner() { # number path
+    rb_begin_path_change "$1"
+    rb_require_parent "$2"
+    rb_read_attributes "$rb_path"
+    rb_compare_attributes '' "$rb_tree_uid" "$rb_tree_gid"
+    [ -n "$rb_new_owner" ] || rb_exit_already_done
+    rb_write_path_record "link-owner $rb_old_uid $rb_old_gid" -
+    rb_apply_attributes "$rb_path"
+    rb_finish_path_change
+}
+
+rb_undo_link_owner() { # uid gid
+    [ -L "$rb_path" ] || return 0
+    rb_read_attributes "$rb_path"
+    rb_compare_attributes '' "$1" "$2"
+    rb_apply_attributes "$rb_path"
+}
+
+# Merges the contents of a directory into another, after rb_begin_path_change. Files and new directories get the modes
+# of their sources. As in Ansible, the given mode applies only to the destination itself.
+rb_copy_tree() { # number path mode uid gid source
+    rb_follow_links "$6/."
+    rb_tree_source=$rb_path
+    rb_follow_links "$2/."
+    rb_tree_target=$rb_path rb_tree_uid=$4 rb_tree_gid=$5
+    case $rb_tree_target in "$rb_tree_source"/*) rb_refuse "cannot copy directory $6 into itself" ;; esac
+    rb_begin_group "$1" "$rb_tree_target"
+    rb_find_parent "$rb_tree_target"
+    rb_change_member rb_ensure_directory "$rb_directory" '' '' '' keep
+    rb_copy_entry "$rb_tree_source"
+    rb_walk_tree rb_copy_entry "$rb_tree_source"
+    rb_change_member rb_set_path_attributes "$rb_tree_target" "$3" '' '' any
+    rb_finish_group
+}
+
+rb_copy_entry() { # source
+    set -- "$1" "$rb_tree_target${1#"$rb_tree_source"}"
+    if [ "$rb_if_exists" = keep ] && rb_exists "$2"; then return 0; fi
+    if [ -L "$1" ]; then
+        rb_text=$(readlink -n -- "$1" && echo .)
+        rb_change_member rb_ensure_link "$2" "${rb_text%.}" replace
+        rb_change_member rb_set_link_owner "$2"
+    elif [ -d "$1" ]; then
+        rb_mode=
+        [ -d "$2" ] || rb_mode=$(stat -c %a -- "$1")
+        rb_change_member rb_ensure_directory "$2" "$rb_mode" "$rb_tree_uid" "$rb_tree_gid" update
+    else
+        rb_change_member rb_copy_host_file "$2" preserve "$rb_tree_uid" "$rb_tree_gid" '' "$1"
+    fi
+}

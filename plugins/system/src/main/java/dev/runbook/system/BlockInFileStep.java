@@ -1,0 +1,106 @@
+package dev.runbook.system;
+
+import dev.runbook.api.action.BlockEdit;
+import dev.runbook.api.action.PathAction.EditFile.IfMissing;
+import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
+import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import dev.runbook.system.LineInFileStep.State;
+import java.util.List;
+import java.util.Optional;
+
+/** Sets or removes the lines between two markers in a file on a host. */
+public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Parameters> {
+    private static final String MARK = "{mark}";
+
+    public record Parameters(
+            @Doc(FileEditPlanner.PATH_DOC) String path,
+
+            @Doc("The lines between the markers. May contain secrets. An empty or missing value removes the block.")
+            Optional<SecretText> block,
+
+            @Doc("`absent` removes the block and its markers.") @Default("present")
+            State state,
+
+            @Doc("The line before and after the block. The default finds the blocks that Ansible has written.")
+            @Default("'# {mark} ANSIBLE MANAGED BLOCK'")
+            String marker,
+
+            @Doc("The text for `{mark}` before the block.") @Default("BEGIN")
+            String markerBegin,
+
+            @Doc("The text for `{mark}` after the block.") @Default("END")
+            String markerEnd,
+
+            @Doc("Whether a blank line separates the block from the text before it.") @Default("false")
+            boolean prependNewline,
+
+            @Doc("Whether a blank line separates the block from the text after it.") @Default("false")
+            boolean appendNewline,
+
+            @Doc(FileEditPlanner.INSERT_AFTER_DOC) Optional<String> insertafter,
+            @Doc(FileEditPlanner.INSERT_BEFORE_DOC) Optional<String> insertbefore,
+
+            @Doc(FileEditPlanner.CREATE_DOC) @Default("false")
+            boolean create,
+
+            @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
+            @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
+            @Doc(PathSteps.GROUP_DOC) Optional<String> group,
+            @Doc(PathSteps.VALIDATE_DOC) Optional<String> validate,
+            @Doc(PathSteps.BACKUP_DOC) @Default("false") boolean backup) {
+        public Parameters {
+            FileEditPlanner.checkParameters(path, insertafter, insertbefore, validate);
+            var attributes = RequestedFileAttributes.parse(mode, owner, group);
+            block.filter(_ -> state == State.PRESENT)
+                    .ifPresent(text -> FileWritePlanner.requirePrivateModeForSecrets(text, attributes));
+            new BlockEdit(
+                            SecretText.of(""),
+                            marker.replace(MARK, markerBegin),
+                            marker.replace(MARK, markerEnd),
+                            insertafter,
+                            insertbefore,
+                            prependNewline,
+                            appendNewline)
+                    .validate();
+        }
+
+        FileEditPlanner createPlanner() {
+            boolean isPresent = state == State.PRESENT;
+            var edit = new BlockEdit(
+                    block.filter(_ -> isPresent).orElse(SecretText.of("")),
+                    marker.replace(MARK, markerBegin),
+                    marker.replace(MARK, markerEnd),
+                    insertafter,
+                    insertbefore,
+                    isPresent && prependNewline,
+                    isPresent && appendNewline);
+            var ifMissing = !create ? IfMissing.FAIL : isPresent ? IfMissing.CREATE : IfMissing.SKIP;
+            return new FileEditPlanner(
+                    path, edit, ifMissing, RequestedFileAttributes.parse(mode, owner, group), validate);
+        }
+    }
+
+    public BlockInFileStep() {
+        super(
+                "blockinfile",
+                Parameters.class,
+                "Sets or removes the lines between two marker lines in a file, which an earlier step may have created"
+                    + " or changed. A rollback restores the file. See [File steps](file-steps.md) for the details.");
+    }
+
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters) {
+        return parameters.createPlanner().listFactRequests();
+    }
+
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        return parameters.createPlanner().plan(context);
+    }
+}
