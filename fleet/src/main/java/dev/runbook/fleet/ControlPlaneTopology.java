@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Sets up a control plane with external or stacked etcd on unconfigured test hosts. */
-sealed interface ControlPlaneTopology permits ExternalEtcdTopology, StackedEtcdTopology {
+sealed interface ControlPlaneTopology permits BareHostsTopology, ExternalEtcdTopology, StackedEtcdTopology {
 
     /** Builds the container image for the test hosts if it is missing, and returns the image name. */
     String ensureImage(Consumer<String> progress);

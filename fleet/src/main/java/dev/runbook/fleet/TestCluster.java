@@ -81,6 +81,11 @@ public final class TestCluster implements AutoCloseable {
         return start(layout, generateNodeNames("new", hosts), List.of(), progress);
     }
 
+    /** Starts Debian hosts that have etcd and HAProxy only in a local repository. The inventory has them in the group etcd. */
+    public static TestCluster startBareHosts(int hosts) {
+        return start(new BareHostsTopology(), generateNodeNames("host", hosts), List.of(), line -> {});
+    }
+
     private static List<String> generateNodeNames(String prefix, int members) {
         if (members < 1 || members > 9) {
             throw new IllegalArgumentException("a test cluster must have 1 to 9 members, but got " + members);

@@ -33,6 +33,12 @@ public final class TestClusterImages {
         return "runbook-kubeadm:" + kubernetes + "-" + etcd.debianName();
     }
 
+    /** Builds the image for hosts on which tests install packages, unless the image already exists. */
+    static String ensureBareImage(Consumer<String> progress) {
+        buildImage(progress, "bare", "trixie");
+        return "runbook-bare:trixie";
+    }
+
     /** Builds the etcd image that static pods use, from the given Debian release. */
     public static String ensureEtcdImage(DebianSuite suite, Consumer<String> progress) {
         buildImage(progress, "etcd", suite.debianName());

@@ -17,6 +17,11 @@ public final class SystemPlugin implements Plugin {
     }
 
     @Override
+    public List<Class<?>> storedTypes() {
+        return List.of(SystemChangeAction.class);
+    }
+
+    @Override
     public List<StepType<?>> steps() {
         return List.of(
                 new CommitStep(),
@@ -30,6 +35,10 @@ public final class SystemPlugin implements Plugin {
                 new LineInFileStep(),
                 new BlockInFileStep(),
                 new FetchFileStep(),
+                new PackageStep(),
+                new SysctlStep(),
+                new UserStep(),
+                new GroupStep(),
                 new WaitForStep(),
                 new UriStep(),
                 new AssertStep(),

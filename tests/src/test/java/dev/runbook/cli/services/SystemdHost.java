@@ -34,7 +34,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
     }
 
     /** The end of a run. {@code details} contains the problems of a refused plan, or the outcome of the run. */
-    record Result(Ending ending, String details) {}
+    record Result(Ending ending, String details, long plannedActions) {}
 
     String exec(String script) {
         return node.exec(script).requireSuccess(script).strip();
@@ -96,14 +96,19 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
         if (planned instanceof PlanResult.PreflightFailure(var problems)) {
             return new Result(
                     Ending.REFUSED,
-                    problems.stream().map(Problem::summary).toList().toString());
+                    problems.stream().map(Problem::summary).toList().toString(),
+                    0);
         }
         if (!(planned instanceof PlanResult.PreparedPlan plan)) {
             throw new AssertionError("the runbook is invalid: " + planned);
         }
         try (plan) {
             var outcome = engine.apply(plan, _ -> {}).outcome();
-            return new Result(toEnding(outcome), outcome.toString());
+            long actions = plan.plan().steps().stream()
+                    .flatMap(step -> step.actionsByHost().values().stream())
+                    .mapToLong(List::size)
+                    .sum();
+            return new Result(toEnding(outcome), outcome.toString(), actions);
         }
     }
 

@@ -79,8 +79,8 @@ final class ReadOnlyPathCheck {
                     host,
                     "fixed-path",
                     "this run would change " + displayPath + ", which the kernel provides",
-                    "a file step cannot replace a file in /proc. Set the value with a `command` step that has an"
-                            + " `undo`");
+                    "a file step cannot replace a file in /proc. Set the value with a `sysctl` step, or with a"
+                            + " `command` step that has an `undo`");
         }
         return switch (fixed) {
             case IMMUTABLE ->

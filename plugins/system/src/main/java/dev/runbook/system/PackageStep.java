@@ -1,0 +1,122 @@
+package dev.runbook.system;
+
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.step.Default;
+import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.OneOrMany;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Installs, upgrades and removes packages. See docs/reference/system-steps.md. */
+public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> {
+    /** A name cannot end with a hyphen, because apt would remove that package. */
+    private static final Pattern PACKAGE =
+            Pattern.compile("\\w[\\w.+:~^-]*(?<!-)(=[\\w.+:~^*-]+(?<!-))?|/[\\w./+:~%^@-]+\\.(deb|rpm)");
+
+    public enum State {
+        PRESENT,
+        LATEST,
+        ABSENT
+    }
+
+    public enum Manager {
+        AUTO,
+        APT,
+        DNF
+    }
+
+    public record Parameters(
+            @Doc("The packages, each as NAME, as NAME=VERSION, or as the absolute path of a package file on the"
+                    + " host. A version may contain `*`.")
+            @OneOrMany
+            List<String> name,
+
+            @Doc("Desired state: present, latest or absent.") @Default("present")
+            State state,
+
+            @Doc("Whether to update the package lists before a package is looked up.") @Default("false")
+            boolean updateCache,
+
+            @Doc("Whether to install recommended packages, which dnf calls weak dependencies. By default, the"
+                    + " configuration of the host decides.")
+            Optional<Boolean> installRecommends,
+
+            @Doc("Whether a package may be replaced with an older version.") @Default("false")
+            boolean allowDowngrade,
+
+            @Doc("Whether apt may change a held package. The package stays held.") @Default("false")
+            boolean allowChangeHeldPackages,
+
+            @Doc("Whether apt also deletes the configuration and the data of a removed package. Needs"
+                    + " `irreversible: true`.")
+            @Default("false")
+            boolean purge,
+
+            @Doc(IRREVERSIBLE_DOC + "Needed to replace or remove a version that is no longer available.")
+            @Default("false")
+            boolean irreversible,
+
+            @Doc("The package manager: auto, apt or dnf.") @Default("auto")
+            Manager use) {
+        public Parameters {
+            if (name.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "`name` must list at least one package. To update the package lists, set `update_cache: true`"
+                                + " on the steps that install packages");
+            }
+            for (var each : name) {
+                if (!PACKAGE.matcher(each).matches()) {
+                    throw new IllegalArgumentException("\"" + each
+                            + "\" is not a package; write NAME, NAME=VERSION or the absolute path of a .deb or"
+                            + " .rpm file, and use a list for several packages");
+                }
+                if ((each.startsWith("/") && state != State.PRESENT) || (each.contains("=") && state == State.LATEST)) {
+                    throw new IllegalArgumentException(
+                            "\"" + each + "\" needs `state: present`; otherwise write only the name of the package");
+                }
+            }
+            if (purge && !(state == State.ABSENT && irreversible)) {
+                throw new IllegalArgumentException(
+                        "`purge` needs `state: absent` and `irreversible: true`, because a package may delete its data"
+                                + " when it is purged");
+            }
+        }
+    }
+
+    public PackageStep() {
+        super(
+                "package",
+                Parameters.class,
+                "Installs, upgrades or removes packages with apt or dnf, without starting or restarting their"
+                    + " services. A rollback restores the previous versions, their configuration and the accounts.");
+    }
+
+    @Override
+    SystemChange toChange(Parameters parameters, String host, Facts facts) {
+        var verb = switch (parameters.state()) {
+            case PRESENT -> "install ";
+            case LATEST -> "install the latest version of ";
+            case ABSENT -> parameters.purge() ? "purge " : "remove ";
+        };
+        return SystemChange.of(
+                        SystemChange.Kind.PACKAGE,
+                        verb + String.join(", ", parameters.name()),
+                        String.join(" ", parameters.name()),
+                        parameters.state())
+                .with("use", SystemChange.toWord(parameters.use()))
+                .with("critical_units", String.join(" ", facts.listCriticalUnits(host)))
+                .withOptional("install_recommends", parameters.installRecommends())
+                .withFlag("update_cache", parameters.updateCache())
+                .withFlag("allow_downgrade", parameters.allowDowngrade())
+                .withFlag("allow_change_held_packages", parameters.allowChangeHeldPackages())
+                .withFlag("purge", parameters.purge())
+                .withFlag("irreversible", parameters.irreversible());
+    }
+
+    /** Any file may belong to a repository, or be the package to install. */
+    @Override
+    boolean isAffectedBy(Parameters parameters, String path) {
+        return parameters.state() == State.LATEST || parameters.name().stream().anyMatch(name -> name.startsWith("/"));
+    }
+}

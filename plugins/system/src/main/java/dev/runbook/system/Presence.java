@@ -1,0 +1,7 @@
+package dev.runbook.system;
+
+/** Whether an account or a setting must exist. */
+public enum Presence {
+    PRESENT,
+    ABSENT
+}

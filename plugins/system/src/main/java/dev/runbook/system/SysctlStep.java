@@ -1,0 +1,115 @@
+package dev.runbook.system;
+
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.step.Default;
+import dev.runbook.api.step.Doc;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Sets a kernel parameter. See docs/reference/system-steps.md. */
+public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
+    /** The settings that only a reboot undoes, according to Documentation/admin-guide in the Linux sources. */
+    private static final Set<String> ONE_WAY = Set.of(
+            "kernel/modules_disabled=1",
+            "kernel/kexec_load_disabled=1",
+            "kernel/unprivileged_bpf_disabled=1",
+            "kernel/yama/ptrace_scope=3");
+
+    public record Parameters(
+            @Doc("Name of the parameter, such as net.ipv4.ip_forward.")
+            String name,
+
+            @Doc("The value, which is required unless `state` is absent. As in Ansible, the strings true, yes and"
+                    + " on mean 1, and false, no and off mean 0.")
+            Optional<String> value,
+
+            @Doc("Whether the file must set the parameter: present or absent. With absent, the running kernel keeps"
+                    + " its value.")
+            @Default("present")
+            Presence state,
+
+            @Doc("The file that sets the parameter at boot.") @Default("/etc/sysctl.d/99-runbook.conf")
+            String sysctlFile,
+
+            @Doc("Whether to set the parameter in the running kernel too. Other parameters in the file are not loaded.")
+            @Default("true")
+            boolean reload,
+
+            @Doc("Whether to change only the file if the kernel does not have the parameter.") @Default("false")
+            boolean ignoreerrors,
+
+            @Doc(IRREVERSIBLE_DOC + "Needed for a value that only a reboot resets, such as kernel.modules_disabled=1.")
+            @Default("false")
+            boolean irreversible) {
+        public Parameters {
+            if (!name.matches("\\w+([./][\\w@+-]+)+")) {
+                throw new IllegalArgumentException("\"" + name
+                        + "\" is not the name of a kernel parameter; name one parameter, such as vm.swappiness");
+            }
+            PathSteps.validatePath("sysctl_file", sysctlFile);
+            if (!(sysctlFile + value.orElse("").strip().replace('\t', ' ')).matches("\\P{Cntrl}*")) {
+                throw new IllegalArgumentException(
+                        "`value` and `sysctl_file` must not contain line breaks or other control characters");
+            }
+            value = state == Presence.ABSENT ? Optional.empty() : value.map(SysctlStep::normalize);
+            if (state == Presence.PRESENT && value.isEmpty()) {
+                throw new IllegalArgumentException("`value` is required unless `state` is absent");
+            }
+            if (reload && !irreversible && ONE_WAY.contains(toKey(name) + "=" + value.orElse(""))) {
+                throw new IllegalArgumentException(
+                        "only a reboot can reset " + name + "; set `irreversible: true`, or `reload: false`");
+            }
+        }
+    }
+
+    public SysctlStep() {
+        super(
+                "sysctl",
+                Parameters.class,
+                "Sets a kernel parameter now and for the next boot. A rollback also restores the parameters that the"
+                        + " kernel changed together with it.");
+    }
+
+    private static String normalize(String value) {
+        var word = value.toLowerCase(Locale.ROOT);
+        if (word.matches("true|yes|on")) {
+            return "1";
+        }
+        return word.matches("false|no|off") ? "0" : value.strip();
+    }
+
+    /** Returns the path below /proc/sys. If the first separator is a dot, a slash stands for a dot. See sysctl.d(5). */
+    private static String toKey(String name) {
+        return name.matches("\\w+/.*")
+                ? name
+                : Stream.of(name.split("\\.", -1))
+                        .map(part -> part.replace('/', '.'))
+                        .collect(Collectors.joining("/"));
+    }
+
+    @Override
+    SystemChange toChange(Parameters parameters, String host, Facts facts) {
+        var file = PathSteps.tidy(parameters.sysctlFile());
+        var description = parameters
+                .value()
+                .map(value -> "set " + parameters.name() + "=" + value)
+                .orElse("remove " + parameters.name() + " from " + file);
+        return SystemChange.of(SystemChange.Kind.SYSCTL, description, parameters.name(), parameters.state())
+                .with("key", toKey(parameters.name()))
+                .with("file", file)
+                .withOptional("value", parameters.value())
+                .withFlag("load", parameters.reload() && parameters.value().isPresent())
+                .withFlag("ignoreerrors", parameters.ignoreerrors())
+                .withFlag("irreversible", parameters.irreversible());
+    }
+
+    @Override
+    boolean isAffectedBy(Parameters parameters, String path) {
+        return path.contains("/sysctl.")
+                || path.contains("/modules")
+                || path.equals(PathSteps.tidy(parameters.sysctlFile()));
+    }
+}

@@ -1,0 +1,127 @@
+package dev.runbook.system;
+
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretText;
+import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Plans a {@link SystemChange} from the differences that the host reports. */
+abstract class SystemChangeStep<P extends Record> extends AbstractStepType<P> {
+    static final String IRREVERSIBLE_DOC =
+            "Whether the step cannot be undone. If so, a failure between this step and the commit step requires manual"
+                    + " intervention. ";
+
+    private static final String WARNING_PREFIX = "warning: ";
+
+    SystemChangeStep(String name, Class<P> parameters, String summary) {
+        super(name, parameters, summary);
+    }
+
+    abstract SystemChange toChange(P parameters, String host, Facts facts);
+
+    /** Returns whether a change to the given path can give the step work that it did not have before the run. */
+    abstract boolean isAffectedBy(P parameters, String path);
+
+    Optional<SecretText> findPassword(P parameters) {
+        return Optional.empty();
+    }
+
+    @Override
+    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+        return StepConditions.of(
+                parameters.field("irreversible").hasValue(true)
+                        ? StepConditions.StepCategory.IRREVERSIBLE
+                        : StepConditions.StepCategory.CHANGES);
+    }
+
+    @Override
+    public List<FactRequest> listFactRequests(P parameters, String host, Facts facts) {
+        return List.of(
+                new FactRequest.QueryRequest(new SystemChange.DifferenceQuery(toChange(parameters, host, facts))));
+    }
+
+    @Override
+    public StepPlan plan(P parameters, StepContext context) {
+        var change = toChange(parameters, context.host(), context.facts());
+        var result = context.findResult(new SystemChange.DifferenceQuery(change))
+                .orElseGet(HostQueryResult.NotFoundResult::new);
+        var state = context.predictedHostState();
+        boolean isHostUnchanged = state.hasReliableFiles() && state.files().changeCount() == 0;
+        var plan = StepPlan.PlannedActions.builder();
+        if (result instanceof HostQueryResult.QueryFailure(var reason)) {
+            // For another user, the planner reports the missing privileges, which are the likely cause.
+            if (isHostUnchanged && context.identity().uid() == 0) {
+                return refuse(change, reason, context);
+            }
+            plan.notes(List.of("this step fails unless an earlier step resolves the following: " + reason));
+        } else if (result instanceof HostQueryResult.TextResult(var text)) {
+            var differences = text.lines()
+                    .filter(line -> !line.startsWith(WARNING_PREFIX))
+                    .toList();
+            plan.warnings(isHostUnchanged || !differences.isEmpty() ? listWarnings(text, context) : List.of());
+            if (!differences.isEmpty()) {
+                plan.notes(differences);
+                if (isHostUnchanged && change.kind() == SystemChange.Kind.PACKAGE) {
+                    change = change.with("planned", String.join("\n", differences));
+                }
+            } else if (findPassword(parameters).isPresent()) {
+                plan.notes(List.of("the host compares the password during the run"));
+            } else if (mayBeAffectedByEarlierSteps(parameters, context)) {
+                plan.notes(List.of("no change is needed now, so the step acts only if an earlier step changes that"));
+            } else {
+                return plan.notes(List.of(change.getOption("name") + " is already in the desired state"))
+                        .build();
+            }
+        }
+        var timeout = context.timeoutOrDefault(Duration.ofMinutes(10));
+        return plan.actions(List.of(
+                        new SystemChangeAction.Apply(change, context.stepIndex(), timeout, findPassword(parameters))))
+                .build();
+    }
+
+    private boolean mayBeAffectedByEarlierSteps(P parameters, StepContext context) {
+        var initial = context.facts().createInitialState(context.host()).paths();
+        var predicted = context.predictedHostState();
+        return predicted.hasUntrackedChanges()
+                // An action on a whole directory does not predict each path.
+                || (predicted.files().changeCount() > 0 && isAffectedBy(parameters, "/"))
+                || predicted.paths().entrySet().stream()
+                        .anyMatch(path -> !path.getValue().equals(initial.get(path.getKey()))
+                                && isAffectedBy(parameters, path.getKey()));
+    }
+
+    /** The last sentence of a refusal says what to do. */
+    private static StepPlan refuse(SystemChange change, String reason, StepContext context) {
+        int end = reason.lastIndexOf(". ");
+        var summary = "cannot " + change.description() + ": " + (end < 0 ? reason : reason.substring(0, end));
+        var hint = end < 0 ? "" : reason.substring(end + 2);
+        return context.createPlanningFailure(
+                "impossible-change",
+                summary,
+                hint.isEmpty()
+                        ? "correct the step or the host, and plan again"
+                        : Character.toLowerCase(hint.charAt(0)) + hint.substring(1));
+    }
+
+    private static List<Problem> listWarnings(String text, StepContext context) {
+        return text.lines()
+                .filter(line -> line.startsWith(WARNING_PREFIX))
+                .map(line -> Problem.onHost(
+                                context.host(),
+                                "sysctl-not-persistent",
+                                line.substring(WARNING_PREFIX.length()),
+                                "set `sysctl_file` to a *.conf file in /etc/sysctl.d whose name sorts after the other"
+                                        + " files that set the parameter")
+                        .asWarning())
+                .toList();
+    }
+}

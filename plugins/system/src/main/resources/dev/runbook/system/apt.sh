@@ -1,0 +1,208 @@
+# shellcheck shell=sh disable=SC2154,SC2086,SC2046,SC2016 # variables are shared; names contain no spaces; dpkg has ${fields}
+# The operations of packages.sh for apt and dpkg.
+
+# Calls apt-get through a function or program such as system_run. Without Pattern-Only, apt would take an unknown name
+# with a dot for a regular expression.
+system_apt_get() { # runner argument...
+    system_runner=$1
+    shift
+    "$system_runner" apt-get -q -y -o APT::Cmd::Pattern-Only=true -o APT::Get::AutomaticRemove=false \
+        -o "DPkg::Lock::Timeout=$((system_opt_timeout / 2))" -o Dpkg::Use-Pty=0 \
+        -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold \
+        ${system_lists:+-o "Dir::State::lists=$system_lists/lists" -o "Dir::Cache::pkgcache=$system_lists/cache" -o Dir::Cache::srcpkgcache=} "$@"
+}
+
+system_apt_request() { # runner option...
+    if [ "$system_opt_state" = absent ]; then set -- "$@" remove ${system_opt_purge+--purge}; else set -- "$@" install; fi
+    system_apt_get "$@" ${system_opt_install_recommends+-o "APT::Install-Recommends=$system_opt_install_recommends"} \
+        ${system_opt_allow_downgrade+--allow-downgrades} ${system_opt_allow_change_held_packages+--allow-change-held-packages} \
+        -- $system_pending
+}
+
+# Prints "package version status selection" for the packages that dpkg knows, with the names that apt uses.
+system_apt_list() {
+    dpkg-query -W -f '${Package}:${Architecture} ${Version} ${db:Status-Status} ${db:Status-Want}\n' |
+        sed -E "s/:(all|$(dpkg --print-architecture)) / /"
+}
+
+system_apt_is_installed() { # package[=version]
+    case $1 in /*) return 1 ;; *=*) set -- "${1%%=*}" "${1#*=}" ;; *) set -- "$1" '*' ;; esac
+    for system_entry in $(dpkg-query -W -f '${db:Status-Status}=${Version}\n' -- "$1" 2>/dev/null); do
+        # shellcheck disable=SC2254 # the version may have wildcards
+        case $system_opt_state${system_opt_purge+-purge}/$system_entry in
+            */not-installed=* | absent/config-files=*) ;;
+            */installed=$2 | absent*=$2) return 0 ;;
+        esac
+    done
+    # A virtual package is present if any package provides it.
+    [ "$system_opt_state/$2" = 'present/*' ] &&
+        dpkg-query -W -f '${db:Status-Status} ${Provides} \n' | grep '^installed ' | tr , ' ' | grep -qF " $1 " &&
+        [ -z "$(apt-cache madison "$1")" ]
+}
+
+# A plan downloads the package lists to a temporary directory. A new host often has no lists at all.
+system_apt_refresh() {
+    eval "$(apt-config shell system_directory Dir::State::lists/d)"
+    [ -n "${system_opt_update_cache-}" ] || [ -z "$(find "$system_directory" -maxdepth 1 -name '*_Packages*' 2>/dev/null)" ] || return 0
+    if [ -n "$system_record" ]; then
+        system_apt_get system_run -o APT::Update::Error-Mode=any update
+        return
+    fi
+    system_lists=$(mktemp -d)
+    trap 'rm -rf -- "$system_lists"' EXIT
+    chmod 755 "$system_lists"
+    mkdir -m 755 "$system_lists/lists"
+    [ ! -d "$system_directory" ] || find "$system_directory" -maxdepth 1 -type f ! -name lock -exec cp -p -t "$system_lists/lists" {} +
+    printf '#clear APT::Update::%s;\n' Pre-Invoke Post-Invoke Post-Invoke-Success >"$system_lists/no-hooks"
+    system_output=$(umask 022 && system_apt_get command -c "$system_lists/no-hooks" -o APT::Update::Error-Mode=any update 2>&1) ||
+        system_apt_refuse
+}
+
+system_apt_refuse() {
+    case $system_output in
+        *--allow-downgrades*) set -- 'Set `allow_downgrade: true`' ;;
+        *--allow-change-held-packages*) set -- 'Set `allow_change_held_packages: true`, which keeps the hold' ;;
+        *'Unable to locate'* | *'was not found'* | *'no installation candidate'*)
+            set -- 'Check the name and the version, or set `update_cache: true`'
+            ;;
+        *) set -- 'Check the packages and repositories of the host' ;;
+    esac
+    system_refuse "apt: $(printf '%s\n' "$system_output" | sed -nE 's/\.$//; s/^E: (.*)/\1./p; s/^ +(.* : .*)/\1./p' | head -n 5 | paste -s -d ' ') $1"
+}
+
+system_apt_resolve() {
+    system_output=$(system_apt_request command --simulate 2>&1) || system_apt_refuse
+    printf '%s\n' "$system_output" | awk '
+        $1 != "Inst" && $1 != "Remv" && $1 != "Purg" { next }
+        { old = $3 ~ /^\[.+\]$/ ? substr($3, 2, length($3) - 2) : "-" }
+        !($2 in from) { from[$2] = old }
+        $1 == "Inst" { to[$2] = substr(old == "-" ? $3 : $4, 2); next }
+        { to[$2] = "-"; if (old == "-") from[$2] = "configuration" }
+        END { for (name in to) if (from[name] != to[name]) print name, from[name], to[name] }' | sort
+}
+
+# apt would finish the interrupted work of someone else, which a rollback could not undo.
+system_apt_check() {
+    system_entry=$(system_apt_list | awk '$3 ~ /^(half-|unpacked)/ && !found++ { print $1 " is " $3 }')
+    [ -z "$system_entry" ] ||
+        system_refuse "the package $system_entry. Wait for the running installation, or run \`dpkg --configure -a\` on the host"
+}
+
+system_apt_find_cached() { # package=version
+    eval "$(apt-config shell system_directory Dir::Cache::archives/d)"
+    system_name=${1%=*}
+    case $system_name in *:*) system_architecture=${system_name#*:} ;; *) system_architecture=$(dpkg --print-architecture) ;; esac
+    for system_architecture in "$system_architecture" all; do
+        system_file=$system_directory${system_name%:*}_$(printf '%s' "${1#*=}" | sed 's/:/%3a/g')_$system_architecture.deb
+        [ ! -f "$system_file" ] || return 0
+    done
+    return 1
+}
+
+system_apt_is_obtainable() { # package=version
+    system_apt_find_cached "$1" || system_apt_get command download --print-uris -- "$1" >/dev/null 2>&1
+}
+
+system_apt_obtain() { # package=version directory
+    if system_apt_find_cached "$1" && dpkg-deb --fsys-tarfile "$system_file" >/dev/null; then
+        cp -- "$system_file" "$2"
+    else
+        (cd -- "$2" && system_apt_get system_try download -- "$1" && [ "$system_status" = 0 ])
+    fi
+}
+
+# A package is missing if its installation failed early.
+system_apt_list_files() { # package=version...
+    for system_package; do dpkg-query -L -- "${system_package%=*}" 2>/dev/null || :; done
+}
+
+# Downloads the new packages and prints their paths. Records the marks.
+system_apt_prepare() {
+    system_apt_request system_run --download-only
+    mkdir -p -- "$system_record/new"
+    system_local=
+    for system_file in $system_pending; do
+        case $system_file in /*)
+            system_local="$system_local $(dpkg-deb -f "$system_file" Package)"
+            system_apt_list_archive "$system_file"
+            ;;
+        esac
+    done
+    for system_package in $(system_select unpacked); do
+        case "$system_local " in *" ${system_package%%[:=]*} "*) continue ;; esac
+        if system_apt_find_cached "$system_package"; then
+            system_apt_list_archive "$system_file"
+        else
+            # apt does not cache the packages of a file: repository.
+            system_apt_obtain "$system_package" "$system_record/new" || system_refuse "cannot download $system_package"
+        fi
+    done
+    find "$system_record/new" -type f | while IFS= read -r system_file; do system_apt_list_archive "$system_file"; done
+    rm -r -- "$system_record/new"
+    # apt also marks a requested package as manually installed if the package needs no change.
+    printf '%s\n' $system_pending $system_local $(system_select replaced) $(system_select added) | cut -d = -f 1 >"$system_record/names"
+    system_apt_list | system_apt_filter_recorded >"$system_record/states"
+    apt-mark showauto | system_apt_filter_recorded >"$system_record/automatic"
+}
+
+system_apt_filter_recorded() {
+    awk 'FILENAME == ARGV[1] { names[$1]; next } $1 in names' "$system_record/names" -
+}
+
+system_apt_list_archive() { # file
+    dpkg-deb --fsys-tarfile "$1" | tar -t --quoting-style=literal | sed 's,^\.,,; s,/$,,; /^$/d'
+}
+
+system_apt_commit() {
+    system_apt_request system_run
+}
+
+system_apt_mark() { # mark package...
+    [ $# = 1 ] || system_run apt-mark "$@"
+}
+
+system_apt_keep_holds() {
+    system_apt_mark hold $(system_apt_list |
+        awk 'FILENAME == ARGV[1] { if ($4 == "hold") held[$1]; next } ($1 in held) && $3 == "installed" { print $1 }' "$system_record/states" -)
+}
+
+# If this fails, the installation that follows reports why.
+system_apt_repair() {
+    system_try dpkg --force-confdef --force-confold --configure -a
+}
+
+# Unlike apt, dpkg does not wait for its lock. The check itself fails if the transaction was interrupted.
+system_apt_await_lock() {
+    system_apt_get system_try check
+}
+
+system_apt_revert() { # old-package-file...
+    system_added='' system_unknown=''
+    system_native=$(dpkg --print-architecture)
+    for system_package in $(system_select added); do
+        system_name=${system_package%=*}
+        # dpkg needs the architecture of a library, which may also be installed for other architectures.
+        system_id=$(dpkg-query -W -f '${binary:Package}\n' -- "$system_name" 2>/dev/null |
+            grep -xF -e "$system_name" -e "$system_name:$system_native") || continue
+        system_added="$system_added $system_id"
+        cut -d ' ' -f 1 "$system_record/states" | grep -qxF -e "$system_name" || system_unknown="$system_unknown $system_id"
+    done
+    [ $# = 0 ] || set -- dpkg --force-confdef,confold,depends,conflicts,breaks --install "$@"
+    # The old versions come first, because the new ones need the added packages. They are installed again afterwards,
+    # because an added package may have taken over their files.
+    if [ -n "$system_added" ]; then
+        system_status=0
+        [ $# = 0 ] || system_try "$@"
+        [ "$system_status" = 0 ] && system_force='' || system_force=,depends
+        system_run dpkg "--force-remove-reinstreq,hold$system_force" --remove $system_added
+    fi
+    if [ -n "$system_unknown" ]; then
+        # A purge script deletes data and accounts even if they are older than the package. The snapshot does its work.
+        for system_id in $system_unknown; do rm -f -- "/var/lib/dpkg/info/$system_id.postrm"; done
+        system_run dpkg --purge $system_unknown
+    fi
+    [ $# = 0 ] || system_run "$@"
+    system_apt_mark auto $(cat "$system_record/automatic")
+    system_apt_mark manual $(awk '$3 == "installed" { print $1 }' "$system_record/states" | grep -vxF -f "$system_record/automatic")
+    system_apt_keep_holds
+}

@@ -1,0 +1,138 @@
+# shellcheck shell=sh disable=SC2154,SC2086,SC2046 # variables are shared; package names contain no spaces
+# The operations of packages.sh for dnf and rpm. A transaction names a package as NAME.ARCHITECTURE.
+
+# Converts NAME.ARCHITECTURE=VERSION to the form that dnf and rpm accept.
+system_dnf_name() { # package=version...
+    printf '%s\n' "$@" | sed -E 's/^(.*)\.([^.]*)=([0-9]+:)?(.*)$/\1-\4.\2/'
+}
+
+system_dnf_request() { # runner option...
+    system_runner=$1
+    shift
+    case $system_opt_state in
+        absent) set -- "$@" remove ;;
+        present) set -- "$@" install ;;
+        latest) if rpm -q --quiet -- $system_pending; then set -- "$@" upgrade; else set -- "$@" --best install; fi ;;
+    esac
+    "$system_runner" dnf --setopt=clean_requirements_on_remove=false \
+        ${system_opt_install_recommends+"--setopt=install_weak_deps=$system_opt_install_recommends"} \
+        "$@" $(printf '%s\n' $system_pending | sed '/^\//!s/=/-/')
+}
+
+system_dnf_is_installed() { # package[=version]
+    case $1 in /*) return 1 ;; *=*) set -- "${1%%=*}-${1#*=}" ;; esac
+    case $1 in *'*'*)
+        for system_entry in $(rpm -qa); do
+            # shellcheck disable=SC2254 # the version has wildcards
+            case $system_entry in $1) return 0 ;; esac
+        done
+        ;;
+    esac
+    rpm -q --quiet -- "$1" || rpm -q --quiet --whatprovides -- "$1"
+}
+
+system_dnf_refresh() {
+    [ -z "${system_opt_update_cache-}" ] || system_output=$(dnf -q --refresh makecache 2>&1) || system_dnf_refuse
+}
+
+system_dnf_refuse() {
+    system_refuse "dnf: $(printf '%s\n' "$system_output" | sed -E '/^(Last metadata|$)/d; s/^Error: *//' | tail -n 4 | paste -s -d ' ')"
+}
+
+# dnf has no machine-readable form of a transaction. Its table wraps a row after a long name.
+system_dnf_resolve() {
+    if system_output=$(system_dnf_request command --assumeno 2>&1); then return 0; fi
+    case $system_output in *'Transaction Summary'*) ;; *) system_dnf_refuse ;; esac
+    case ${system_opt_allow_downgrade-no}/$system_output in no/*Downgrading:*)
+        system_refuse "dnf would downgrade a package. Set \`allow_downgrade: true\`"
+        ;;
+    esac
+    system_rows=$({
+        rpm -qa --qf 'installed %{NAME}.%{ARCH} %{EVR}\n'
+        printf '%s\n' "$system_output"
+    } | awk '
+        function plain(version) { sub(/^0:/, "", version); return version }
+        /^installed / { installed[$2] = plain($3); next }
+        /^Transaction Summary/ { ended = 1 }
+        /^[^ ]/ { section = $1; next }
+        ended || section !~ /^(Installing|Upgrading|Downgrading|Removing)/ { next }
+        $1 == "replacing" { if (NF == 3) replaced[$2] = plain($3); else replaced[$2 "." $3] = plain($4); next }
+        { $0 = wrapped " " $0; wrapped = "" }
+        NF < 6 { wrapped = $0; next }
+        { name = $1 "." $2; listed[name] }
+        section ~ /^Removing/ { print name, plain($3), "-"; next }
+        { print name, (section ~ /^Installing/ || !(name in installed) ? "-" : installed[name]), plain($3) }
+        END { for (name in replaced) if (!(name in listed)) print name, replaced[name], "-" }' | sort)
+    [ -n "$system_rows" ] || system_refuse "cannot read the transaction that this version of dnf prints"
+    printf '%s\n' "$system_rows"
+}
+
+# rpm has no half-configured packages, waits for its own lock, and keeps version locks in a configuration file.
+system_dnf_check() { :; }
+system_dnf_repair() { :; }
+system_dnf_await_lock() { :; }
+system_dnf_keep_holds() { :; }
+
+system_dnf_find_cached() { # package=version
+    system_file=$(find /var/cache/dnf /var/cache/libdnf5 -name "$(system_dnf_name "$1").rpm" 2>/dev/null | head -n 1)
+    [ -n "$system_file" ] && rpm -K --quiet --nosignature "$system_file"
+}
+
+system_dnf_is_obtainable() { # package=version
+    system_dnf_find_cached "$1" || [ -n "$(dnf -q repoquery "$(system_dnf_name "$1")")" ]
+}
+
+system_dnf_obtain() { # package=version directory
+    if system_dnf_find_cached "$1"; then
+        cp -- "$system_file" "$2"
+        return
+    fi
+    system_name=$(system_dnf_name "$1")
+    # In dnf 4, `download` needs a plugin.
+    system_try dnf -y reinstall --downloadonly "--destdir=$2" "$system_name"
+    [ -f "$2/$system_name.rpm" ] || system_try dnf -y download "--destdir=$2" "$system_name"
+    [ -f "$2/$system_name.rpm" ]
+}
+
+# A package is missing if its installation failed early.
+system_dnf_list_files() { # package=version...
+    [ $# = 0 ] || rpm -ql -- $(system_dnf_name "$@") || :
+}
+
+# Prints the paths of the new packages. Records which removed packages were only dependencies.
+system_dnf_prepare() {
+    for system_file in $system_pending; do
+        case $system_file in /*) rpm -qlp -- "$system_file" ;; esac
+    done
+    set -- $(system_select unpacked)
+    [ $# = 0 ] || dnf -q repoquery -l $(system_dnf_name "$@")
+    set -- $(system_select removed)
+    { [ $# = 0 ] || dnf -q repoquery --installed --qf '%{name}.%{arch} %{reason}\n' $(system_dnf_name "$@"); } >"$system_record/reasons"
+}
+
+system_dnf_commit() {
+    system_dnf_request system_run -y
+}
+
+# `dnf history undo` would need the old versions in a repository.
+system_dnf_revert() { # old-package-file...
+    # An upgrade would remove the other versions of a package that is installed several times, such as the kernel.
+    system_removed=" $(system_dnf_name $(system_select removed) | paste -s -d ' ') "
+    for system_file; do
+        shift
+        case $system_removed in
+            *" $(basename -- "$system_file" .rpm) "*) system_run rpm --install --force --nodeps -- "$system_file" ;;
+            *) set -- "$@" "$system_file" ;;
+        esac
+    done
+    [ $# = 0 ] || system_run rpm --upgrade --force --nodeps -- "$@"
+    set --
+    for system_name in $(system_dnf_name $(system_select added)); do
+        if rpm -q --quiet -- "$system_name"; then set -- "$@" "$system_name"; fi
+    done
+    # %postun may delete data and accounts that are older than the package. The snapshot does its work.
+    [ $# = 0 ] || system_run rpm --erase --nopostun -- "$@"
+    set -- $(awk '/[Dd]ependency/ { print $1 }' "$system_record/reasons")
+    [ $# != 0 ] || return 0
+    if command -v dnf5 >/dev/null; then system_run dnf5 -y mark dependency "$@"; else system_run dnf -y mark remove "$@"; fi
+}

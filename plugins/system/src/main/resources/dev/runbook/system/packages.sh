@@ -1,0 +1,195 @@
+# shellcheck shell=sh disable=SC2154,SC2086,SC2046 # variables are shared; package and unit names contain no spaces
+# Installs and removes packages. apt.sh and dnf.sh implement the operations that system_manager calls.
+#
+# A transaction has one line "package old-version new-version" for each package, with "-" for "not installed".
+
+system_manager() { # operation argument...
+    system_operation=$1
+    shift
+    "system_${system_opt_use}_$system_operation" "$@"
+}
+
+system_choose_manager() {
+    if [ "$system_opt_use" = auto ]; then
+        if [ -s /var/lib/dpkg/status ]; then system_opt_use=apt; else system_opt_use=dnf; fi
+        command -v "$system_opt_use" >/dev/null || system_refuse "this host has neither apt nor dnf. Use a \`command\` step"
+    fi
+    command -v "$system_opt_use" >/dev/null || system_refuse "this host has no $system_opt_use. Correct or remove \`use\`"
+    # With SYSTEMD_OFFLINE, the scripts of a package can enable units, but cannot start, stop or restart them. Unlike
+    # policy-rc.d, a variable also covers direct calls of systemctl, and cannot be left behind by a crash.
+    export SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none
+}
+
+system_systemctl() {
+    [ ! -d /run/systemd/system ] || SYSTEMD_OFFLINE=0 timeout "$system_opt_timeout" systemctl "$@" 3<&- 4>&- 9>&-
+}
+
+# Sets system_pending to the requested packages that may need a change, and system_transaction to the changes.
+system_resolve_packages() { # refresh|cached
+    system_pending='' system_transaction=''
+    for system_item in $system_opt_name; do
+        if system_manager is_installed "$system_item"; then system_state=present; else system_state=absent; fi
+        [ "$system_state" = "$system_opt_state" ] || system_pending="$system_pending $system_item"
+    done
+    [ -n "$system_pending" ] || return 0
+    [ "$1" = cached ] || system_manager refresh
+    system_transaction=$(system_manager resolve)
+}
+
+system_select_packages() { # awk-condition
+    printf '%s\n' "$system_transaction" | awk "NF && ($1)"
+}
+
+# shellcheck disable=SC2016 # fields of awk
+system_select() { # replaced|removed|added|unpacked
+    case $1 in
+        replaced) system_select_packages '$2 != "-"' | cut -d ' ' -f 1,2 ;;
+        removed) system_select_packages '$3 == "-"' | cut -d ' ' -f 1,2 ;;
+        added) system_select_packages '$2 == "-"' | cut -d ' ' -f 1,3 ;;
+        unpacked) system_select_packages '$3 != "-"' | cut -d ' ' -f 1,3 ;;
+    esac | tr ' ' =
+}
+
+system_describe_transaction() {
+    system_select_packages 1 | awk '$2 == "-" { print "add", $1, $3; next } $3 == "-" { print "remove", $1, $2; next }
+        { print "replace", $1, $2, "with", $3 }'
+}
+
+system_refuse_without_old_version() { # package=version
+    system_refuse "a rollback needs ${1%=*} ${1#*=}, which is neither in a repository nor in the cache of $system_opt_use." \
+        "Make that version available, or set \`irreversible: true\`"
+}
+
+system_list_running_units() { # pattern...
+    system_systemctl list-units --plain --no-legend --state=active,activating,reloading -- "$@" | cut -d ' ' -f 1
+}
+
+# Prints the running units that are defined in the given installed packages.
+system_list_units_of() { # package=version...
+    [ $# != 0 ] || return 0
+    set -- $(system_manager list_files "$@" | sed -nE 's/@\./@*./; s,^.*/systemd/system/([^/]+\.(service|socket|timer|path))$,\1,p')
+    [ $# = 0 ] || system_list_running_units "$@"
+}
+
+# Sets system_units to the running units that stop when the transaction removes their packages.
+system_find_units_to_stop() {
+    system_units=$(system_list_units_of $(system_select removed))
+    system_known=
+    while [ "$system_units" != "$system_known" ]; do
+        system_known=$system_units
+        system_units=$(system_list_running_units $system_known \
+            $(system_systemctl show --value --property=RequiredBy,RequisiteOf,BoundBy,ConsistsOf,PropagatesStopTo -- $system_known))
+    done
+    [ -n "$system_units" ] || return 0
+    for system_item in $(system_systemctl show --value --property=Names -- $system_units); do
+        case " $system_opt_critical_units " in *" $system_item "*)
+            system_refuse "removing the packages would stop $system_item. Stop it in an earlier step, so that the plan can check availability"
+            ;;
+        esac
+    done
+}
+
+system_package_plan() {
+    system_choose_manager
+    system_resolve_packages refresh
+    [ -n "$system_transaction" ] || return 0
+    system_manager check
+    if [ -z "${system_opt_irreversible-}" ]; then
+        for system_package in $(system_select replaced); do
+            system_manager is_obtainable "$system_package" || system_refuse_without_old_version "$system_package"
+        done
+    fi
+    system_find_units_to_stop
+    system_describe_transaction
+    for system_item in $system_units; do printf '%s\n' "stop $system_item"; done
+}
+
+# Prints the scope for what the scripts of packages change, and the package managers do not restore.
+system_print_package_scope() {
+    printf 'content 100 %s\n' /etc /var/lib/ucf /var/cache/debconf /var/lib/alternatives /var/lib/dpkg/alternatives \
+        /var/lib/dpkg/statoverride /var/lib/systemd/deb-systemd-helper-enabled /var/lib/systemd/deb-systemd-helper-masked \
+        /var/lib/systemd/deb-systemd-user-helper-enabled
+    printf 'alternatives 1 %s\n' /usr/bin /usr/sbin
+    printf 'names 1 %s\n' /var /var/lib /var/log /var/cache /var/spool /srv /opt /home
+    # A package overwrites a file that was installed by hand, and its removal takes empty directories with it.
+    grep -vxF -f "$system_record/old-files" "$system_record/new-files" | sort -u | while IFS= read -r system_path; do
+        if [ -d "$system_path" ]; then
+            printf '%s\n' "names 0 $system_path"
+        elif [ -e "$system_path" ] || [ -L "$system_path" ]; then
+            printf '%s\n' "content 0 $system_path"
+        fi
+    done
+    system_print_data_scope $(system_select_packages 1 | sed 's/[ .:].*//; p; s/-.*//' | sort -u)
+}
+
+# Obtains everything that the change and its undo need. A failure leaves the host as it was.
+system_prepare_transaction() {
+    system_exit_if_unchanged "$system_transaction"
+    system_find_units_to_stop
+    if [ -n "${system_opt_planned-}" ] && system_item=$(system_describe_transaction | grep -vxF -m 1 -e "$system_opt_planned"); then
+        system_refuse "$system_opt_use would now $system_item, which is not in the plan. Plan again"
+    fi
+    rm -rf -- "$system_record/packages"
+    mkdir -- "$system_record/packages"
+    if [ -z "${system_opt_irreversible-}" ]; then
+        for system_package in $(system_select replaced); do
+            system_manager obtain "$system_package" "$system_record/packages" || system_refuse_without_old_version "$system_package"
+        done
+    fi
+    system_manager prepare >"$system_record/new-files"
+    system_manager check
+    system_manager list_files $(system_select replaced) >"$system_record/old-files"
+    printf '%s\n' "$system_transaction" >"$system_record/transaction"
+    printf '%s\n' "$system_units" >"$system_record/stopped"
+    system_list_running_units >"$system_record/running"
+}
+
+system_package_apply() {
+    system_choose_manager
+    system_await_program
+    if system_has_begun; then
+        system_manager repair
+        system_resolve_packages cached
+        if system_item=$(system_select_packages 1 | grep -vxF -m 1 -f "$system_record/transaction"); then
+            rb_fail "the change of ${system_item%% *} differs from the first attempt. Roll the run back, and plan again"
+        fi
+    else
+        system_resolve_packages refresh
+        system_prepare_transaction
+    fi
+    system_begin_snapshot "$system_record/change" "$(system_print_package_scope)"
+    system_control_units stop $(cat "$system_record/stopped")
+    [ -z "$system_pending" ] || system_manager commit
+    system_manager keep_holds
+    system_systemctl daemon-reload
+    system_resolve_packages cached
+    [ -z "$system_transaction" ] || rb_fail "$system_opt_use succeeded, but did not $(system_describe_transaction | head -n 1)"
+}
+
+system_control_units() { # start|stop unit...
+    [ $# -gt 1 ] || return 0
+    system_systemctl -- "$@" || rb_fail "cannot $*"
+}
+
+system_package_undo() {
+    system_choose_manager
+    system_await_program
+    system_finish_snapshot "$system_record/change"
+    system_transaction=$(cat "$system_record/transaction")
+    if [ ! -e "$system_record/undo/changes" ]; then
+        system_control_units stop $(system_list_units_of $(system_select added) | grep -vxF -f "$system_record/running")
+        # The scripts that run during the undo have side effects too.
+        system_manager await_lock
+        system_begin_snapshot "$system_record/undo" "$(cat "$system_record/change/scope")"
+        set --
+        for system_item in $(find "$system_record/packages" -type f -printf '%f\n' | sort); do set -- "$@" "$system_record/packages/$system_item"; done
+        system_manager revert "$@"
+        system_finish_snapshot "$system_record/undo"
+    fi
+    system_revert_snapshot "$system_record/undo" "$system_record/change"
+    system_release_new_users "$system_record/change"
+    system_revert_snapshot "$system_record/change"
+    system_systemctl daemon-reload
+    system_control_units start $(cat "$system_record/stopped")
+    rm -rf -- "$system_record/packages"
+}

@@ -1,0 +1,162 @@
+# shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
+# Sets a kernel parameter in the running kernel and in a configuration file.
+
+# Reads a configuration file. Prints the values that it gives the parameter, or the file as the step leaves it.
+system_sysctl_filter() { # values|edit
+    NAME=$system_opt_name KEY=$system_opt_key VALUE=${system_opt_value-} awk -v mode="$1" -v state="$system_opt_state" '
+        function trim(text) { sub(/^[ \t]+/, "", text); sub(/[ \t\r]+$/, "", text); return text }
+        function write() { if (mode == "edit" && state == "present" && !written++) print ENVIRON["NAME"] "=" ENVIRON["VALUE"] }
+        {
+            key = trim(substr($0, 1, index($0, "=") - 1))
+            sub(/^-/, "", key)
+            if (key ~ /^[^\/]*\./) { gsub(/\//, "\n", key); gsub(/\./, "/", key); gsub(/\n/, ".", key) }
+        }
+        key != ENVIRON["KEY"] { if (mode == "edit") print; next }
+        mode == "values" { print "=" trim(substr($0, index($0, "=") + 1)) }
+        { write() }
+        END { write() }'
+}
+
+system_sysctl_read_file() { # values|edit
+    if [ -e "$system_opt_file" ]; then system_sysctl_filter "$1" <"$system_opt_file"; else system_sysctl_filter "$1"; fi
+}
+
+system_sysctl_is_saved() {
+    system_saved=$(system_sysctl_read_file values) || system_refuse "cannot read $system_opt_file"
+    system_saved=$(printf '%s\n' "$system_saved" | tail -n 1)
+    [ "$system_saved" = "${system_opt_value+=$system_opt_value}" ]
+}
+
+# Succeeds if the running kernel needs no change. The kernel prints a value in its own way: with tabs between numbers,
+# in decimal, and with sorted and merged ranges. A short list of numbers sets only the first ones.
+system_sysctl_is_loaded() {
+    [ -n "${system_opt_load-}" ] || return 0
+    if [ ! -f "/proc/sys/$system_opt_key" ]; then
+        [ -z "${system_opt_ignoreerrors-}" ] || return 0
+        system_refuse "the kernel has no parameter $system_opt_name. Correct the name, or load its module in an earlier step"
+    fi
+    system_current=$(cat "/proc/sys/$system_opt_key" 2>/dev/null) ||
+        system_refuse "$system_opt_name cannot be read, so a rollback could not restore it. Use a \`command\` step"
+    if CURRENT=$system_current VALUE=$system_opt_value awk -v key="$system_opt_key" '
+        function decimal(text,    base, result, i) {
+            if (text !~ /^0([xX][0-9a-fA-F]+|[0-7]+)$/) return text ""
+            base = sub(/^0[xX]/, "", text) ? 16 : 8
+            for (i = 1; i <= length(text); i++) result = result * base + index("123456789abcdef", tolower(substr(text, i, 1)))
+            return sprintf("%.0f", result)
+        }
+        function expand(text, set,    ranges, range, ends, last, i) {
+            split(text, ranges, ",")
+            for (range in ranges) {
+                last = split(ranges[range], ends, "-")
+                for (i = ends[1] + 0; last && i <= ends[last] + 0 && i <= 65536; i++) set[i]
+            }
+        }
+        BEGIN {
+            if (key ~ /(reserved_ports|watchdog_cpumask)$/) {
+                expand(ENVIRON["CURRENT"], current); expand(ENVIRON["VALUE"], wanted)
+                for (i in current) if (!(i in wanted)) exit 1
+                for (i in wanted) if (!(i in current)) exit 1
+                exit 0
+            }
+            has = split(ENVIRON["CURRENT"], current, " "); needs = split(ENVIRON["VALUE"], wanted, " ")
+            if (has != needs && (!needs || ENVIRON["CURRENT"] !~ /\t/)) exit 1
+            for (i = 1; i <= needs; i++) if (current[i] "" != wanted[i] "" && current[i] "" != decimal(wanted[i])) exit 1
+        }'; then return 0; fi
+    [ -w "/proc/sys/$system_opt_key" ] || system_refuse "$system_opt_name is read-only on this host. To change only the file, set \`reload: false\`"
+    return 1
+}
+
+system_sysctl_plan() {
+    system_sysctl_is_loaded || system_print_difference "running kernel" "$system_current" "$system_opt_value" | tr '\t' ' '
+    if ! system_sysctl_is_saved; then
+        [ -d "${system_opt_file%/*}/" ] || system_refuse "the directory of $system_opt_file does not exist. Create it in an earlier step"
+        system_saved=${system_saved#=}
+        printf '%s\n' "$system_opt_file: ${system_saved:-(none)} -> ${system_opt_value-(none)}"
+    fi
+    [ "$system_opt_state" = absent ] || system_sysctl_warn_about_boot
+}
+
+# At boot, systemd reads the files in the order of their names, and the last value wins. See sysctl.d(5).
+system_sysctl_warn_about_boot() {
+    system_files=$(find /etc/sysctl.d /run/sysctl.d /usr/local/lib/sysctl.d /usr/lib/sysctl.d -maxdepth 1 -name '*.conf' \
+        -printf '%f %p\n' 2>/dev/null || :)
+    case $system_opt_file in */sysctl.d/*.conf) set -- "${system_opt_file##*/} $system_opt_file" ;; *) set -- ;; esac
+    printf '%s\n' "$system_files" "$@" | sort -s -u -r -k 1,1 | {
+        while read -r _ system_path; do
+            [ "$(readlink -f -- "$system_path")" != "$(readlink -f -- "$system_opt_file")" ] || exit 0
+            [ -r "$system_path" ] || continue
+            case $(system_sysctl_filter values <"$system_path" | tail -n 1) in
+                '') continue ;;
+                "=$system_opt_value") ;;
+                *) printf '%s\n' "warning: $system_path gives $system_opt_name another value at the next boot" ;;
+            esac
+            exit 0
+        done
+        printf '%s\n' "warning: systemd does not read $system_opt_file at boot"
+    }
+}
+
+# Prints "path:value" for the parameter and for those that the kernel may change together with it. For example,
+# net.ipv4.ip_forward resets settings of every interface, and vm.dirty_bytes clears vm.dirty_ratio.
+system_sysctl_list_related() {
+    case $system_opt_key in
+        net/*) system_root=$(printf '%s\n' "$system_opt_key" | cut -d / -f 1,2) ;;
+        *) system_root=${system_opt_key%%/*} ;;
+    esac
+    # Reading stat_refresh is a command, and ns_last_pid changes by itself. Some parameters are unreadable until set.
+    find "/proc/sys/$system_root" -type f -perm -600 ! -name stat_refresh ! -name ns_last_pid -exec grep -saH -m 1 '' {} + || :
+}
+
+system_sysctl_apply() {
+    system_differences=$(system_sysctl_plan)
+    system_exit_if_unchanged "$(printf '%s\n' "$system_differences" | sed '/^warning: /d')"
+    system_file=$(readlink -m -- "$system_opt_file")
+    system_begin_snapshot "$system_record/change" "content 0 $system_file"
+    # The kernel comes first, so that a value that it rejects never reaches the file.
+    if ! system_sysctl_is_loaded; then
+        system_sysctl_record before
+        system_status=0
+        printf '%s\n' "$system_opt_value" | cat >"/proc/sys/$system_opt_key" || system_status=$?
+        rm -f -- "$system_record/after"
+        system_sysctl_record after
+        [ "$system_status" = 0 ] || rb_fail "the kernel rejected the value \"$system_opt_value\" for $system_opt_name"
+    fi
+    if system_sysctl_is_saved; then return 0; fi
+    if [ -e "$system_file" ]; then cp -a -T -- "$system_file" "${system_file%/*}/.runbook-new"; fi
+    (umask 022 && system_sysctl_read_file edit >"${system_file%/*}/.runbook-new")
+    system_install_new_file "$system_file"
+}
+
+system_sysctl_record() { # name
+    [ ! -e "$system_record/$1" ] || return 0
+    system_sysctl_list_related >"$system_record/$1.part"
+    system_commit_file "$system_record/$1"
+}
+
+# Prints "path:value" for each parameter that the undo must still write. Writing the old value has side effects of its
+# own, so the parameters that the action did not change must return to their values at the start of the undo.
+system_sysctl_list_unrestored() {
+    system_sysctl_list_related | awk -F : '
+        FILENAME == ARGV[1] { before[$1] = $0; next }
+        FILENAME == ARGV[2] { if (($1 in before) && before[$1] != $0) wanted[$1] = before[$1]; next }
+        FILENAME == ARGV[3] { if (!($1 in wanted)) wanted[$1] = $0; next }
+        ($1 in wanted) && wanted[$1] != $0 { print wanted[$1] }' \
+        "$system_record/before" "$system_record/after" "$system_record/before-undo" -
+}
+
+system_sysctl_undo() {
+    system_finish_snapshot "$system_record/change"
+    system_revert_snapshot "$system_record/change"
+    [ -e "$system_record/before" ] || return 0
+    system_sysctl_record after
+    system_sysctl_record before-undo
+    # General parameters come before those that they overwrite. Only the final state counts, because the kernel rejects
+    # some old values: vm.dirty_bytes returns to 0 only when vm.dirty_ratio is written.
+    for system_item in "/proc/sys/$system_opt_key:" /all/ /default/ / /; do
+        system_sysctl_list_unrestored | grep -F -e "$system_item" | while IFS= read -r system_entry; do
+            printf '%s\n' "${system_entry#*:}" 2>/dev/null >"${system_entry%%:*}" || :
+        done
+    done
+    system_entry=$(system_sysctl_list_unrestored | cut -d : -f 1 | paste -s -d ' ')
+    [ -z "$system_entry" ] || rb_fail "the kernel does not accept the previous value of $system_entry"
+}

@@ -1,0 +1,95 @@
+# shellcheck shell=sh disable=SC2016 # the scripts of the packages expand their own variables
+# Prepares, resets and describes the host of SystemStepsTest, without the code under test.
+export DEBIAN_FRONTEND=noninteractive LC_ALL=C
+
+# The package demo behaves like etcd-server: it creates a user, restarts its service, and deletes its data in the end.
+after_install='getent passwd demo >/dev/null || useradd -r demo
+mkdir -p /var/lib/demo; chown -R demo /var/lib/demo; chmod 700 /var/lib/demo; echo generated >>/etc/demo.generated
+systemctl daemon-reload; systemctl -q enable demo; systemctl restart demo'
+after_purge='userdel demo; rm -rf /var/lib/demo /etc/demo.generated'
+
+build() { # name version [deb-field rpm-field]
+    root=/root/build/$1-$2 install=: purge=:
+    mkdir -p "$root/usr/bin" "$root/etc" "$root/usr/lib/systemd/system"
+    echo "$2" | tee "$root/usr/bin/$1" >"$root/etc/$1.conf"
+    case $1 in
+        demo)
+            printf '[Service]\nUser=demo\nExecStart=/bin/sleep 9999\n[Install]\nWantedBy=multi-user.target\n' >"$root/usr/lib/systemd/system/demo.service"
+            install=$after_install purge=$after_purge
+            ;;
+        demo-broken) install='useradd -r broken; exit 1' ;;
+    esac
+    printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: test' 'License: MIT' 'BuildArch: noarch' 'AutoReqProv: no' "${4-}" \
+        %description %install "cp -a $root/etc $root/usr %{buildroot}" %post "$install" %postun "if [ \$1 = 0 ]; then $purge; fi" \
+        %files "%config(noreplace) /etc/$1.conf" "$(find "$root/usr" -type f -printf '/usr/%P\n')" >"$root.spec"
+    rpmbuild --quiet -bb -D '_rpmdir /srv/rpm' -D '__os_install_post %{nil}' "$root.spec"
+    mkdir "$root/DEBIAN"
+    printf '%s\n' "Package: $1" "Version: 1:$2" 'Architecture: all' 'Maintainer: test' 'Description: test' "${3-}" >"$root/DEBIAN/control"
+    echo "/etc/$1.conf" >"$root/DEBIAN/conffiles"
+    printf '#!/bin/sh\n%s\n' "$install" >"$root/DEBIAN/postinst"
+    printf '#!/bin/sh\nif [ $1 = purge ]; then %s; fi\n' "$purge" >"$root/DEBIAN/postrm"
+    chmod 755 "$root"/DEBIAN/post*
+    dpkg-deb -Znone -b "$root" "/srv/apt/$1_$2.deb"
+}
+
+prepare() {
+    umask 022
+    build demo 1
+    build demo 2 'Depends: demo-lib' 'Requires: demo-lib'
+    build demo-lib 0
+    build demo-lib 1
+    build demo-broken 1 'Depends: demo-lib'
+    build demo-next 1 'Conflicts: demo' 'Obsoletes: demo < 3'
+    build shell 1 '' 'Provides: /bin/sh'
+    # No repository has version 0.
+    mv /srv/apt/demo-lib_0.deb /root/old.deb
+    mv /srv/rpm/noarch/demo-lib-0-* /root/old.rpm
+    (cd /srv/apt && apt-ftparchive packages . >Packages)
+    apt-get -qq update
+    # In a repository, dnf would choose this package in place of demo.
+    mv /srv/rpm/noarch/demo-next-* /root/next.rpm
+    createrepo_c -q /srv/rpm
+    mkdir -p /etc/rpm /etc/yum.repos.d /etc/dnf/vars /etc/sysctl.d
+    echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
+    echo 1 >/etc/dnf/vars/releasever
+    printf '[local]\nname=local\nbaseurl=file:///srv/rpm\ngpgcheck=0\n' >/etc/yum.repos.d/local.repo
+    rpm -i --nodeps /srv/rpm/noarch/shell-*
+    mkdir /root/initial
+    cp -a /etc/passwd* /etc/group* /etc/shadow* /etc/gshadow* /etc/sub?id* /root/initial
+}
+
+deb() { apt-get -qq -y install "$@"; }
+yum() { dnf -q -y install "$@"; }
+
+reset() {
+    systemctl stop 'demo*' 'etcd*' 'haproxy*'
+    systemctl reset-failed
+    dpkg-query -W -f '${Package}\n' | grep -E '^(demo|etcd|haproxy)' | xargs -r apt-get -qq -y --allow-change-held-packages autopurge
+    rpm -qa 'demo*' | xargs -r rpm -e --noscripts
+    rm -rf /etc/demo* /usr/bin/demo* /var/lib/demo /etc/systemd/system/*/demo* /home/app /srv/app /etc/sysctl.d/* /var/cache/apt/archives/*.deb
+    cp -a /root/initial/. /etc
+    sysctl -q net.ipv4.ip_forward=1 net.ipv4.ip_forward=0 net.ipv4.ip_local_reserved_ports= 'net.ipv4.tcp_rmem=4096 131072 6291456'
+}
+
+# Prints the packages, the kernel parameters and all files, except for logs, caches and databases of the system.
+describe() {
+    dpkg-query -W -f '${Package} ${Version} ${Status}\n'
+    apt-mark showauto
+    rpm -qa | sort
+    sysctl net 2>/dev/null | grep -v conntrack_count
+    find / -xdev -regextype posix-extended \( -name __pycache__ -o -path /usr/lib/python3 -o -path /opt/ansible -o -path /root \
+        -o -regex '/var/(lib|cache|log)/(runbook|apt|dpkg.*|rpm|dnf.*|hawkey.log|journal|ldconfig|systemd/timers|wtmp.*|alternatives.log)' \) -prune \
+        -o -printf '%p %y %m %U:%G %l\n' | sort
+    find /etc /home /usr/bin/demo* /var/lib/demo /var/lib/etcd -type f ! -name '*-' -exec md5sum {} + 2>/dev/null | sort -k 2
+    cat /etc/passwd /etc/group /etc/shadow
+}
+
+describe_units() {
+    systemctl is-active demo etcd haproxy || :
+}
+
+ansible() { # module arguments-as-json
+    case $1 in sysctl) module=ansible_collections.ansible.posix.plugins.modules.sysctl ;; *) module=ansible.modules.$1 ;; esac
+    umask 022
+    printf '{"ANSIBLE_MODULE_ARGS": %s}' "$2" | PYTHONPATH=/opt/ansible python3 -m "$module" >&2
+}
