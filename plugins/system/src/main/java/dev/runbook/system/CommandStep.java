@@ -1,5 +1,7 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.Action;
+import java.util.ArrayList;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
@@ -47,7 +49,9 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                     + " restarts a service, runs after the rollback has restored the files of earlier steps.")
             List<String> undo,
 
-            @Doc("Working directory of the command on the host.")
+            @Doc("The absolute paths of the files that the command creates, changes or removes. The step saves them first, and a rollback restores them. If the command changes nothing else, it needs no `undo`.") List<String> changes,
+
+@Doc("Working directory of the command on the host.")
             Optional<String> chdir,
 
             @Doc("Services that the command and its undo command restart before they exit: etcd, api-server or"
@@ -75,18 +79,20 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             if (argv.isEmpty()) {
                 throw new IllegalArgumentException("argv must not be empty");
             }
-            int declared = (readOnly ? 1 : 0) + (irreversible ? 1 : 0) + (undo.isEmpty() ? 0 : 1);
+            int declared = (readOnly ? 1 : 0) + (irreversible ? 1 : 0) + (undo.isEmpty() && changes.isEmpty() ? 0 : 1);
             if (declared != 1) {
                 throw new IllegalArgumentException(
-                        "specify how the command is undone by setting exactly one of `undo`, `read_only: true` or"
+                        "specify how the command is undone by setting exactly one of `undo` (or `changes`), `read_only: true` or"
                                 + " `irreversible: true`");
             }
             if (readOnly && !restarts.isEmpty()) {
                 throw new IllegalArgumentException("`read_only` cannot be set on a command that restarts a service");
             }
-            CommandOptions.validate(environment, okCodes);
+            changes.forEach(path -> PathSteps.validatePath("changes", path));
+CommandOptions.validate(environment, okCodes);
             CommandSettings.validateRetries(retries);
-            if (until.isPresent() && !readOnly) {
+            if (!changes.isEmpty() && !restarts.isEmpty()) { throw new IllegalArgumentException("`changes` cannot be combined with `restarts`; restart the service in a later step or in a handler"); }
+if (until.isPresent() && !readOnly) {
                 throw new IllegalArgumentException(
                         "`until` can be used only with `read_only: true`; check the effect of this command in a"
                                 + " separate step");
@@ -104,7 +110,7 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             }
             return irreversible
                     ? new CommandSideEffect.IrreversibleSideEffect()
-                    : new CommandSideEffect.ReversibleSideEffect(undo);
+                    : new CommandSideEffect.ReversibleSideEffect(undo.isEmpty() ? RunCommandAction.NO_UNDO_COMMAND : undo);
         }
     }
 
@@ -117,7 +123,8 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
 
     @Override
     public boolean canContinueAfterFailure(RawStepParameter parameters) {
-        return !hasRestartsParameter(parameters);
+        // A command must not run after its files could not be saved.
+return !hasRestartsParameter(parameters) && !hasItems(parameters.field("changes"));
     }
 
     @Override
@@ -134,9 +141,9 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
 
     /** Returns whether the runbook may declare that the command restarts a service. */
     public static boolean hasRestartsParameter(RawStepParameter parameters) {
-        var restarts = parameters.field("restarts");
-        return restarts instanceof RawStepParameter.ExpressionValue
-                || !restarts.items().isEmpty();
+        return hasItems(parameters.field("restarts")); }
+
+private static boolean hasItems(RawStepParameter list) { return list instanceof RawStepParameter.ExpressionValue || !list.items().isEmpty();
     }
 
     @Override
@@ -164,6 +171,9 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                         CommandSettings.createRetryPolicy(parameters.retries(), parameters.delay(), parameters.until()),
                         Optional.empty(),
                         Optional.empty()));
-        return StepPlan.PlannedActions.of(List.of(program));
+        var actions = new ArrayList<Action>();
+for (var path : parameters.changes()) { actions.add(new CommandFileAction.SaveFile(path, "system-file-" + context.stepIndex() + "-" + actions.size())); }
+actions.add(program);
+return StepPlan.PlannedActions.of(actions);
     }
 }

@@ -45,4 +45,6 @@ public final class SystemPlugin implements Plugin {
                 new DebugStep(),
                 new ConfirmStep());
     }
+
+@Override public List<Class<?>> storedTypes() { return List.of(UnitEnablementAction.class, CommandFileAction.class); }
 }

@@ -1,5 +1,8 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.ActionExecutionPhase;
+import java.util.ArrayList;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
 import dev.runbook.api.action.UnitActivation;
@@ -16,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Starts, stops, restarts or reloads a systemd unit. */
+/** Starts, stops, restarts, reloads, enables or disables a systemd unit. */
 public final class SystemdServiceStep extends AbstractStepType<SystemdServiceStep.Parameters> {
     /** The characters of a unit name (see systemd.unit(5)). systemctl would expand a name with wildcards. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9:_.@\\\\-]+");
@@ -27,12 +30,23 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
     public record Parameters(
             @Doc("Name or alias of the systemd unit, such as haproxy.service. If the name does not end in a unit type,"
                     + " .service is appended.")
-            String name,
+            Optional<String> name,
 
             @Doc("Desired state of the unit: started, stopped, restarted or reloaded. A unit that is not running is"
                     + " started instead of being restarted or reloaded.")
-            DesiredState state) {
-        public Parameters {
+            Optional<DesiredState> state,
+
+@Doc("Whether the unit starts at boot. A rollback restores the links that systemd changed.") Optional<Boolean> enabled,
+
+@Doc("Whether to run `systemctl daemon-reload` first. A start, restart or reload does that by itself if the files of the unit have changed.") @Default("false") boolean daemonReload) {
+public Parameters {
+ boolean actsOnUnit = state.isPresent() || enabled.isPresent();
+ if (!actsOnUnit && !daemonReload) { throw new IllegalArgumentException("set at least one of `state`, `enabled` and `daemon_reload`"); }
+ if (actsOnUnit && name.isEmpty()) { throw new IllegalArgumentException("`state` and `enabled` need the `name` of a unit"); }
+ name.ifPresent(Parameters::validateName);
+}
+
+private static void validateName(String name) {
             if (!NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("\"" + name + "\" is not the name of a systemd unit; name one unit,"
                         + " without wildcards, and use `loop` for several units");
@@ -44,8 +58,7 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         }
 
         /** Returns the name of the unit, including its suffix. */
-        public String unit() {
-            return SUFFIX.matcher(name).find() ? name : name + ".service";
+        public Optional<String> unit() { return name.map(text -> SUFFIX.matcher(text).find() ? text : text + ".service");
         }
     }
 
@@ -53,7 +66,7 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         super(
                 "service",
                 Parameters.class,
-                "Starts, stops, restarts or reloads a systemd unit. The step fails unless a started unit keeps running"
+                "Starts, stops, restarts, reloads, enables or disables a systemd unit. The step fails unless a started unit keeps running"
                         + " for three seconds, or is a oneshot unit that succeeded. A rollback returns the unit to its"
                         + " previous state, with its previous files. etcd, the API server and the units that they"
                         + " depend on are restarted on one host at a time.");
@@ -61,18 +74,31 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        return List.of(new FactRequest.UnitRequest(parameters.unit()));
+        return parameters.unit().<FactRequest>map(FactRequest.UnitRequest::new).stream().toList();
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var state = parameters.state();
-        var inspected = context.facts().findUnit(context.host(), parameters.unit());
-        var unit = inspected.map(InspectedUnit::id).orElse(parameters.unit());
-        var refusal = inspected.flatMap(found -> rejectImpossibleState(found, state, context));
-        if (refusal.isPresent()) {
-            return refusal.get();
-        }
+        var name = parameters.unit().orElse("");
+
+var inspected = context.facts().findUnit(context.host(), name);
+// If the unit files may differ from what systemd reported, the host decides.
+boolean isCurrent = !parameters.daemonReload() && !mayHaveChangedFiles(context);
+var unit = inspected.map(InspectedUnit::id).orElse(name);
+var known = inspected.filter(_ -> isCurrent);
+var checkedState = parameters.state().orElse(parameters.enabled().orElse(false) ? DesiredState.STARTED : DesiredState.STOPPED);
+var refusal = known.flatMap(found -> rejectImpossibleState(found, checkedState, context));
+if (refusal.isPresent()) { return refusal.get(); }
+var plan = parameters.state().map(state -> planState(unit, inspected, state, context)).orElse(StepPlan.PlannedActions.of(List.of()));
+var actions = new ArrayList<>(plan.actions());
+// Disabling comes last, because it removes a unit file that is a link.
+parameters.enabled().ifPresent(enabled -> actions.add(enabled ? 0 : actions.size(), new UnitEnablementAction.SetEnabled(unit, enabled, context.stepIndex())));
+if (parameters.daemonReload()) { actions.addFirst(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.FORWARD)); }
+return plan.withActions(actions);
+}
+
+private static StepPlan.PlannedActions planState(String unit, Optional<InspectedUnit> inspected, DesiredState state, StepContext context) {
+        
         if (isKnownToBeInState(unit, state, context)) {
             return StepPlan.PlannedActions.noOp(unit + " is already in the desired state");
         }
@@ -86,12 +112,10 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         return StepPlan.PlannedActions.of(List.of(action), notes);
     }
 
-    /** Refuses what systemd would refuse. If an earlier step may change the unit files, the host decides instead. */
+    /** Refuses what systemd would refuse. */
     private static Optional<StepPlan> rejectImpossibleState(
             InspectedUnit unit, DesiredState state, StepContext context) {
-        if (mayHaveChangedFiles(context)) {
-            return Optional.empty();
-        }
+        
         var loadState = unit.property("LoadState");
         if (loadState.equals("not-found") && !(unit.isActive() && state == DesiredState.STOPPED)) {
             return Optional.of(context.createPlanningFailure(

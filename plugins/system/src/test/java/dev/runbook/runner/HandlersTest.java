@@ -39,7 +39,7 @@ class HandlersTest extends LocalShellsTestBase {
     void planNamesTheCauseOnEachHost() throws Exception {
         try (var prepared = prepare(RELOAD + CONFIGURE)) {
             var handler = prepared.plan().steps().getLast();
-            assertThat(handler.hosts().firstEntry().getValue().notes()).contains("notified by step 1 (copy)");
+            assertThat(handler.hosts().firstEntry().getValue().notes()).contains("notified by \"copy\" (line 8)");
             assertThat(handler.actionsOn("b")).isEmpty();
         }
     }
@@ -119,7 +119,7 @@ class HandlersTest extends LocalShellsTestBase {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("thorough")
     void skippedHandlerSurvivesFaults() throws Exception {
         StepContract.forSteps("""
             - command: {argv: [touch, $DIR/made], changes: [$DIR/made]}

@@ -62,14 +62,14 @@ class PlaybookDifferentialTest extends LocalShellsTestBase {
         var playbook = new StringBuilder();
         for (int play = 0; play < Integer.getInteger("playbooks", 5); play++) {
             var serial = "serial: " + (1 + random.nextInt(2));
-            var tasks = new ArrayList<>(List.of(new Task("import_role: {name: role}", "include: role.yml")));
+            var tasks = new ArrayList<>(List.of(new Task("meta: noop", "include: role.yml")));
             IntStream.range(0, 6).forEach(_ -> tasks.add(generateTask(true)));
             tasks.add(log("end-of-play-" + play));
             var steps = Task.list("steps", tasks);
             var handlers = Task.list(
                     "handlers",
                     IntStream.range(0, 4).mapToObj(this::generateHandler).toList());
-            playbook.append("- {hosts: all, gather_facts: false, %s, %s, %s}\n"
+            playbook.append("- {hosts: all, gather_facts: false, roles: [role], %s, %s, %s}\n"
                     .formatted(serial, steps.ansible(), handlers.ansible()));
             var result =
                     apply(String.join("\n", serial.endsWith("1") ? serial : "", steps.runbook(), handlers.runbook()));

@@ -57,8 +57,7 @@ final class NotificationTracker {
                                 step.index(),
                                 notified,
                                 new HandlerTrigger(planned.index(), host),
-                                step.name(),
-                                isCertain));
+                                "\"" + step.name() + "\" (line " + step.position().line() + ")", isCertain));
             }
         });
     }
@@ -93,7 +92,7 @@ final class NotificationTracker {
 
     private static String describe(List<Change> changes, String conjunction) {
         return changes.stream()
-                .map(change -> "step " + (change.trigger().step() + 1) + " (" + change.name() + ")")
+                .map(Change::name)
                 .distinct()
                 .collect(Collectors.joining(conjunction));
     }

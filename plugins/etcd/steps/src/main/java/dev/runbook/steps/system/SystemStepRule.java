@@ -69,13 +69,13 @@ public final class SystemStepRule implements PlanRule {
 
     @Override
     public Optional<StepPlan> findRefusal(Record parameters, StepContext context) {
-        if (!(parameters instanceof SystemdServiceStep.Parameters service)) {
+        if (!(parameters instanceof SystemdServiceStep.Parameters service) || service.unit().isEmpty()) {
             return Optional.empty();
         }
         var unit = context.facts()
-                .findUnit(context.host(), service.unit())
+                .findUnit(context.host(), service.unit().get())
                 .map(InspectedUnit::id)
-                .orElse(service.unit());
+                .orElse(service.unit().get());
         return rejectStaticPod(unit, ControlPlaneContext.of(context));
     }
 

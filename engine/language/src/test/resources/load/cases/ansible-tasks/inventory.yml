@@ -1,0 +1,5 @@
+etcd:
+  hosts:
+    cp[1:3]:
+kube_control_plane:
+  children: {etcd: }
