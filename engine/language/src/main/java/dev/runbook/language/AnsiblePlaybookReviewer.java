@@ -45,7 +45,9 @@ final class AnsiblePlaybookReviewer {
             "yum",
             "package",
             "wait_for",
-            "wait-for");
+            "wait-for",
+            "get_url",
+            "get-url");
 
     private record Construct(String description, String hint) {}
 

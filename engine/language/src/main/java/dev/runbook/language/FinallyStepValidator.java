@@ -52,7 +52,8 @@ public final class FinallyStepValidator {
         }
         var parameters = step.call().resolveStaticParameters(inputs);
         return parameters.field("undo").items().isEmpty()
-                        && parameters.field("changes").items().isEmpty() && parameters.field("restarts").items().isEmpty()
+                        && parameters.field("changes").items().isEmpty()
+                        && parameters.field("restarts").items().isEmpty()
                 ? Optional.empty()
                 : createUnsupportedStepProblem(
                         step,

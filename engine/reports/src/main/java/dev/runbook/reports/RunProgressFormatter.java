@@ -202,7 +202,10 @@ public final class RunProgressFormatter {
         return switch (ended.result()) {
             case ActionResult.SuccessResult _, ActionResult.UnchangedResult _ ->
                 now.finished() == now.total() && verbosity != Verbosity.QUIET
-                        ? Optional.of(formatHostLine(ended.host(), style.green("ok"), now.elapsed()))
+                        ? Optional.of(formatHostLine(
+                                ended.host(),
+                                ended.result().isSkipped() ? style.dim("not notified") : style.green("ok"),
+                                now.elapsed()))
                         : Optional.empty();
             case ActionResult.FailedResult _,
                     ActionResult.PreconditionFailedResult _,

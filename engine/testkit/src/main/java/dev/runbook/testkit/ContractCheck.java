@@ -93,8 +93,10 @@ final class ContractCheck {
             checkStoredForms(plan);
             requireSuccess("the first run", engine.apply(prepared, listener));
         }
-        long actions =
-                events.stream().filter(RunEvent.ActionEnded.class::isInstance).count();
+        long actions = events.stream()
+                .filter(event -> event instanceof RunEvent.ActionEnded ended
+                        && !ended.result().isSkipped())
+                .count();
         var after = describeHost();
         if (contract.change == Change.NEVER) {
             requireEqual("the steps must change nothing", before, after);

@@ -1,50 +1,93 @@
 package dev.runbook.system;
 
+import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.List;
-import dev.runbook.api.model.StoredName;
-import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.SimulatedHost;
-import dev.runbook.api.action.ShellScript;
-import dev.runbook.api.action.RollbackStrategy;
-import dev.runbook.api.model.ActionResult;
-import dev.runbook.api.action.ActionId;
+
 /** Makes a command reversible by saving a file that the command is about to create, change or remove. */
 sealed interface CommandFileAction extends PluginAction {
-ShellScript SCRIPT = ShellScript.of(CommandFileAction.class, "command-files.sh");
+    ShellScript SCRIPT = ShellScript.of(CommandFileAction.class, "command-files.sh");
 
-String path();
+    String path();
 
-@Override default Duration deadline() { return PathAction.SLOW_DEADLINE; }
+    @Override
+    default Duration deadline() {
+        return PathAction.SLOW_DEADLINE;
+    }
 
-@Override default List<Effect> effects() { return List.of(new Effect.ChangesPath(path())); }
+    @Override
+    default List<Effect> effects() {
+        return List.of(new Effect.ChangesPath(path()));
+    }
 
-/** Copies a file to the run's directory under the name {@code record}, or records that the file is missing. */
-@StoredName("command.save-file") record SaveFile(String path, String record) implements CommandFileAction {
-@Override public String describe() { return "save " + path + " for a rollback"; }
+    /** Copies a file to the run's directory under the name {@code record}, or records that the file is missing. */
+    @StoredName("command.save-file")
+    record SaveFile(String path, String record) implements CommandFileAction {
+        @Override
+        public String describe() {
+            return "save " + path + " for a rollback";
+        }
 
-@Override public boolean requiresFreeDiskSpace() { return true; }
+        @Override
+        public boolean requiresFreeDiskSpace() {
+            return true;
+        }
 
-@Override public RollbackStrategy rollbackStrategy() { return RollbackStrategy.ofActions(new RestoreFile(path, record)); }
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return RollbackStrategy.ofActions(new RestoreFile(path, record));
+        }
 
-@Override public Execution execution(ActionId id) { return SCRIPT.call("system_save_file", path, record); }
+        @Override
+        public Execution execution(ActionId id) {
+            return SCRIPT.call("system_save_file", path, record);
+        }
 
-@Override public ActionResult simulate(SimulatedHost host) { host.runRecords().putIfAbsent(record, host.readFile(path).map(text -> "+" + text).orElse("")); return new ActionResult.SuccessResult(Duration.ZERO); }
-}
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            host.runRecords()
+                    .putIfAbsent(
+                            record, host.readFile(path).map(text -> "+" + text).orElse(""));
+            return new ActionResult.SuccessResult(Duration.ZERO);
+        }
+    }
 
-/** Returns a file to the state that {@link SaveFile} recorded. */
-@StoredName("command.restore-file") record RestoreFile(String path, String record) implements CommandFileAction {
-@Override public String describe() { return "restore " + path; }
+    /** Returns a file to the state that {@link SaveFile} recorded. */
+    @StoredName("command.restore-file")
+    record RestoreFile(String path, String record) implements CommandFileAction {
+        @Override
+        public String describe() {
+            return "restore " + path;
+        }
 
-@Override public RollbackStrategy rollbackStrategy() { return new RollbackStrategy.NoOpRollback("the action is part of a rollback"); }
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return new RollbackStrategy.NoOpRollback("the action is part of a rollback");
+        }
 
-@Override public Execution execution(ActionId id) { return SCRIPT.call("system_restore_file", path, record); }
+        @Override
+        public Execution execution(ActionId id) {
+            return SCRIPT.call("system_restore_file", path, record);
+        }
 
-@Override public ActionResult simulate(SimulatedHost host) { var saved = host.runRecords().remove(record);
-if ("".equals(saved)) { host.readFile(path).ifPresent(_ -> host.removeFile(path)); } else if (saved != null) { host.writeFile(path, saved.substring(1)); } return new ActionResult.SuccessResult(Duration.ZERO); }
-}
-
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            var saved = host.runRecords().remove(record);
+            if ("".equals(saved)) {
+                host.readFile(path).ifPresent(_ -> host.removeFile(path));
+            } else if (saved != null) {
+                host.writeFile(path, saved.substring(1));
+            }
+            return new ActionResult.SuccessResult(Duration.ZERO);
+        }
+    }
 }

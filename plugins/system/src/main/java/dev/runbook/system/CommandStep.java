@@ -1,7 +1,6 @@
 package dev.runbook.system;
 
 import dev.runbook.api.action.Action;
-import java.util.ArrayList;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
@@ -18,6 +17,7 @@ import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,9 +49,12 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                     + " restarts a service, runs after the rollback has restored the files of earlier steps.")
             List<String> undo,
 
-            @Doc("The absolute paths of the files that the command creates, changes or removes. The step saves them first, and a rollback restores them. If the command changes nothing else, it needs no `undo`.") List<String> changes,
+            @Doc("The absolute paths of the files that the command creates, changes or removes. The step saves them"
+                    + " first, and a rollback restores them. If the command changes nothing else, it needs no"
+                    + " `undo`.")
+            List<String> changes,
 
-@Doc("Working directory of the command on the host.")
+            @Doc("Working directory of the command on the host.")
             Optional<String> chdir,
 
             @Doc("Services that the command and its undo command restart before they exit: etcd, api-server or"
@@ -82,17 +85,21 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
             int declared = (readOnly ? 1 : 0) + (irreversible ? 1 : 0) + (undo.isEmpty() && changes.isEmpty() ? 0 : 1);
             if (declared != 1) {
                 throw new IllegalArgumentException(
-                        "specify how the command is undone by setting exactly one of `undo` (or `changes`), `read_only: true` or"
-                                + " `irreversible: true`");
+                        "specify how the command is undone by setting exactly one of `undo` (or `changes`),"
+                                + " `read_only: true` or `irreversible: true`");
             }
             if (readOnly && !restarts.isEmpty()) {
                 throw new IllegalArgumentException("`read_only` cannot be set on a command that restarts a service");
             }
             changes.forEach(path -> PathSteps.validatePath("changes", path));
-CommandOptions.validate(environment, okCodes);
+            CommandOptions.validate(environment, okCodes);
             CommandSettings.validateRetries(retries);
-            if (!changes.isEmpty() && !restarts.isEmpty()) { throw new IllegalArgumentException("`changes` cannot be combined with `restarts`; restart the service in a later step or in a handler"); }
-if (until.isPresent() && !readOnly) {
+            if (!changes.isEmpty() && !restarts.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "`changes` cannot be combined with `restarts`; restart the service in a later step or in a"
+                                + " handler");
+            }
+            if (until.isPresent() && !readOnly) {
                 throw new IllegalArgumentException(
                         "`until` can be used only with `read_only: true`; check the effect of this command in a"
                                 + " separate step");
@@ -110,7 +117,8 @@ if (until.isPresent() && !readOnly) {
             }
             return irreversible
                     ? new CommandSideEffect.IrreversibleSideEffect()
-                    : new CommandSideEffect.ReversibleSideEffect(undo.isEmpty() ? RunCommandAction.NO_UNDO_COMMAND : undo);
+                    : new CommandSideEffect.ReversibleSideEffect(
+                            undo.isEmpty() ? RunCommandAction.NO_UNDO_COMMAND : undo);
         }
     }
 
@@ -124,7 +132,7 @@ if (until.isPresent() && !readOnly) {
     @Override
     public boolean canContinueAfterFailure(RawStepParameter parameters) {
         // A command must not run after its files could not be saved.
-return !hasRestartsParameter(parameters) && !hasItems(parameters.field("changes"));
+        return !hasRestartsParameter(parameters) && !hasItems(parameters.field("changes"));
     }
 
     @Override
@@ -141,9 +149,11 @@ return !hasRestartsParameter(parameters) && !hasItems(parameters.field("changes"
 
     /** Returns whether the runbook may declare that the command restarts a service. */
     public static boolean hasRestartsParameter(RawStepParameter parameters) {
-        return hasItems(parameters.field("restarts")); }
+        return hasItems(parameters.field("restarts"));
+    }
 
-private static boolean hasItems(RawStepParameter list) { return list instanceof RawStepParameter.ExpressionValue || !list.items().isEmpty();
+    private static boolean hasItems(RawStepParameter list) {
+        return list instanceof RawStepParameter.ExpressionValue || !list.items().isEmpty();
     }
 
     @Override
@@ -172,8 +182,11 @@ private static boolean hasItems(RawStepParameter list) { return list instanceof 
                         Optional.empty(),
                         Optional.empty()));
         var actions = new ArrayList<Action>();
-for (var path : parameters.changes()) { actions.add(new CommandFileAction.SaveFile(path, "system-file-" + context.stepIndex() + "-" + actions.size())); }
-actions.add(program);
-return StepPlan.PlannedActions.of(actions);
+        for (var path : parameters.changes()) {
+            actions.add(
+                    new CommandFileAction.SaveFile(path, "system-file-" + context.stepIndex() + "-" + actions.size()));
+        }
+        actions.add(program);
+        return StepPlan.PlannedActions.of(actions);
     }
 }

@@ -18,7 +18,7 @@ public final class SystemPlugin implements Plugin {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(SystemChangeAction.class);
+        return List.of(SystemChangeAction.class, UnitEnablementAction.class, CommandFileAction.class);
     }
 
     @Override
@@ -45,6 +45,4 @@ public final class SystemPlugin implements Plugin {
                 new DebugStep(),
                 new ConfirmStep());
     }
-
-@Override public List<Class<?>> storedTypes() { return List.of(UnitEnablementAction.class, CommandFileAction.class); }
 }

@@ -1,19 +1,19 @@
 package dev.runbook.system;
 
 import dev.runbook.api.action.ActionExecutionPhase;
-import java.util.ArrayList;
-import dev.runbook.api.step.Default;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.facts.InspectedUnit;
 import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,17 +36,25 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
                     + " started instead of being restarted or reloaded.")
             Optional<DesiredState> state,
 
-@Doc("Whether the unit starts at boot. A rollback restores the links that systemd changed.") Optional<Boolean> enabled,
+            @Doc("Whether the unit starts at boot. A rollback restores the links that systemd changed.")
+            Optional<Boolean> enabled,
 
-@Doc("Whether to run `systemctl daemon-reload` first. A start, restart or reload does that by itself if the files of the unit have changed.") @Default("false") boolean daemonReload) {
-public Parameters {
- boolean actsOnUnit = state.isPresent() || enabled.isPresent();
- if (!actsOnUnit && !daemonReload) { throw new IllegalArgumentException("set at least one of `state`, `enabled` and `daemon_reload`"); }
- if (actsOnUnit && name.isEmpty()) { throw new IllegalArgumentException("`state` and `enabled` need the `name` of a unit"); }
- name.ifPresent(Parameters::validateName);
-}
+            @Doc("Whether to run `systemctl daemon-reload` first. A start, restart or reload does that by itself if"
+                    + " the files of the unit have changed.")
+            @Default("false")
+            boolean daemonReload) {
+        public Parameters {
+            boolean actsOnUnit = state.isPresent() || enabled.isPresent();
+            if (!actsOnUnit && !daemonReload) {
+                throw new IllegalArgumentException("set at least one of `state`, `enabled` and `daemon_reload`");
+            }
+            if (actsOnUnit && name.isEmpty()) {
+                throw new IllegalArgumentException("`state` and `enabled` need the `name` of a unit");
+            }
+            name.ifPresent(Parameters::validateName);
+        }
 
-private static void validateName(String name) {
+        private static void validateName(String name) {
             if (!NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("\"" + name + "\" is not the name of a systemd unit; name one unit,"
                         + " without wildcards, and use `loop` for several units");
@@ -58,7 +66,8 @@ private static void validateName(String name) {
         }
 
         /** Returns the name of the unit, including its suffix. */
-        public Optional<String> unit() { return name.map(text -> SUFFIX.matcher(text).find() ? text : text + ".service");
+        public Optional<String> unit() {
+            return name.map(text -> SUFFIX.matcher(text).find() ? text : text + ".service");
         }
     }
 
@@ -66,39 +75,54 @@ private static void validateName(String name) {
         super(
                 "service",
                 Parameters.class,
-                "Starts, stops, restarts, reloads, enables or disables a systemd unit. The step fails unless a started unit keeps running"
-                        + " for three seconds, or is a oneshot unit that succeeded. A rollback returns the unit to its"
-                        + " previous state, with its previous files. etcd, the API server and the units that they"
-                        + " depend on are restarted on one host at a time.");
+                "Starts, stops, restarts, reloads, enables or disables a systemd unit. The step fails unless a started"
+                    + " unit keeps running for three seconds, or is a oneshot unit that succeeded. A rollback returns"
+                    + " the unit to its previous state, with its previous files. etcd, the API server and the units"
+                    + " that they depend on are restarted on one host at a time.");
     }
 
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-        return parameters.unit().<FactRequest>map(FactRequest.UnitRequest::new).stream().toList();
+        return parameters.unit().<FactRequest>map(FactRequest.UnitRequest::new).stream()
+                .toList();
     }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
         var name = parameters.unit().orElse("");
 
-var inspected = context.facts().findUnit(context.host(), name);
-// If the unit files may differ from what systemd reported, the host decides.
-boolean isCurrent = !parameters.daemonReload() && !mayHaveChangedFiles(context);
-var unit = inspected.map(InspectedUnit::id).orElse(name);
-var known = inspected.filter(_ -> isCurrent);
-var checkedState = parameters.state().orElse(parameters.enabled().orElse(false) ? DesiredState.STARTED : DesiredState.STOPPED);
-var refusal = known.flatMap(found -> rejectImpossibleState(found, checkedState, context));
-if (refusal.isPresent()) { return refusal.get(); }
-var plan = parameters.state().map(state -> planState(unit, inspected, state, context)).orElse(StepPlan.PlannedActions.of(List.of()));
-var actions = new ArrayList<>(plan.actions());
-// Disabling comes last, because it removes a unit file that is a link.
-parameters.enabled().ifPresent(enabled -> actions.add(enabled ? 0 : actions.size(), new UnitEnablementAction.SetEnabled(unit, enabled, context.stepIndex())));
-if (parameters.daemonReload()) { actions.addFirst(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.FORWARD)); }
-return plan.withActions(actions);
-}
+        var inspected = context.facts().findUnit(context.host(), name);
+        // If the unit files may differ from what systemd reported, the host decides.
+        boolean isCurrent = !parameters.daemonReload() && !mayHaveChangedFiles(context);
+        var unit = inspected.map(InspectedUnit::id).orElse(name);
+        var known = inspected.filter(_ -> isCurrent);
+        var checkedState = parameters
+                .state()
+                .orElse(parameters.enabled().orElse(false) ? DesiredState.STARTED : DesiredState.STOPPED);
+        var refusal = known.flatMap(found -> rejectImpossibleState(found, checkedState, context));
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        var plan = parameters
+                .state()
+                .map(state -> planState(unit, inspected, state, context))
+                .orElse(StepPlan.PlannedActions.of(List.of()));
+        var actions = new ArrayList<>(plan.actions());
+        // Disabling comes last, because it removes a unit file that is a link.
+        parameters
+                .enabled()
+                .ifPresent(enabled -> actions.add(
+                        enabled ? 0 : actions.size(),
+                        new UnitEnablementAction.SetEnabled(unit, enabled, context.stepIndex())));
+        if (parameters.daemonReload()) {
+            actions.addFirst(new SystemdUnitAction.ReloadUnits(ActionExecutionPhase.FORWARD));
+        }
+        return plan.withActions(actions);
+    }
 
-private static StepPlan.PlannedActions planState(String unit, Optional<InspectedUnit> inspected, DesiredState state, StepContext context) {
-        
+    private static StepPlan.PlannedActions planState(
+            String unit, Optional<InspectedUnit> inspected, DesiredState state, StepContext context) {
+
         if (isKnownToBeInState(unit, state, context)) {
             return StepPlan.PlannedActions.noOp(unit + " is already in the desired state");
         }
@@ -115,7 +139,7 @@ private static StepPlan.PlannedActions planState(String unit, Optional<Inspected
     /** Refuses what systemd would refuse. */
     private static Optional<StepPlan> rejectImpossibleState(
             InspectedUnit unit, DesiredState state, StepContext context) {
-        
+
         var loadState = unit.property("LoadState");
         if (loadState.equals("not-found") && !(unit.isActive() && state == DesiredState.STOPPED)) {
             return Optional.of(context.createPlanningFailure(

@@ -1,50 +1,91 @@
 package dev.runbook.system;
 
-import java.util.Objects;
-import dev.runbook.api.action.Execution;
-import java.time.Duration;
-import dev.runbook.api.action.PluginAction;
-import java.util.List;
-import dev.runbook.api.model.StoredName;
-import dev.runbook.api.action.Effect;
-import dev.runbook.api.action.SimulatedHost;
-import dev.runbook.api.action.ShellScript;
-import dev.runbook.api.action.RollbackStrategy;
-import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.action.ActionId;
+import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.PluginAction;
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.action.ShellScript;
+import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.model.ActionResult;
+import dev.runbook.api.model.StoredName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
 /** Changes whether a systemd unit starts at boot. */
 sealed interface UnitEnablementAction extends PluginAction {
-ShellScript SCRIPT = ShellScript.of(UnitEnablementAction.class, "enablement.sh");
+    ShellScript SCRIPT = ShellScript.of(UnitEnablementAction.class, "enablement.sh");
 
-@Override default boolean requiresRoot() { return true; }
+    @Override
+    default boolean requiresRoot() {
+        return true;
+    }
 
-@Override default Duration deadline() { return Duration.ofMinutes(2); }
+    @Override
+    default Duration deadline() {
+        return Duration.ofMinutes(2);
+    }
 
-@Override default List<Effect> effects() { return List.of(new Effect.ReloadsUnitFiles()); }
+    @Override
+    default List<Effect> effects() {
+        return List.of(new Effect.ReloadsUnitFiles());
+    }
 
-/** Enables or disables a unit, and records the changed links under the number of the step. */
-@StoredName("unit.set-enabled") record SetEnabled(String unit, boolean enabled, int step) implements UnitEnablementAction {
-@Override public String describe() { return (enabled ? "enable " : "disable ") + unit; }
+    /** Enables or disables a unit, and records the changed links under the number of the step. */
+    @StoredName("unit.set-enabled")
+    record SetEnabled(String unit, boolean enabled, int step) implements UnitEnablementAction {
+        @Override
+        public String describe() {
+            return (enabled ? "enable " : "disable ") + unit;
+        }
 
-@Override public RollbackStrategy rollbackStrategy() { return RollbackStrategy.ofActions(new RestoreLinks(unit, step)); }
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return RollbackStrategy.ofActions(new RestoreLinks(unit, step));
+        }
 
-@Override public Execution execution(ActionId id) { return SCRIPT.call("system_set_enabled", unit, enabled ? "enable" : "disable", String.valueOf(step)); }
+        @Override
+        public Execution execution(ActionId id) {
+            return SCRIPT.call("system_set_enabled", unit, enabled ? "enable" : "disable", String.valueOf(step));
+        }
 
-@Override public ActionResult simulate(SimulatedHost host) { var previous = host.state().put("system enabled " + unit, String.valueOf(enabled));
-if (String.valueOf(enabled).equals(previous)) { return new ActionResult.UnchangedResult(Duration.ZERO); }
-host.runRecords().putIfAbsent("system-links-" + step, Objects.requireNonNullElse(previous, "")); return new ActionResult.SuccessResult(Duration.ZERO); }
-}
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            var previous = host.state().put("system enabled " + unit, String.valueOf(enabled));
+            if (String.valueOf(enabled).equals(previous)) {
+                return new ActionResult.UnchangedResult(Duration.ZERO);
+            }
+            host.runRecords().putIfAbsent("system-links-" + step, Objects.requireNonNullElse(previous, ""));
+            return new ActionResult.SuccessResult(Duration.ZERO);
+        }
+    }
 
-/** Restores the links that {@link SetEnabled} changed. */
-@StoredName("unit.restore-links") record RestoreLinks(String unit, int step) implements UnitEnablementAction {
-@Override public String describe() { return "restore whether " + unit + " starts at boot"; }
+    /** Restores the links that {@link SetEnabled} changed. */
+    @StoredName("unit.restore-links")
+    record RestoreLinks(String unit, int step) implements UnitEnablementAction {
+        @Override
+        public String describe() {
+            return "restore whether " + unit + " starts at boot";
+        }
 
-@Override public RollbackStrategy rollbackStrategy() { return new RollbackStrategy.NoOpRollback("the action is part of a rollback"); }
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return new RollbackStrategy.NoOpRollback("the action is part of a rollback");
+        }
 
-@Override public Execution execution(ActionId id) { return SCRIPT.call("system_restore_links", String.valueOf(step)); }
+        @Override
+        public Execution execution(ActionId id) {
+            return SCRIPT.call("system_restore_links", String.valueOf(step));
+        }
 
-@Override public ActionResult simulate(SimulatedHost host) { var previous = host.runRecords().remove("system-links-" + step);
-if (previous != null) { host.state().compute("system enabled " + unit, (_, _) -> previous.isEmpty() ? null : previous); } return new ActionResult.SuccessResult(Duration.ZERO); }
-}
-
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            var previous = host.runRecords().remove("system-links-" + step);
+            if (previous != null) {
+                host.state().compute("system enabled " + unit, (_, _) -> previous.isEmpty() ? null : previous);
+            }
+            return new ActionResult.SuccessResult(Duration.ZERO);
+        }
+    }
 }

@@ -50,11 +50,15 @@ class SystemStepContractTest {
     }
 
     @Test
-void restoresFilesThatCommandChanges() throws Exception {
- createContract("- command: {argv: [sh, -c, 'echo new | tee $DIR/app.conf $DIR/key; rm -f $DIR/app.tmpl'], changes: [$DIR/app.conf, $DIR/key, $DIR/app.tmpl]}").changing(Change.EVERY_RUN).withoutComparingSimulation().verify();
-}
+    void restoresFilesThatCommandChanges() throws Exception {
+        createContract("- command: {argv: [sh, -c, 'echo new | tee $DIR/app.conf $DIR/key; rm -f $DIR/app.tmpl'],"
+                        + " changes: [$DIR/app.conf, $DIR/key, $DIR/app.tmpl]}")
+                .changing(Change.EVERY_RUN)
+                .withoutComparingSimulation()
+                .verify();
+    }
 
-@Test
+    @Test
     void writesSecretToFile() throws Exception {
         createContract("- copy: {dest: $DIR/token, content: 'token ${{ inputs.token }}', mode: '0600'}")
                 .withSecret("token", "tiger-lily")

@@ -80,52 +80,57 @@ class ServiceStepTest {
     }
 
     /** The opposite command would lose the link that was made by hand, and would disable the other unit. */
-@Test
-void enablesAndDisablesWithExactUndo() throws Exception {
- host.installUnit("app.service", APP + "[Install]\nWantedBy=app.target\nAlias=app-alias.service\nAlso=app-other.service");
- host.installUnit("app-other.service", APP + "[Install]\nWantedBy=multi-user.target");
- host.exec("systemctl enable app-other");
- var listLinks = "find /etc/systemd/system -printf '%p %m %l\\n' | sort";
- for (boolean enabled : List.of(true, false)) {
-  var step = "- service: {name: app, enabled: " + enabled + "}\n";
-  var before = host.exec(listLinks);
+    @Test
+    void enablesAndDisablesWithExactUndo() throws Exception {
+        host.installUnit(
+                "app.service", APP + "[Install]\nWantedBy=app.target\nAlias=app-alias.service\nAlso=app-other.service");
+        host.installUnit("app-other.service", APP + "[Install]\nWantedBy=multi-user.target");
+        host.exec("systemctl enable app-other");
+        var listLinks = "find /etc/systemd/system -printf '%p %m %l\\n' | sort";
+        for (boolean enabled : List.of(true, false)) {
+            var step = "- service: {name: app, enabled: " + enabled + "}\n";
+            var before = host.exec(listLinks);
 
-  rollBack(step);
-  assertThat(host.exec(listLinks)).isEqualTo(before);
+            rollBack(step);
+            assertThat(host.exec(listLinks)).isEqualTo(before);
 
-  assertThat(host.apply(step).ending()).isEqualTo(Ending.SUCCEEDED);
-  assertThat(host.exec("systemctl is-enabled app || :")).isEqualTo(enabled ? "enabled" : "disabled");
-  host.exec("systemctl add-wants multi-user.target app.service");
- }
-}
+            assertThat(host.apply(step).ending()).isEqualTo(Ending.SUCCEEDED);
+            assertThat(host.exec("systemctl is-enabled app || :")).isEqualTo(enabled ? "enabled" : "disabled");
+            host.exec("systemctl add-wants multi-user.target app.service");
+        }
+    }
 
-@Test
-void rollbackReloadsUnitFilesAfterItRestoresThem() throws Exception {
- rollBack(NEW_DROP_IN + "- service: {daemon_reload: true}\n");
+    @Test
+    void rollbackReloadsUnitFilesAfterItRestoresThem() throws Exception {
+        rollBack(NEW_DROP_IN + "- service: {daemon_reload: true}\n");
 
- assertThat(host.exec("systemctl show --value --property=Environment app")).isEqualTo("RELEASE=old");
-}
+        assertThat(host.exec("systemctl show --value --property=Environment app"))
+                .isEqualTo("RELEASE=old");
+    }
 
-@Test
-void handlerRestartsOnlyAfterChange() throws Exception {
- var steps = """
+    @Test
+    @Tag("thorough")
+    void handlerRestartsOnlyAfterChange() throws Exception {
+        var steps = """
             - service: {name: app, state: started}
             - {copy: {dest: /etc/app.conf, content: new}, notify: restart}
             - meta: flush_handlers
             """;
- var handlers = "handlers: [{name: restart, service: {name: app, state: restarted}}]";
- var readInvocation = "systemctl show --property=InvocationID app";
- var first = host.exec(readInvocation);
+        var handlers = "handlers: [{name: restart, service: {name: app, state: restarted}}]";
+        var readInvocation = "systemctl show --property=InvocationID app";
+        var first = host.exec(readInvocation);
 
- assertThat(host.apply(steps.replace("new", "\"old\\n\"") + SystemdHost.FAIL + handlers).ending()).isEqualTo(Ending.ROLLED_BACK);
- assertThat(host.exec(readInvocation)).isEqualTo(first);
+        assertThat(host.apply(steps.replace("new", "\"old\\n\"") + SystemdHost.FAIL + handlers)
+                        .ending())
+                .isEqualTo(Ending.ROLLED_BACK);
+        assertThat(host.exec(readInvocation)).isEqualTo(first);
 
- assertThat(host.apply(steps + SystemdHost.FAIL + handlers).ending()).isEqualTo(Ending.ROLLED_BACK);
- assertThat(host.exec(readInvocation)).isNotEqualTo(first);
- assertThat(host.exec("cat /run/app.live")).isEqualTo("old old");
-}
+        assertThat(host.apply(steps + SystemdHost.FAIL + handlers).ending()).isEqualTo(Ending.ROLLED_BACK);
+        assertThat(host.exec(readInvocation)).isNotEqualTo(first);
+        assertThat(host.exec("cat /run/app.live")).isEqualTo("old old");
+    }
 
-/** See ansible/ansible#24450. */
+    /** See ansible/ansible#24450. */
     @Test
     void failsWhenUnitFailsJustAfterItsStart() throws Exception {
         host.installUnit("app-crash.service", "[Service]\nExecStart=/bin/sh -c 'sleep 1; echo no licence; exit 3'");

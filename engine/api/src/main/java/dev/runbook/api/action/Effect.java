@@ -65,9 +65,9 @@ public sealed interface Effect {
     record StopsContainer(String name) implements ServiceEffect {}
 
     /** Makes systemd read its unit files. A rollback reloads them again after it has restored one. */
-record ReloadsUnitFiles() implements Effect {}
+    record ReloadsUnitFiles() implements Effect {}
 
-/** Interrupts every service on the host. */
+    /** Interrupts every service on the host. */
     record RebootsHost() implements Effect {}
 
     /** Reads a file of {@code size} bytes on the controller. A decrypted file is retained until the action has ended. */

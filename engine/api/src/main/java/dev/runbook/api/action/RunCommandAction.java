@@ -24,8 +24,8 @@ public record RunCommandAction(
         Optional<String> description,
         Optional<CommandOptions> options)
         implements Action {
-/** The undo of a command whose changes the other actions of its step undo. */
-public static final List<String> NO_UNDO_COMMAND = List.of("sh", "-c", ":");
+    /** The undo of a command whose changes the other actions of its step undo. */
+    public static final List<String> NO_UNDO_COMMAND = List.of("sh", "-c", ":");
 
     public RunCommandAction(
             List<String> argv,

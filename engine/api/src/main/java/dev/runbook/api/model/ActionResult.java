@@ -24,9 +24,20 @@ public sealed interface ActionResult {
         }
     }
 
-    /** The action changed nothing, because the host was already in the desired state. */
+    /**
+     * The action changed nothing, because the host was already in the desired state.
+     *
+     * @param skipReason present if the action was not needed and never ran, so a check has verified nothing
+     */
     @StoredName("result.unchanged")
-    record UnchangedResult(Duration took) implements ActionResult {}
+    record UnchangedResult(Duration took, Optional<String> skipReason) implements ActionResult {
+        public static final UnchangedResult NOT_NOTIFIED =
+                new UnchangedResult(Duration.ZERO, Optional.of("not notified"));
+
+        public UnchangedResult(Duration took) {
+            this(took, Optional.empty());
+        }
+    }
 
     /**
      * The action changed nothing, because the host was neither in the initial state that the action expects nor in the
@@ -82,7 +93,7 @@ public sealed interface ActionResult {
     default ActionResult withDuration(Duration time) {
         return switch (this) {
             case SuccessResult done -> new SuccessResult(time, done.note(), done.output());
-            case UnchangedResult _ -> new UnchangedResult(time);
+            case UnchangedResult unchanged -> new UnchangedResult(time, unchanged.skipReason());
             case PreconditionFailedResult refused -> new PreconditionFailedResult(refused.failure(), time);
             case UndeliveredResult barred -> new UndeliveredResult(barred.failure(), time);
             case LockLostResult fenced -> new LockLostResult(fenced.failure(), time);
@@ -94,5 +105,11 @@ public sealed interface ActionResult {
 
     default boolean succeeded() {
         return this instanceof SuccessResult || this instanceof UnchangedResult;
+    }
+
+    /** Returns whether the action belongs to a handler that turned out not to be needed. */
+    default boolean isSkipped() {
+        return this instanceof UnchangedResult unchanged
+                && unchanged.skipReason().isPresent();
     }
 }

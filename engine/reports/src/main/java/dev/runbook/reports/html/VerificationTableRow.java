@@ -44,7 +44,10 @@ record VerificationTableRow(
             history.getActionRecordsByHost(step.index())
                     .forEach((host, records) -> records.forEach(record -> {
                         if (record.action() instanceof WaitForProbeAction await
-                                && await.direction().appliesToNormalRun()) {
+                                && await.direction().appliesToNormalRun()
+                                && record.result()
+                                        .filter(ActionResult::isSkipped)
+                                        .isEmpty()) {
                             listVerifiedValues(await.probe(), record)
                                     .forEach(each -> mergeRow(rows, buildRow(each, host, record)));
                         }

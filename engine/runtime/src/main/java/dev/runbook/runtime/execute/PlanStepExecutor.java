@@ -369,8 +369,7 @@ final class PlanStepExecutor {
             if (each.action() instanceof SystemdUnitAction.RecordUnitState) {
                 remaining.add(each);
             } else {
-                log.write(each.toActionEndedEvent(
-                        clock.instant(), host, new ActionResult.UnchangedResult(Duration.ZERO)));
+                log.write(each.toActionEndedEvent(clock.instant(), host, ActionResult.UnchangedResult.NOT_NOTIFIED));
             }
         }
         return remaining;

@@ -261,7 +261,7 @@ final class StepRunner {
             return result;
         }
         return switch (result) {
-            case ActionResult.UnchangedResult(var took) -> new ActionResult.SuccessResult(took);
+            case ActionResult.UnchangedResult(var took, var _) -> new ActionResult.SuccessResult(took);
             case ActionResult.PreconditionFailedResult(var failure, var took) ->
                 new ActionResult.FailedResult(failure, took);
             case ActionResult.UndeliveredResult(var failure, var took) -> new ActionResult.FailedResult(failure, took);

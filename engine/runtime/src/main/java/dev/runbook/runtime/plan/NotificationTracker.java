@@ -57,7 +57,9 @@ final class NotificationTracker {
                                 step.index(),
                                 notified,
                                 new HandlerTrigger(planned.index(), host),
-                                "\"" + step.name() + "\" (line " + step.position().line() + ")", isCertain));
+                                "\"" + step.name() + "\" (line "
+                                        + step.position().line() + ")",
+                                isCertain));
             }
         });
     }
@@ -91,9 +93,6 @@ final class NotificationTracker {
     }
 
     private static String describe(List<Change> changes, String conjunction) {
-        return changes.stream()
-                .map(Change::name)
-                .distinct()
-                .collect(Collectors.joining(conjunction));
+        return changes.stream().map(Change::name).distinct().collect(Collectors.joining(conjunction));
     }
 }

@@ -1,14 +1,14 @@
 package dev.runbook.runtime.plan;
 
-import dev.runbook.api.action.PluginAction;
-import dev.runbook.api.action.HandlerTrigger;
-import dev.runbook.api.action.ActionExecutionPhase;
-import dev.runbook.api.action.PathAction;
 import static dev.runbook.api.action.ActionExecutionPhase.FORWARD;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.DeferredRestartAction;
 import dev.runbook.api.action.Effect;
+import dev.runbook.api.action.HandlerTrigger;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
@@ -97,18 +97,29 @@ public final class RollbackRestartScheduler {
             step.hosts().keySet().stream().filter(host -> stopsUnit(step, host)).forEach(host -> schedule(step, host));
         }
         undoable.forEach(step -> step.hosts().keySet().forEach(host -> scheduleUnitFileReload(step, host)));
-return scheduled; }
+        return scheduled;
+    }
 
-/** If a step makes systemd read the unit files, makes a rollback reload them after each one that it restores. */
-private void scheduleUnitFileReload(PlannedStep step, String host) {
- if (step.actionsOn(host).stream().noneMatch(action -> action.equals(new ReloadUnits(FORWARD)) || action.hasEffect(Effect.ReloadsUnitFiles.class))) { return; }
- var reload = new ReloadUnits(ActionExecutionPhase.BACKWARD);
- for (var earlier : listUndoneSteps(step)) {
-  if (earlier.actionsOn(host).stream().filter(PathAction.class::isInstance).flatMap(Action::streamAffectedPaths).anyMatch(path -> path.contains("/systemd/"))) {
-   editActions(earlier, host, actions -> actions.contains(reload) ? actions : prepend(List.of(reload), actions));
-  }
- }
-}
+    /** If a step makes systemd read the unit files, makes a rollback reload them after each one that it restores. */
+    private void scheduleUnitFileReload(PlannedStep step, String host) {
+        if (step.actionsOn(host).stream()
+                .noneMatch(action ->
+                        action.equals(new ReloadUnits(FORWARD)) || action.hasEffect(Effect.ReloadsUnitFiles.class))) {
+            return;
+        }
+        var reload = new ReloadUnits(ActionExecutionPhase.BACKWARD);
+        for (var earlier : listUndoneSteps(step)) {
+            if (earlier.actionsOn(host).stream()
+                    .filter(PathAction.class::isInstance)
+                    .flatMap(Action::streamAffectedPaths)
+                    .anyMatch(path -> path.contains("/systemd/"))) {
+                editActions(
+                        earlier,
+                        host,
+                        actions -> actions.contains(reload) ? actions : prepend(List.of(reload), actions));
+            }
+        }
+    }
 
     private void schedule(PlannedStep step, String host) {
         var unitChange = findUnitChange(step, host);
@@ -212,7 +223,8 @@ private void scheduleUnitFileReload(PlannedStep step, String host) {
         var changes = listChanges(
                 step,
                 host,
-                startsItsUnit.or(earlier -> findNeededPath(earlier, host, undo).isPresent() || hasUntrackedPluginChange(earlier, host)
+                startsItsUnit.or(earlier -> findNeededPath(earlier, host, undo).isPresent()
+                        || hasUntrackedPluginChange(earlier, host)
                         || (isDeclared && controlsManagedService(earlier, host))
                         || findUndoCommand(earlier, host)
                                 .filter(UndoCommand::mayRemoveService)
@@ -390,7 +402,9 @@ private void scheduleUnitFileReload(PlannedStep step, String host) {
         return listUndoneSteps(restart).stream()
                 .takeWhile(isLimit.negate())
                 .filter(step -> !isRestart(step, host) && !affectsManagedService(step, host))
-                .filter(step -> changesFiles(step, host) || hasUntrackedPluginChange(step, host) || notifies(step, restart, host)
+                .filter(step -> changesFiles(step, host)
+                        || hasUntrackedPluginChange(step, host)
+                        || notifies(step, restart, host)
                         || findUndoCommand(step, host)
                                 .filter(undo -> countsCommands && !undo.isReload())
                                 .isPresent())
@@ -399,18 +413,26 @@ private void scheduleUnitFileReload(PlannedStep step, String host) {
     }
 
     /** Returns whether the step makes a reversible change to files that the plan cannot list, as a package does. */
-private boolean hasUntrackedPluginChange(PlannedStep step, String host) {
- var state = getStateBefore(step.index(), host);
- var tracked = new PredictedHostState(state.paths(), state.units(), false, state.files());
- return step.actionsOn(host).stream().anyMatch(action -> action instanceof PluginAction && action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions && action.predictState(tracked).hasUntrackedChanges());
-}
+    private boolean hasUntrackedPluginChange(PlannedStep step, String host) {
+        var state = getStateBefore(step.index(), host);
+        var tracked = new PredictedHostState(state.paths(), state.units(), false, state.files());
+        return step.actionsOn(host).stream()
+                .anyMatch(action -> action instanceof PluginAction
+                        && action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions
+                        && action.predictState(tracked).hasUntrackedChanges());
+    }
 
-/** Returns whether a step notifies the handler of a change that is neither a restart nor a reload. */
-private static boolean notifies(PlannedStep step, PlannedStep handler, String host) {
- return findUnitChange(step, host).isEmpty() && findUndoCommand(step, host).isEmpty() && Optional.ofNullable(handler.hosts().get(host)).flatMap(HostPlan::triggers).orElse(List.of()).contains(new HandlerTrigger(step.index(), host));
-}
+    /** Returns whether a step notifies the handler of a change that is neither a restart nor a reload. */
+    private static boolean notifies(PlannedStep step, PlannedStep handler, String host) {
+        return findUnitChange(step, host).isEmpty()
+                && findUndoCommand(step, host).isEmpty()
+                && Optional.ofNullable(handler.hosts().get(host))
+                        .flatMap(HostPlan::triggers)
+                        .orElse(List.of())
+                        .contains(new HandlerTrigger(step.index(), host));
+    }
 
-private boolean changesFiles(PlannedStep step, String host) {
+    private boolean changesFiles(PlannedStep step, String host) {
         return streamChangedFiles(step, host).findAny().isPresent();
     }
 

@@ -22,7 +22,8 @@ record UndoCommand(RunCommandAction command, List<String> argv) {
     static Optional<UndoCommand> of(Action action) {
         return action instanceof RunCommandAction command
                         && command.options().isPresent()
-                        && command.effect() instanceof RunCommandAction.CommandSideEffect.ReversibleSideEffect(var undo) && !undo.equals(RunCommandAction.NO_UNDO_COMMAND)
+                        && command.effect() instanceof RunCommandAction.CommandSideEffect.ReversibleSideEffect(var undo)
+                        && !undo.equals(RunCommandAction.NO_UNDO_COMMAND)
                 ? Optional.of(new UndoCommand(command, undo))
                 : Optional.empty();
     }

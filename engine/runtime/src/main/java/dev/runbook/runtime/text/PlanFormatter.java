@@ -101,8 +101,10 @@ public final class PlanFormatter {
         return action.describe()
                 + switch (command.effect()) {
                     case CommandSideEffect.NoSideEffect() -> "  (read-only)";
-                    case CommandSideEffect.ReversibleSideEffect(var undo) -> undo.equals(RunCommandAction.NO_UNDO_COMMAND) ? "  (undone by restoring the saved files)" :
-                        "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
+                    case CommandSideEffect.ReversibleSideEffect(var undo) ->
+                        undo.equals(RunCommandAction.NO_UNDO_COMMAND)
+                                ? "  (undone by restoring the saved files)"
+                                : "  (undone by `" + CommandText.formatCommandLine(undo) + "`)";
                     case CommandSideEffect.IrreversibleSideEffect() -> "  (cannot be undone)";
                 };
     }

@@ -47,7 +47,9 @@ public final class VerificationSummary {
             // Read the actions from the plan record. A resumed run does not record the actions of already started steps
             // again.
             planned.plan().steps().forEach(step -> intended.put(step.index(), step.actions()));
-        } else if (event instanceof RunEvent.ActionEnded ended && ended.result().succeeded()) {
+        } else if (event instanceof RunEvent.ActionEnded ended
+                && ended.result().succeeded()
+                && !ended.result().isSkipped()) {
             recordVerification(ended.host(), findAction(ended), ended.result());
             recordRetainedArtifact(ended.host(), findAction(ended));
             if (isEtcdWriteCheck(findAction(ended))

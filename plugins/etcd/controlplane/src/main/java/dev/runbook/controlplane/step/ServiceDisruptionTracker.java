@@ -99,7 +99,10 @@ public record ServiceDisruptionTracker(
                 case Effect.RestartsService(var unit) -> simulateRestart(unit);
                 case Effect.StopsContainer(var name) -> recordServiceStopIfAffected(name.equals(service.component()));
                 case Effect.RebootsHost _ -> recordInterruptionIfAffected(true);
-                case Effect.PathEffect _, Effect.ReadsControllerFile _, Effect.ReloadsUnitFiles _, Effect.UsesControllerCredentials _ -> {}
+                case Effect.PathEffect _,
+                        Effect.ReadsControllerFile _,
+                        Effect.ReloadsUnitFiles _,
+                        Effect.UsesControllerCredentials _ -> {}
             }
         }
 

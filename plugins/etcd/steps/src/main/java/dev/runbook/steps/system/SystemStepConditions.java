@@ -32,7 +32,9 @@ public final class SystemStepConditions implements StepConditionsRule {
     @Override
     public StepConditions adjustConditions(StepType<?> type, RawStepParameter parameters, StepConditions declared) {
         if (type instanceof SystemdServiceStep) {
-            return parameters.field("state") instanceof RawStepParameter.AbsentValue ? declared : adjustService(parameters, declared);
+            return parameters.field("state") instanceof RawStepParameter.AbsentValue
+                    ? declared
+                    : adjustService(parameters, declared);
         }
         return type instanceof CommandStep ? adjustCommand(parameters, declared) : declared;
     }

@@ -69,7 +69,8 @@ public final class SystemStepRule implements PlanRule {
 
     @Override
     public Optional<StepPlan> findRefusal(Record parameters, StepContext context) {
-        if (!(parameters instanceof SystemdServiceStep.Parameters service) || service.unit().isEmpty()) {
+        if (!(parameters instanceof SystemdServiceStep.Parameters service)
+                || service.unit().isEmpty()) {
             return Optional.empty();
         }
         var unit = context.facts()
