@@ -349,7 +349,7 @@ record AnsibleConnectionParser(InvocationEnvironment environment, SudoPasswordAv
         return retained;
     }
 
-    /** Returns the inventory's sudo password, or empty if there is none or only Ansible can read the password. */
+    /** Returns the inventory's sudo password, or empty if there is none or the password cannot be read. */
     private Optional<SensitiveString> readSudoPassword(ConnectionVars vars, List<Problem> warnings) {
         var readable = vars.findReadableVariable(SUDO_PASSWORD_VARIABLES);
         var opaque = vars.findUnreadableVariableProblem(SUDO_PASSWORD_HINT, SUDO_PASSWORD_VARIABLES);
@@ -423,7 +423,7 @@ record AnsibleConnectionParser(InvocationEnvironment environment, SudoPasswordAv
         }
 
         private static String describeUnreadableVariable(String name, Scalar scalar) {
-            return InventoryVariableResolver.explainUnreadableVariable(name, name, scalar);
+            return InventoryDecryptor.explainUnreadableVariable(name, scalar);
         }
 
         /**

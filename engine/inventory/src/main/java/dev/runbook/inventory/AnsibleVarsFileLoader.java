@@ -35,7 +35,7 @@ final class AnsibleVarsFileLoader {
 
     private final Path directory;
     private final Path displayDirectory;
-    private final InventoryVariableResolver opaque;
+    private final InventoryDecryptor opaque;
     private final AgeInventoryDecryptor age;
     private final Consumer<Problem> problems;
     private final Map<String, Map<String, YamlValue>> cache = new HashMap<>();
@@ -47,7 +47,7 @@ final class AnsibleVarsFileLoader {
     AnsibleVarsFileLoader(
             Path directory,
             Path displayDirectory,
-            InventoryVariableResolver opaque,
+            InventoryDecryptor opaque,
             AgeInventoryDecryptor age,
             Consumer<Problem> problems) {
         this.opaque = opaque;
@@ -175,8 +175,7 @@ final class AnsibleVarsFileLoader {
      *
      * @param encryptedFile the encrypted file. Error messages about any of its values point to its first line.
      */
-    private static boolean addDecryptedVariables(
-            String plain, LineIndexedText encryptedFile, Map<String, YamlValue> vars) {
+    private boolean addDecryptedVariables(String plain, LineIndexedText encryptedFile, Map<String, YamlValue> vars) {
         var root = YamlDocument.parse(
                         createPlaceholder(encryptedFile).position().file(), plain, YamlDialect.INVENTORY)
                 .root();
@@ -185,8 +184,8 @@ final class AnsibleVarsFileLoader {
         }
         Map<String, YamlValue> fileVars = new LinkedHashMap<>();
         YamlInventoryParser.copyVariables(mapping, fileVars);
-        fileVars.forEach((variable, value) ->
-                vars.put(variable, InventoryVariableResolver.markAsEncrypted(value, createPlaceholder(encryptedFile))));
+        fileVars.forEach(
+                (variable, value) -> vars.put(variable, opaque.hidePlaintext(value, createPlaceholder(encryptedFile))));
         return true;
     }
 

@@ -71,7 +71,7 @@ public record Inventory(List<InventoryHost> hosts, Map<String, InventoryGroup> g
         var changed = hosts.stream().map(host -> {
             var variables = new LinkedHashMap<>(host.vars());
             edit.accept(host.name(), variables);
-            return new InventoryHost(host.name(), host.groups(), variables, host.connectionSettings());
+            return host.withVars(variables);
         });
         return new Inventory(changed.toList(), groups, Optional.of(declared.orElse(this)));
     }

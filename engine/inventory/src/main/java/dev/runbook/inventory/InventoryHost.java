@@ -1,6 +1,7 @@
 package dev.runbook.inventory;
 
 import dev.runbook.api.model.HostConnectionConfig;
+import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.yaml.YamlValue;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -10,7 +11,11 @@ import java.util.Optional;
 
 /** A host in an inventory, with its direct and indirect groups except {@code all}, and its effective variables. */
 public record InventoryHost(
-        String name, List<String> groups, Map<String, YamlValue> vars, ConnectionSettingsResult connectionSettings) {
+        String name,
+        List<String> groups,
+        Map<String, YamlValue> vars,
+        ConnectionSettingsResult connectionSettings,
+        InventoryOrigin origin) {
     /**
      * The name under which {@link #vars} records a variables file that could not be decrypted. Such a file may define
      * any variable, so no variable of the host is known to be undefined.
@@ -32,6 +37,19 @@ public record InventoryHost(
         vars = Collections.unmodifiableMap(new LinkedHashMap<>(vars));
     }
 
+    /** Creates a host that does not come from an inventory file. */
+    public InventoryHost(
+            String name,
+            List<String> groups,
+            Map<String, YamlValue> vars,
+            ConnectionSettingsResult connectionSettings) {
+        this(name, groups, vars, connectionSettings, InventoryOrigin.NONE);
+    }
+
+    InventoryHost withVars(Map<String, YamlValue> others) {
+        return new InventoryHost(name, groups, others, connectionSettings, origin);
+    }
+
     /** Returns the host's connection settings, which were validated when the runbook was loaded. */
     public HostConnectionConfig connection() {
         return switch (connectionSettings) {
@@ -41,13 +59,20 @@ public record InventoryHost(
         };
     }
 
-    /** Returns a host variable as text, or empty if it is unset, a list or mapping, encrypted, or templated. */
+    /** Returns a host variable as text, or empty if it is unset, a list or mapping, encrypted, or cannot be evaluated. */
     public Optional<String> variableText(String variable) {
-        return vars.get(variable) instanceof YamlValue.Scalar scalar
-                        && !scalar.isNull()
-                        && !scalar.isEncryptedOrTemplated()
-                ? Optional.of(scalar.text())
-                : Optional.empty();
+        if (!(vars.get(variable) instanceof YamlValue.Scalar written)) {
+            return Optional.empty();
+        }
+        try {
+            var value = written.isEncryptedOrTemplated()
+                    ? new HostVariables(origin.toInventory(), this).evaluateSetting(variable, written)
+                    : written;
+            return value.isNull() ? Optional.empty() : Optional.of(value.text());
+        } catch (JinjaException _) {
+            // The variable may need the facts or the variables of a playbook that shares this inventory.
+            return Optional.empty();
+        }
     }
 
     public boolean isImplicitLocalhost() {

@@ -3,6 +3,7 @@ package dev.runbook.inventory;
 import dev.runbook.api.model.ConfigurationConventions;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.Problem;
+import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.ssh.SshArguments;
 import dev.runbook.formats.yaml.LineIndexedText;
 import dev.runbook.formats.yaml.YamlDialect;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +32,7 @@ import java.util.stream.Collectors;
 
 /** Reads inventories and their variable files, and resolves the variables of each host. */
 public final class InventoryLoader {
-    private static final Pattern ADDRESS = Pattern.compile("\\d+(?:\\.\\d+){3}|.*:.*");
+
     private static final Pattern INI_SECTION = Pattern.compile("(?m)^\\[[\\w.:@ -]+]\\s*([#;].*)?$");
 
     private static final List<String> YAML_EXTENSIONS = List.of(".yml", ".yaml", ".json");
@@ -106,8 +108,7 @@ public final class InventoryLoader {
     public Inventory load(List<Path> paths) {
         var draft = new UnresolvedInventory(InventoryExportHint.buildHint(paths, environment.workingDirectory()));
         var settings = new AnsibleSettings(environment, problems);
-        var opaque =
-                new InventoryVariableResolver(age, environment.vault(), settings.findVaultPasswordFile(), problems);
+        var opaque = new InventoryDecryptor(age, environment.vault(), settings.findVaultPasswordFile(), problems);
         List<AnsibleVarsFileLoader> varsFiles = new ArrayList<>();
         List<Path> directories = new ArrayList<>();
         for (var path : paths) {
@@ -211,7 +212,7 @@ public final class InventoryLoader {
             UnresolvedInventory draft,
             List<AnsibleVarsFileLoader> varsFiles,
             AnsibleSettings settings,
-            InventoryVariableResolver opaque) {
+            InventoryDecryptor opaque) {
         var tree = new InventoryGroupTree(draft, problems);
         var connections = new AnsibleConnectionParser(environment, sudoPassword);
         Map<String, InventoryGroup> groups = new LinkedHashMap<>();
@@ -226,20 +227,53 @@ public final class InventoryLoader {
                             ordered.collect(Collectors.toCollection(LinkedHashSet::new)),
                             tree.listHostsInSubscriptOrder(name)));
         }
-        List<InventoryHost> hosts = new ArrayList<>();
+        var origin = new InventoryOrigin(Optional.of(opaque), draft.sources, groups);
         for (var name : draft.hosts.keySet()) {
             var memberships = tree.listGroupsByPrecedence(name);
-            var declaredVars = mergeVariables(name, memberships, draft, varsFiles);
-            var vars = opaque.resolveAllVariables(
-                    declaredVars, addMagicVariables(declaredVars, name, Optional.ofNullable(draft.sources.get(name))));
-            var hostGroups =
-                    groups.keySet().stream().filter(memberships::contains).toList();
-            var connectionSettings = connections.read(name, settings.applyDefaults(vars));
-            // Keep passwords only in the connection settings, so that expressions and reports cannot reveal them.
-            InventoryVariableResolver.eraseSecretValues(vars);
-            hosts.add(new InventoryHost(name, hostGroups, vars, connectionSettings));
+            origin.declareHost(
+                    name,
+                    groups.keySet().stream().filter(memberships::contains).toList(),
+                    mergeVariables(name, memberships, draft, varsFiles));
         }
+        var declared = origin.toInventory();
+        var hosts = declared.hosts().stream()
+                .map(host -> resolveConnection(declared, host, connections, settings))
+                .toList();
         return new Inventory(applyBastionAsJumpHost(hosts), groups);
+    }
+
+    /** Evaluates the connection variables of a host. All other variables are evaluated when they are used. */
+    private static InventoryHost resolveConnection(
+            Inventory declared, InventoryHost host, AnsibleConnectionParser connections, AnsibleSettings settings) {
+        var vars = new LinkedHashMap<>(host.vars());
+        var reasons = new HashMap<String, String>();
+        host.vars().forEach((name, value) -> {
+            if (name.startsWith("ansible_")
+                    && value instanceof YamlValue.Scalar scalar
+                    && scalar.isEncryptedOrTemplated()) {
+                var variables = isPassword(name)
+                        ? HostVariables.revealingSecrets(declared, host)
+                        : new HostVariables(declared, host);
+                try {
+                    vars.put(name, variables.evaluateSetting(name, scalar));
+                } catch (JinjaException e) {
+                    // The value stays opaque, which is an error only if the connection needs it.
+                    if (!isPassword(name)) {
+                        reasons.put(
+                                InventoryDecryptor.explainUnreadableVariable(name, scalar),
+                                "cannot use " + name + ": " + e.reason());
+                    }
+                }
+            }
+        });
+        var connection = connections.read(host.name(), settings.applyDefaults(vars));
+        if (connection instanceof ConnectionSettingsResult.InvalidSettings(var found)) {
+            connection = new ConnectionSettingsResult.InvalidSettings(found.stream()
+                    .map(problem -> problem.withSummary(reasons.getOrDefault(problem.summary(), problem.summary())))
+                    .toList());
+        }
+        InventoryDecryptor.erasePasswords(vars);
+        return new InventoryHost(host.name(), host.groups(), vars, connection, host.origin());
     }
 
     /**
@@ -256,33 +290,6 @@ public final class InventoryLoader {
         varsFiles.forEach(files -> vars.putAll(files.readHostVariables(host)));
         vars.putAll(overrides);
         return vars;
-    }
-
-    /**
-     * Returns the variables that a Jinja2 template can use on a host. These include the Ansible magic variables that
-     * are derived from the inventory.
-     *
-     * @param vars the host's own variables, which can override the inventory paths but not the host names
-     * @param source the file in which the host first appears
-     */
-    private static Map<String, YamlValue> addMagicVariables(
-            Map<String, YamlValue> vars, String host, Optional<Path> source) {
-        Map<String, YamlValue> visibleVars = new LinkedHashMap<>();
-        source.ifPresent(file -> {
-            putStringVariable(visibleVars, "inventory_file", file.toString());
-            putStringVariable(visibleVars, "inventory_dir", String.valueOf(file.getParent()));
-        });
-        visibleVars.putAll(vars);
-        putStringVariable(visibleVars, "inventory_hostname", host);
-        putStringVariable(
-                visibleVars,
-                "inventory_hostname_short",
-                ADDRESS.matcher(host).matches() ? host : host.split("\\.", 2)[0]);
-        return visibleVars;
-    }
-
-    private static void putStringVariable(Map<String, YamlValue> visibleVars, String name, String value) {
-        visibleVars.put(name, YamlDocument.createStringScalar(name, value));
     }
 
     /** Makes the first host of the bastion group the jump host of all hosts that have no other proxy. */
@@ -304,7 +311,7 @@ public final class InventoryLoader {
             when invalid.problems().stream().anyMatch(reason -> reason.code().equals("opaque-variable")) ->
                 hosts.stream()
                         .map(host -> needsBastion(host)
-                                ? new InventoryHost(host.name(), host.groups(), host.vars(), invalid)
+                                ? new InventoryHost(host.name(), host.groups(), host.vars(), invalid, host.origin())
                                 : host)
                         .toList();
             case ConnectionSettingsResult.InvalidSettings(var reasons) -> {
@@ -330,7 +337,8 @@ public final class InventoryLoader {
                         host.name(),
                         host.groups(),
                         host.vars(),
-                        new ConnectionSettingsResult.ValidSettings(ssh.withJumpHosts(List.of(jump)), warnings))
+                        new ConnectionSettingsResult.ValidSettings(ssh.withJumpHosts(List.of(jump)), warnings),
+                        host.origin())
                 : host;
     }
 

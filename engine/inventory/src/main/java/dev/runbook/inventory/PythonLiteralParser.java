@@ -60,7 +60,7 @@ final class PythonLiteralParser {
         }
     }
 
-    /** Creates a string scalar. A Jinja2 template is marked as unreadable, because only Ansible can evaluate it. */
+    /** Creates a string scalar. A Jinja2 template is marked, so that it is evaluated when it is used. */
     private static Scalar createString(String text, ValueFactory factory) {
         return factory.scalar(text, text.contains("{{") || text.contains("{%") ? ScalarKind.OPAQUE : ScalarKind.STRING);
     }

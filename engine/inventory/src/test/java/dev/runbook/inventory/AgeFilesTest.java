@@ -87,7 +87,8 @@ class AgeFilesTest {
                 .isInstanceOfSatisfying(
                         ConnectionSettingsResult.InvalidSettings.class,
                         unusable -> assertThat(unusable.problems().getFirst().summary())
-                                .isEqualTo("ansible_user is encrypted; runbook decrypts only connection passwords"));
+                                .isEqualTo("cannot use ansible_user: the value is encrypted, but would be printed and"
+                                        + " passed as an argument"));
     }
 
     @Test

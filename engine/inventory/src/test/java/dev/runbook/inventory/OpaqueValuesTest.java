@@ -80,7 +80,7 @@ class OpaqueValuesTest {
                 .isInstanceOfSatisfying(
                         ConnectionSettingsResult.InvalidSettings.class,
                         unusable -> assertThat(unusable.problems().getFirst().summary())
-                                .startsWith("ansible_user is"));
+                                .startsWith("cannot use ansible_user: the value is encrypted"));
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.runbook.formats.yaml.YamlValue;
 import dev.runbook.formats.yaml.YamlValue.Mapping;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
+import dev.runbook.inventory.Inventory;
 import dev.runbook.language.expression.ExpressionCompiler;
 import dev.runbook.language.expression.ExpressionTemplateParser;
 import dev.runbook.language.expression.VariableDeclarations;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 final class NameScope {
     private final Map<String, Declaration> values;
     private final StepIds ids;
+    private final Inventory inventory;
 
     /**
      * The IDs and the outputs of the steps that have been parsed so far.
@@ -41,7 +43,8 @@ final class NameScope {
             Set<String> invalid,
             Map<String, Declaration> outputs) {}
 
-    private NameScope(Map<String, Declaration> values, StepIds ids) {
+    private NameScope(Inventory inventory, Map<String, Declaration> values, StepIds ids) {
+        this.inventory = inventory;
         this.values = values;
         this.ids = ids;
     }
@@ -51,10 +54,13 @@ final class NameScope {
      *
      * @param idSuffix the text that makes the file's step IDs unique in the whole runbook
      */
-    static NameScope ofFile(Map<String, Declaration> values, List<YamlValue> steps, String idSuffix) {
+    static NameScope ofFile(
+            Inventory inventory, Map<String, Declaration> values, List<YamlValue> steps, String idSuffix) {
         var inFile = streamStepIds(steps).collect(Collectors.toSet());
         return new NameScope(
-                Map.copyOf(values), new StepIds(idSuffix, inFile, new HashMap<>(), new HashSet<>(), new HashMap<>()));
+                inventory,
+                Map.copyOf(values),
+                new StepIds(idSuffix, inFile, new HashMap<>(), new HashSet<>(), new HashMap<>()));
     }
 
     private static Stream<String> streamStepIds(List<YamlValue> steps) {
@@ -76,7 +82,7 @@ final class NameScope {
     NameScope with(Map<String, Declaration> added) {
         var extended = new HashMap<>(values);
         extended.putAll(added);
-        return new NameScope(extended, ids);
+        return new NameScope(inventory, extended, ids);
     }
 
     /** Returns the scope of one loop iteration, whose step IDs do not collide with those of other iterations. */
@@ -151,12 +157,14 @@ final class NameScope {
         var later = new HashSet<>(ids.inFile());
         later.removeAll(ids.used().keySet());
         return new ExpressionTemplateParser(
-                new ExpressionCompiler(new VariableDeclarations(all, ids.invalid(), later), problems), problems);
+                new ExpressionCompiler(new VariableDeclarations(all, ids.invalid(), later, inventory), problems),
+                problems);
     }
 
     /** Returns a scope for steps that are expanded more than once, so that their IDs do not collide. */
     NameScope withSeparateIds(String idSuffix) {
         return new NameScope(
+                inventory,
                 values,
                 new StepIds(
                         idSuffix,

@@ -2,15 +2,12 @@ package dev.runbook.language;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
-import dev.runbook.api.step.StepType;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.pattern.HostPattern;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.Runbook.ExecutionStrategy;
 import dev.runbook.language.bind.InheritedEnvironment;
-import dev.runbook.language.bind.ParameterSchema;
-import dev.runbook.language.bind.ParameterSchemaFactory;
 import dev.runbook.language.bind.StepParameterBinder;
 import dev.runbook.language.expression.HostFacts;
 import dev.runbook.language.expression.VariableDefinition;
@@ -132,14 +129,6 @@ record RunbookReader(
     private static boolean usesHostFacts(RunbookFiles files, List<Step> steps, Inventory inventory) {
         var dependent = HostFacts.findDependentVariables(inventory);
         return files.mentionsHostFacts(dependent)
-                || steps.stream()
-                        .map(Step::call)
-                        .anyMatch(call -> call.references().contains(HostFacts.REFERENCE)
-                                || (!dependent.isEmpty() && rendersTemplate(call.type())));
-    }
-
-    private static boolean rendersTemplate(StepType<?> type) {
-        return ParameterSchemaFactory.ofRecord(type.parameters()).fields().stream()
-                .anyMatch(ParameterSchema.ParameterField::isTemplateFile);
+                || steps.stream().anyMatch(step -> step.call().references().contains(HostFacts.REFERENCE));
     }
 }

@@ -109,7 +109,8 @@ final class StepExpander {
     NameScope createFileScope(RunbookFile file, Map<String, Declaration> inputs) {
         var values = new HashMap<>(inputs);
         values.putAll(VariableDeclarations.declareInventoryVariables(inventory));
-        var scope = NameScope.ofFile(values, file.steps(), file.includedBy().isEmpty() ? "" : createIdSuffix());
+        var scope = NameScope.ofFile(
+                inventory, values, file.steps(), file.includedBy().isEmpty() ? "" : createIdSuffix());
         return new UntypedValueParser(nextIndex, problems).readVariables(file.root(), scope);
     }
 

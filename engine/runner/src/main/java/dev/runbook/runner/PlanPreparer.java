@@ -8,6 +8,7 @@ import dev.runbook.api.step.RunIdentity;
 import dev.runbook.inventory.HostListParser;
 import dev.runbook.inventory.InventoryFingerprint;
 import dev.runbook.inventory.InventoryHost;
+import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.PrerequisiteRunbook;
 import dev.runbook.language.ProbeResults;
 import dev.runbook.language.RunbookLoadRequest;
@@ -301,7 +302,21 @@ final class PlanPreparer {
                     yield new PlanResult.InvalidInput(List.copyOf(finallyProblems));
                 }
                 PluginUsage.requireReadableActions(plan, engine.catalog());
-                var secrets = Secrets.of(loaded.inputs());
+                var secretProblems = new ArrayList<Problem>();
+                var secrets = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()))
+                        .resolve(
+                                RunSecrets.of(
+                                                plan,
+                                                new SupplementaryPlanData(
+                                                        finalActions,
+                                                        probeChecks.get(),
+                                                        Map.of(),
+                                                        SupplementaryPlanData.NONE.plugins()))
+                                        .listSecretNames(),
+                                secretProblems::add);
+                if (!secretProblems.isEmpty()) {
+                    yield new PlanResult.InvalidInput(secretProblems);
+                }
                 var supplement = new SupplementaryPlanData(
                         finalActions,
                         Stream.concat(hostFacts.streamChecks(), probeChecks.get().stream())

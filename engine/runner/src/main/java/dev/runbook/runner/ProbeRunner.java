@@ -9,6 +9,7 @@ import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Secrets;
 import dev.runbook.inventory.InventoryHost;
+import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.ProbeDeclaration;
 import dev.runbook.language.ProbeResults;
 import dev.runbook.language.RunbookLoadResult;
@@ -34,6 +35,7 @@ import java.util.stream.Collectors;
 /** Runs the probes of a runbook before the plan is built, and repeats them once the hosts are locked. */
 final class ProbeRunner {
     private final RunbookLoadResult.LoadedRunbook loaded;
+    private final Secrets secrets;
     private final Map<ProbeResults.ProbeKey, ProbeDeclaration.ProbeParameters> probes = new LinkedHashMap<>();
     private final Set<Problem> problems = Collections.synchronizedSet(new LinkedHashSet<>());
 
@@ -53,6 +55,12 @@ final class ProbeRunner {
                 }
             }
         }
+        secrets = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()))
+                .resolve(
+                        probes.values().stream()
+                                .flatMap(probe -> probe.toCommand().streamSecretNames())
+                                .toList(),
+                        problems::add);
     }
 
     /** Returns the problems that were found so far. */
@@ -85,8 +93,8 @@ final class ProbeRunner {
             for (var key : listProbesOnHost(host)) {
                 var command = createProbeCommand(key);
                 fleet.node(host)
-                        .setSecrets(Secrets.of(loaded.inputs())
-                                .filterByName(command.streamSecretNames().toList()));
+                        .setSecrets(
+                                secrets.filterByName(command.streamSecretNames().toList()));
                 var result = fleet.node(host).executeReadOnlyActionWithoutLock(command);
                 if (!(result instanceof ActionResult.SuccessResult success)) {
                     problems.add(createProbeFailureProblem(

@@ -2,7 +2,11 @@ package dev.runbook.runner;
 
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Secrets;
 import dev.runbook.inventory.HostListParser;
+import dev.runbook.inventory.Inventory;
+import dev.runbook.inventory.SecretResolver;
+import dev.runbook.language.RunbookLoader;
 import dev.runbook.reports.FollowUpCommandSuggester;
 import dev.runbook.reports.RunStatusFormatter;
 import dev.runbook.runtime.execute.RunOutcome;
@@ -16,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -54,7 +59,7 @@ final class RunJournalLocator {
     TakeoverResult takeOver() throws UsageException, IOException {
         try {
             var run = find();
-            run.setSecrets(request.secrets());
+            run.setSecrets(resolveSecrets(run));
             if (request.purpose() == RecoveryRequest.Purpose.REVERT) {
                 requireTrustedInvocation(run);
             }
@@ -62,6 +67,24 @@ final class RunJournalLocator {
         } catch (LookupAbortedException e) {
             return e.result;
         }
+    }
+
+    /**
+     * Adds the secrets that are computed from the inventory and the inputs. A plan that was read from a host could name any
+     * encrypted variable, so it gets none unless the operator has reviewed the plan.
+     */
+    private Secrets resolveSecrets(PreviousRun run) throws UsageException, IOException {
+        var names = RunSecrets.of(run.events()).listSecretNames();
+        if (names.stream().noneMatch(SecretResolver::isComputed)) {
+            return request.secrets();
+        }
+        var digest = store.findUntrustedPlanDigest(run.runId());
+        var inventory = digest.isEmpty() || digest.equals(request.trustedPlanDigest())
+                ? RunbookLoader.loadInventory(run.completeInventories(request.inventory()))
+                        .inventory()
+                : new Inventory(List.of(), Map.of());
+        // A rollback needs few secrets, so PreviousRun.requireSecrets decides which missing ones are errors.
+        return new SecretResolver(inventory, request.secrets()).resolve(names, _ -> {});
     }
 
     private PreviousRun find() throws UsageException, IOException, LookupAbortedException {
@@ -85,9 +108,9 @@ final class RunJournalLocator {
      * Fails if the purpose of the request does not apply to the run, or secret inputs are missing. The check comes
      * before the takeover, so that an invalid request does not stop the process that is executing the run.
      */
-    private void requireApplicable(List<RunEvent> events) throws UsageException {
+    private void requireApplicable(List<RunEvent> events) throws UsageException, IOException {
         var run = PreviousRun.of(request.run(), events);
-        run.setSecrets(request.secrets());
+        run.setSecrets(resolveSecrets(run));
         switch (request.purpose()) {
             case RESUME -> run.requireSecrets(false);
             case ROLLBACK -> {
@@ -284,14 +307,14 @@ final class RunJournalLocator {
         return new LookupAbortedException(new TakeoverResult.RefusedTakeover());
     }
 
-    private NodeSet openHostConnections(List<String> names) throws UsageException, LookupAbortedException {
+    private NodeSet openHostConnections(List<String> names) throws UsageException, IOException, LookupAbortedException {
         return new InventoryHostConnector(request.inventory(), engine.connector(), listener)
                 .open(names)
                 .orElseThrow(() -> new LookupAbortedException(new TakeoverResult.CancelledTakeover()));
     }
 
     private void checkTakeoverPrecondition(NodeSet fleet, RunOwnershipTransfer.StoredPlan planned)
-            throws UsageException, LookupAbortedException {
+            throws UsageException, IOException, LookupAbortedException {
         Optional<Boolean> committed;
         try (var _ = listener.onWaitingForHosts(fleet)) {
             committed = RunOwnershipTransfer.isCommitted(fleet, planned, clock);

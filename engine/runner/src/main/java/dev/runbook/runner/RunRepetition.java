@@ -3,6 +3,7 @@ package dev.runbook.runner;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.formats.text.SpellingSuggester;
+import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.InputDeclaration;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadRequest.InputArgument;
@@ -57,7 +58,9 @@ public record RunRepetition(
         for (var file : runbook.includedFiles()) {
             requireRecordedContent(file.toString(), LocalFileHash.computeSha256(file));
         }
-        var secrets = RunSecrets.of(earlier.events()).listSecretNames();
+        var secrets = RunSecrets.of(earlier.events()).listSecretNames().stream()
+                .flatMap(SecretResolver::streamInputNames)
+                .toList();
         var unrecorded = runbook.inputs().stream()
                 .filter(input -> checked.missingInputs().contains(input) || secrets.contains(input.name()))
                 .toList();

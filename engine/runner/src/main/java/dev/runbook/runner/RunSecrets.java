@@ -5,6 +5,7 @@ import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RollbackStrategy;
 import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SensitiveString;
+import dev.runbook.inventory.SecretResolver;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.runtime.execute.PlanJournalConverter;
 import dev.runbook.runtime.journal.JournalFile;
@@ -37,9 +38,12 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
     private static final int CHECK_ITERATIONS = 100_000;
 
     static RunSecrets of(Plan plan, RunEvent.RunInvocation call) {
+        return of(plan, call.supplementaryPlanDataOrEmpty());
+    }
+
+    static RunSecrets of(Plan plan, SupplementaryPlanData supplement) {
         return new RunSecrets(
-                PlanJournalConverter.toJournalRecord(plan, plan.run().planned()).plan(),
-                call.supplementaryPlanDataOrEmpty());
+                PlanJournalConverter.toJournalRecord(plan, plan.run().planned()).plan(), supplement);
     }
 
     /** Returns whether applying a saved plan needs any secret. */
@@ -124,7 +128,11 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
 
     private static void requireSecretsPresent(String run, Secrets secrets, Stream<Action> actions)
             throws UsageException {
-        var missing = actions.flatMap(Action::streamSecretNames)
+        var unresolved = actions.flatMap(Action::streamSecretNames)
+                .filter(name -> !secrets.values().containsKey(name))
+                .toList();
+        var missing = unresolved.stream()
+                .flatMap(SecretResolver::streamInputNames)
                 .filter(name -> !secrets.values().containsKey(name))
                 .distinct()
                 .sorted()
@@ -134,6 +142,11 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                     + String.join(", ", missing)
                     + ", and secrets are never stored; repeat this command with -e @FILE, where the file contains `"
                     + missing.getFirst() + ": VALUE`");
+        }
+        if (!unresolved.isEmpty()) {
+            throw new UsageException("run " + run + " needs secret " + unresolved.getFirst()
+                    + ", which could not be read from the inventory; " + SecretResolver.DECRYPTION_HINT
+                    + ". Alternatively, pass the value under that name with -e @FILE");
         }
     }
 

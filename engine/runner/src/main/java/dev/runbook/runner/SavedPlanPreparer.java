@@ -4,6 +4,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Secrets;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.InventoryFingerprint;
+import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoader;
 import dev.runbook.runtime.facts.FactCollector;
@@ -31,7 +32,8 @@ record SavedPlanPreparer(Engine engine, PlanListener listener) {
         if (loaded.problems().stream().noneMatch(Problem::isError)) {
             problems.addAll(checkInventoryUnchanged(saved, loaded.inventory()));
         }
-        var secrets = RunbookLoader.loadSecrets(inventory, problems::add);
+        var secrets = new SecretResolver(loaded.inventory(), RunbookLoader.loadSecrets(inventory, problems::add))
+                .resolve(RunSecrets.of(plan, saved.call()).listSecretNames(), problems::add);
         var hosts = loaded.inventory().findHosts(plan.hosts());
         problems.addAll(RunbookLoader.collectConnectionProblems(hosts));
         if (problems.stream().anyMatch(Problem::isError)) {

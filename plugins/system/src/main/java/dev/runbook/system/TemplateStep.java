@@ -17,9 +17,10 @@ import java.util.Optional;
 /** Writes a file on a host from a template. The runbook loader reads the template and checks its expressions. */
 public final class TemplateStep extends AbstractStepType<TemplateStep.Parameters> {
     public record Parameters(
-            @Doc("Template file on the controller. A relative path starts in the directory of the runbook, and the path"
-                    + " cannot contain expressions. The file can contain the same expressions as a step parameter."
-                    + " If it does, its line endings are converted to LF.")
+            @Doc("Template file on the controller. A relative path starts in the directory of the runbook. A file"
+                    + " that ends in .j2 is a Jinja template, and its path can contain expressions. Any other file"
+                    + " can contain the same expressions as a step parameter. The line endings of a file with"
+                    + " expressions are converted to LF.")
             @RelativeToRunbook(template = true)
             RenderedTemplate src,
 

@@ -36,10 +36,9 @@ class InventoryValuesTest extends LocalShellsTestBase {
                 padded: " {{ base }} "
                 gaps: [one, null, three]
                 blanks: {key: }
-                filtered: "{{ base | upper }}"
-                sealed: !vault "abc"
-                list: [one, "{{ base | upper }}"]
-                map: {good: one, bad: "{{ base | upper }}"}
+                filtered: "{{ base | random }}"
+                list: [one, "{{ base | random }}"]
+                map: {good: one, bad: "{{ base | random }}"}
                 cycle: ["{{ cycle }}"]
             """);
     }
@@ -85,7 +84,6 @@ class InventoryValuesTest extends LocalShellsTestBase {
         has(vars.filtered.key)                            ; filtered of host a
         'key' in vars.filtered                            ; filtered of host a
         size(vars.filtered)                               ; filtered of host a
-        'sealed' in vars ? vars['sealed'] : 'default'     ; sealed of host a
         has(hostvars.b.ip) ? hostvars.b.ip : 'default'    ; ip of host b
         groups.all.map(h, hostvars[h].ip).join(',')       ; ip of host b
         has(vars.own) ? vars.own : 'default'              ; filtered of host a

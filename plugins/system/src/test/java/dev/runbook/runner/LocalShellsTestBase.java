@@ -6,6 +6,7 @@ import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SensitiveString;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.RunbookLoadRequest;
@@ -36,6 +37,7 @@ abstract class LocalShellsTestBase {
 
     final List<Problem> problems = new ArrayList<>();
     final List<String> messages = new CopyOnWriteArrayList<>();
+    final List<SensitiveString> vaultPasswords = new ArrayList<>();
     boolean isProbeExecutionAllowed = true;
     Engine engine;
 
@@ -112,7 +114,7 @@ abstract class LocalShellsTestBase {
                 List.of(),
                 Optional.empty(),
                 Set.of(),
-                new InvocationEnvironment(directory, directory, "root"));
+                new InvocationEnvironment(directory, directory, "root").with(_ -> vaultPasswords));
         return engine.plan(request, new PlanListener() {
             @Override
             public void onProblems(List<Problem> found) {

@@ -25,7 +25,7 @@ final class Ansible {
      * Returns the path of ansible-playbook. The version in Debian 12 cannot serve as the reference, because it drops the
      * setuid bit, the ACL and the extended attributes of a replaced file, and ignores the group of a setgid directory.
      */
-    private static String findBinary() throws IOException {
+    static String findBinary() throws IOException {
         var selected = System.getProperty("differential.ansible");
         return selected != null
                 ? selected

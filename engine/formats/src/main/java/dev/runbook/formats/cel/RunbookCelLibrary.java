@@ -10,26 +10,60 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelRuntimeBuilder;
 import dev.cel.runtime.CelRuntimeLibrary;
+import dev.runbook.formats.jinja.DataFormatter;
+import dev.runbook.formats.jinja.JinjaException;
+import dev.runbook.formats.jinja.JinjaValue;
+import dev.runbook.formats.jinja.LazyMap;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Adds the function {@code fromJson} to the expressions of a runbook. */
+/** Adds the functions {@code fromJson}, {@code toJson} and {@code toYaml} to the expressions of a runbook. */
 public final class RunbookCelLibrary implements CelCompilerLibrary, CelRuntimeLibrary {
     private static final String FUNCTION = "fromJson";
     private static final String OVERLOAD = "fromJson_string";
+    private static final List<String> FORMATTERS = List.of("toJson", "toYaml");
 
     @Override
     public void setCheckerOptions(CelCheckerBuilder checker) {
         checker.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
                 FUNCTION, CelOverloadDecl.newGlobalOverload(OVERLOAD, SimpleType.DYN, SimpleType.STRING)));
+        for (var name : FORMATTERS) {
+            checker.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                    name, CelOverloadDecl.newGlobalOverload(name + "_dyn", SimpleType.STRING, SimpleType.DYN)));
+        }
     }
 
     @Override
     public void setRuntimeOptions(CelRuntimeBuilder runtime) {
         runtime.addFunctionBindings(CelFunctionBinding.fromOverloads(
                 FUNCTION, CelFunctionBinding.from(OVERLOAD, String.class, RunbookCelLibrary::parseJson)));
+        for (var name : FORMATTERS) {
+            runtime.addFunctionBindings(CelFunctionBinding.fromOverloads(
+                    name, CelFunctionBinding.from(name + "_dyn", Object.class, value -> format(name, value))));
+        }
+    }
+
+    private static String format(String function, Object value) throws CelEvaluationException {
+        try {
+            var data = toJinjaValue(value);
+            return function.equals("toJson") ? DataFormatter.toJson(data) : DataFormatter.toYaml(data);
+        } catch (JinjaException e) {
+            throw new CelEvaluationException(function + " failed: " + e.reason(), e);
+        }
+    }
+
+    private static Object toJinjaValue(Object value) {
+        return switch (value) {
+            case NullValue _, com.google.protobuf.NullValue _ -> JinjaValue.None.NONE;
+            case List<?> list ->
+                list.stream().map(RunbookCelLibrary::toJinjaValue).toList();
+            case Map<?, ?> map -> LazyMap.transform(map, RunbookCelLibrary::toJinjaValue);
+            default -> value;
+        };
     }
 
     private static Object parseJson(String text) throws CelEvaluationException {

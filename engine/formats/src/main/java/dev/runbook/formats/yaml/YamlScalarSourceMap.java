@@ -34,6 +34,10 @@ public final class YamlScalarSourceMap {
         return new YamlScalarSourceMap(text, startLine, startColumn, true);
     }
 
+    boolean isReplaced() {
+        return isReplaced;
+    }
+
     SourcePosition findPosition(Scalar scalar, int offset, int length) {
         if (isReplaced) {
             return scalar.position();

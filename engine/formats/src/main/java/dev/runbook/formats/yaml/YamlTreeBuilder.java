@@ -146,7 +146,8 @@ final class YamlTreeBuilder {
                 return ScalarKind.STRING;
             });
         }
-        if (dialect == YamlDialect.INVENTORY && (text.contains("{{") || text.contains("{%"))) {
+        if (dialect == YamlDialect.INVENTORY
+                && (text.contains("{{") || text.contains("{%") || text.matches("(?s).*\\{#.*#}.*"))) {
             return ScalarKind.OPAQUE;
         }
         return event.isPlain() ? YamlScalarTypeResolver.resolvePlainScalarType(text, dialect) : ScalarKind.STRING;
@@ -240,10 +241,11 @@ final class YamlTreeBuilder {
                             Problem.at(key.position(), "yaml-key", "a list cannot be used as a key", "quote the key"));
             }
         }
-        for (var mapping : merged) {
-            mapping.entries().forEach(entry -> entries.putIfAbsent(entry.name(), entry));
-        }
-        return List.copyOf(entries.values());
+        // A template can see the order of the keys, in which Ansible puts the merged keys first.
+        Map<String, MappingEntry> all = new LinkedHashMap<>();
+        merged.reversed().forEach(mapping -> mapping.entries().forEach(entry -> all.put(entry.name(), entry)));
+        all.putAll(entries);
+        return List.copyOf(all.values());
     }
 
     private void addMappingEntry(MappingEntry entry, Map<String, MappingEntry> entries) {

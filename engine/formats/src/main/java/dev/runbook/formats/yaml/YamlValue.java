@@ -98,6 +98,11 @@ public sealed interface YamlValue {
             return kind == ScalarKind.NULL;
         }
 
+        /** Returns whether the type was inferred by the rules of YAML, and not by those of another format. */
+        public boolean isUnquotedYaml() {
+            return style == ScalarStyle.PLAIN && tag.isEmpty() && !source.isReplaced();
+        }
+
         public boolean isEncryptedOrTemplated() {
             return kind == ScalarKind.OPAQUE;
         }
@@ -149,7 +154,7 @@ public sealed interface YamlValue {
         INT,
         FLOAT,
         STRING,
-        /** An encrypted, tagged or templated value that only Ansible can read. */
+        /** An encrypted, tagged or templated value, whose text is not its value. */
         OPAQUE
     }
 

@@ -4,11 +4,14 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RenderedTemplate;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.inventory.source.InvocationEnvironment;
 import dev.runbook.language.expression.EvaluationResult;
 import dev.runbook.language.expression.ExpressionScope;
+import dev.runbook.language.expression.JinjaContext;
 import dev.runbook.language.expression.RunTimeBinder;
 import dev.runbook.language.expression.Template;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +35,7 @@ record ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environme
             case ParameterValue.ExpressionParameter computed -> evaluateExpression(computed);
             case ParameterValue.TemplateFileParameter(var fileName, var text) ->
                 bind(text).map(value -> new RenderedTemplate(fileName, (SecretText) value));
+            case ParameterValue.JinjaFileParameter file -> bind(file.path()).flatMap(path -> render(file, (Path) path));
             case ParameterValue.OptionalParameter(var inner) -> bind(inner).map(Optional::of);
             case ParameterValue.ListParameter(var items) ->
                 evaluateAllParameters(items).map(List::copyOf);
@@ -51,6 +55,21 @@ record ParameterEvaluator(ExpressionScope scope, InvocationEnvironment environme
                         .flatMap(values ->
                                 createConverter(slot, position).constructRecord(shape, values, Optional.empty()));
         };
+    }
+
+    private Optional<Object> render(ParameterValue.JinjaFileParameter file, Path path) {
+        try {
+            return file.template()
+                    .or(() -> new TemplateFiles(file.position(), problems).parseJinja(path))
+                    .map(template -> new RenderedTemplate(
+                            String.valueOf(path.getFileName()),
+                            file.context().render(template, scope, file.position())));
+        } catch (JinjaException e) {
+            var prefix = e.kind() == JinjaException.Kind.UNDEFINED || e.kind() == JinjaException.Kind.INVALID
+                    ? "on host " + scope.host().name() + ": "
+                    : "";
+            return reportProblem(JinjaContext.toProblem(e, prefix, file.position()));
+        }
     }
 
     private Optional<List<Object>> evaluateAllParameters(List<ParameterValue> slots) {

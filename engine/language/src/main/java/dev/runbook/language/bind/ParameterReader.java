@@ -3,6 +3,7 @@ package dev.runbook.language.bind;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.jinja.JinjaTemplate;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
@@ -12,7 +13,6 @@ import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.formats.yaml.YamlValue.ScalarKind;
 import dev.runbook.formats.yaml.YamlValue.Sequence;
 import dev.runbook.inventory.source.InvocationEnvironment;
-import dev.runbook.inventory.source.TextFile;
 import dev.runbook.language.ansible.AnsibleEquivalents;
 import dev.runbook.language.expression.ExpressionCompiler;
 import dev.runbook.language.expression.ExpressionTemplateParser;
@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Validates YAML values against parameter types. Values without expressions are converted immediately.
@@ -107,33 +108,24 @@ record ParameterReader(
 
     /** Reads the template file that a parameter refers to. Errors point to positions in that file. */
     private Optional<ParameterValue> readTemplateFile(YamlValue value, ParameterSchema shape) {
-        if (value instanceof Scalar scalar && ExpressionTemplateParser.hasExpression(scalar)) {
-            problems.accept(Problem.at(
-                    value.position(),
-                    "expression-not-allowed",
-                    "the path of a template cannot contain expressions",
-                    "use one step for each template, and select the step with a \"when\" condition"));
-            return Optional.empty();
-        }
-        return readLiteral(value, new ParameterSchema.PathSchema(false))
-                .flatMap(ParameterReader::getConstantValue)
-                .flatMap(path -> switch (TextFile.read((Path) path, path.toString())) {
-                    case TextFile.UnreadableFile(var problem) -> {
-                        problems.accept(Problem.at(
-                                value.position(),
-                                problem.code(),
-                                problem.summary(),
-                                "specify a UTF-8 text file. A relative path starts in the directory of the runbook"));
-                        yield Optional.empty();
-                    }
-                    case TextFile.FileContents(var name, var content) ->
-                        templates
-                                .orElseThrow()
-                                .readFile(YamlDocument.createStringScalar(name, toUnixLineEndings(content)), step)
-                                .flatMap(template -> checkExpressionType(template, shape))
-                                .map(text -> new ParameterValue.TemplateFileParameter(
-                                        String.valueOf(((Path) path).getFileName()), text));
-                });
+        var parser = templates.orElseThrow();
+        var files = new TemplateFiles(value.position(), problems);
+        return read(value, new ParameterSchema.PathSchema(false)).flatMap(source -> {
+            Function<Optional<JinjaTemplate>, ParameterValue> toParameter =
+                    template -> new ParameterValue.JinjaFileParameter(
+                            source, template, parser.createJinjaContext(), value.position());
+            if (!(source instanceof ParameterValue.ConstantParameter(Path path))) {
+                return Optional.of(toParameter.apply(Optional.empty()));
+            }
+            if (TemplateFiles.isJinja(path)) {
+                return files.parseJinja(path).map(template -> toParameter.apply(Optional.of(template)));
+            }
+            return files.read(path)
+                    .flatMap(content -> parser.readFile(
+                            YamlDocument.createStringScalar(path.toString(), toUnixLineEndings(content)), step))
+                    .flatMap(template -> checkExpressionType(template, shape))
+                    .map(text -> new ParameterValue.TemplateFileParameter(String.valueOf(path.getFileName()), text));
+        });
     }
 
     private static boolean isEvaluatedAtRunTime(ParameterSchema shape) {

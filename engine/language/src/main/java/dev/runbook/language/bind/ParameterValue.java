@@ -1,9 +1,12 @@
 package dev.runbook.language.bind;
 
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.formats.jinja.JinjaTemplate;
+import dev.runbook.language.expression.JinjaContext;
 import dev.runbook.language.expression.Template;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +23,11 @@ sealed interface ParameterValue {
 
     /** A parameter that names a template file. {@code text} is the content of the file. */
     record TemplateFileParameter(String fileName, ParameterValue text) implements ParameterValue {}
+
+    /** A parameter that names a Jinja file. {@code template} is empty if the path depends on an expression. */
+    record JinjaFileParameter(
+            ParameterValue path, Optional<JinjaTemplate> template, JinjaContext context, SourcePosition position)
+            implements ParameterValue {}
 
     /** A list parameter in which at least one item contains an expression. */
     record ListParameter(List<ParameterValue> items) implements ParameterValue {}
@@ -50,6 +58,9 @@ sealed interface ParameterValue {
             case MapParameter(var entries) -> entries.values().stream().flatMap(ParameterValue::streamReferences);
             case MergedMapParameter(var mappings) -> mappings.stream().flatMap(ParameterValue::streamReferences);
             case TemplateFileParameter(var _, var text) -> text.streamReferences();
+            case JinjaFileParameter file ->
+                Stream.concat(
+                        file.path().streamReferences(), file.context().listFileReferences(file.template()).stream());
             case OptionalParameter(var value) -> value.streamReferences();
             case RecordParameter(var shape, var components, var position) ->
                 components.stream().flatMap(ParameterValue::streamReferences);

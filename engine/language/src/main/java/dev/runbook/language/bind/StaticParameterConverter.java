@@ -41,6 +41,7 @@ record StaticParameterConverter(Map<String, Object> inputs) {
             case ParameterValue.ConstantParameter(var value) -> convertConstant(value);
             case ParameterValue.ExpressionParameter(var template, var shape) -> convertExpression(template);
             case ParameterValue.TemplateFileParameter(var _, var text) -> convert(text);
+            case ParameterValue.JinjaFileParameter file -> new RawStepParameter.ExpressionValue("", file.references());
             case ParameterValue.OptionalParameter(var inner) -> convert(inner);
             case ParameterValue.ListParameter(var items) ->
                 new RawStepParameter.ListValue(

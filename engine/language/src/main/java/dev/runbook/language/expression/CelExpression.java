@@ -8,6 +8,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.Durations;
 import dev.runbook.formats.cel.RunbookCelLibrary;
@@ -51,7 +52,13 @@ final class CelExpression implements Expression {
         this.source = source;
         this.type = type;
         this.positions = Map.copyOf(positions);
-        positions.keySet().forEach(name -> definitions.put(name, declarations.definitionOf(name)));
+        positions
+                .keySet()
+                .forEach(name -> definitions.put(
+                        name,
+                        name.equals("vars")
+                                ? declarations.defineAllVariables(source.text())
+                                : declarations.definitionOf(name)));
     }
 
     @Override
@@ -95,7 +102,9 @@ final class CelExpression implements Expression {
         }
         var unreadable = findUnreadableValue(values);
         if (unreadable.isPresent()) {
-            return unreadable.get();
+            return UnreadableValueFinder.findSelectedSecret(CelRuntimeHolder.CEL, tree, values)
+                    .<EvaluationResult>map(EvaluationResult.EvaluatedValue::new)
+                    .orElse(unreadable.get());
         }
         try {
             return fromCel(CelRuntimeHolder.CEL.createProgram(tree).eval(toCelVariables(values)));
@@ -130,7 +139,7 @@ final class CelExpression implements Expression {
         return switch (value) {
             case Duration duration -> Durations.format(duration);
             case UnreadableValue _ -> dev.cel.common.values.NullValue.NULL_VALUE;
-            case Path path -> path.toString();
+            case Path _, SecretText _ -> value.toString();
             case List<?> list -> list.stream().map(CelExpression::toCel).toList();
             case Map<?, ?> map -> {
                 Map<Object, Object> converted = new LinkedHashMap<>();

@@ -50,7 +50,7 @@ public sealed interface Expression permits Expression.NameReference, Expression.
     }
 
     /** An expression that consists of a single host variable. */
-    record HostVariable(String variable, SourcePosition position) implements Expression {
+    record HostVariable(String variable, JinjaContext jinja, SourcePosition position) implements Expression {
         @Override
         public ExpressionType type() {
             return new ExpressionType.DynamicType();
@@ -58,13 +58,14 @@ public sealed interface Expression permits Expression.NameReference, Expression.
 
         @Override
         public Set<String> references() {
-            return Set.of("vars");
+            return jinja.listVariableReferences(Set.of(variable));
         }
 
         @Override
         public EvaluationResult evaluate(ExpressionScope scope) {
-            return ExpressionScope.findVariable(scope.host(), variable)
-                    .or(() -> ExpressionScope.findVariable(scope.host(), InventoryHost.UNREADABLE_FILE))
+            var variables = jinja.createVariables(scope, position);
+            return ExpressionScope.findVariable(variables, variable)
+                    .or(() -> ExpressionScope.findVariable(variables, InventoryHost.UNREADABLE_FILE))
                     .map(value -> UnreadableValue.findIn(value)
                             .map(unreadable -> unreadable.toFailure(position))
                             .orElseGet(() -> new EvaluationResult.EvaluatedValue(value)))

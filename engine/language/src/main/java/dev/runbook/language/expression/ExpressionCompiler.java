@@ -56,7 +56,7 @@ public final class ExpressionCompiler {
             var name = variable.group(variable.group(1) != null ? 1 : variable.group(2) != null ? 2 : 3);
             return declarations.values().containsKey("vars." + name)
                     ? compileVariableReference("vars." + name, position, step)
-                    : Optional.of(new Expression.HostVariable(name, position));
+                    : Optional.of(new Expression.HostVariable(name, createJinjaContext(), position));
         }
         if (NAME.matcher(text).matches()) {
             return compileVariableReference(text, position, step);
@@ -76,8 +76,8 @@ public final class ExpressionCompiler {
                 position,
                 "secret-use",
                 "a secret cannot be used here, because it would be visible in the plan or in the process list",
-                "use a secret only as ${{ inputs.NAME }}, without operators, in \"environment\", in the content of a"
-                        + " file, or in the url, headers or body of a uri step");
+                "use a secret only as ${{ inputs.NAME }} or ${{ vars.NAME }}, without operators, in \"environment\","
+                        + " in the content of a file, or in the url, headers or body of a uri step");
     }
 
     private Optional<Expression> compileVariableReference(String name, SourcePosition position, int step) {
@@ -113,5 +113,9 @@ public final class ExpressionCompiler {
                         ? "in an \"until\" condition, use `result" + name.substring(name.lastIndexOf('.')) + "`"
                         : "only outputs of earlier steps can be used"));
         return false;
+    }
+
+    JinjaContext createJinjaContext() {
+        return new JinjaContext(declarations);
     }
 }

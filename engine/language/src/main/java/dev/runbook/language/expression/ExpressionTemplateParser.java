@@ -26,6 +26,10 @@ public final class ExpressionTemplateParser {
         return new ExpressionTemplateParser(compiler.forRunTime(), problems);
     }
 
+    public JinjaContext createJinjaContext() {
+        return compiler.createJinjaContext();
+    }
+
     public static boolean hasExpression(Scalar scalar) {
         return scalar.text().contains(OPEN);
     }
@@ -37,7 +41,9 @@ public final class ExpressionTemplateParser {
 
     /** Parses the text of a template file, preserving all whitespace. Returns empty after reporting an error. */
     public Optional<Template> readFile(Scalar text, int step) {
-        JinjaSyntaxDetector.findProblems(text).forEach(problems);
+        JinjaSyntaxDetector.findProblems(text)
+                .forEach(problem -> problems.accept(problem.withHint(
+                        "to use Jinja, end the name of the file with .j2. Otherwise, " + problem.next())));
         return readTemplateParts(text, step).map(parts -> new Template.InterpolatedString(text, parts));
     }
 

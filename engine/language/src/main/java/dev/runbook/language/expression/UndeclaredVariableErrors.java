@@ -2,11 +2,11 @@ package dev.runbook.language.expression;
 
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
+import dev.runbook.formats.jinja.JinjaException;
 import dev.runbook.formats.text.SpellingSuggester;
-import dev.runbook.formats.yaml.YamlValue.Scalar;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.InventoryLoader;
-import dev.runbook.inventory.InventoryVariableResolver;
+import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.ansible.AnsibleEquivalents;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,13 +119,15 @@ final class UndeclaredVariableErrors {
     }
 
     /** Creates the error for an inventory value that cannot be evaluated, at a path such as {@code peers[1]}. */
-    static Problem createUnreadableValueProblem(String host, String path, Scalar value, SourcePosition usage) {
+    static Problem createUnreadableValueProblem(
+            String host, String path, JinjaException failure, SourcePosition usage) {
+        var position = failure.position().orElse(usage);
         if (path.equals(InventoryHost.UNREADABLE_FILE)) {
             return Problem.at(
                     usage,
                     "opaque-variable",
-                    "this expression needs a variable of host " + host + " that may be defined in "
-                            + value.position().file() + ", which could not be decrypted",
+                    "this expression needs a variable of host " + host + " that may be defined in " + position.file()
+                            + ", which could not be decrypted",
                     "provide the password or key of the file, or define the variable in a file that is not encrypted");
         }
         if (InventoryLoader.isPassword(path)) {
@@ -138,10 +140,11 @@ final class UndeclaredVariableErrors {
         return Problem.at(
                 usage,
                 "opaque-variable",
-                InventoryVariableResolver.explainUnreadableVariable(
-                        "variable " + path + " of host " + host, path, value),
-                "write a plain value at " + value.position().file() + ":"
-                        + value.position().line() + ", or pass the value as a runbook input instead");
+                "cannot evaluate variable " + path + " of host " + host + ": " + failure.reason(),
+                failure.reason().contains("decrypt")
+                        ? SecretResolver.DECRYPTION_HINT
+                        : "change the value at " + position
+                                + ", or override its variable in the inventory or under \"vars\"");
     }
 
     static Problem createUnavailableVariableProblem(String variable, ExpressionScope scope, SourcePosition position) {

@@ -5,6 +5,7 @@ import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelReference;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.inventory.InventoryHost;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +26,9 @@ final class UnreadableValueFinder {
     private final CelAbstractSyntaxTree tree;
     private Optional<UnreadableValue> found = Optional.empty();
 
+    /** Whether all conditions and keys so far had a known value. */
+    private boolean isExact = true;
+
     private UnreadableValueFinder(CelRuntime runtime, CelAbstractSyntaxTree tree) {
         this.runtime = runtime;
         this.tree = tree;
@@ -33,16 +37,33 @@ final class UnreadableValueFinder {
     /** Returns the first unreadable value that an expression uses. {@code values} holds the known variables. */
     static Optional<UnreadableValue> find(CelRuntime runtime, CelAbstractSyntaxTree tree, Map<String, Object> values) {
         var finder = new UnreadableValueFinder(runtime, tree);
-        if (UnreadableValue.findIn(values).isPresent()) {
+        if (UnreadableValue.findInOperand(values).isPresent()) {
             finder.checkContent(tree.getExpr(), values);
         }
         return finder.found;
     }
 
+    /** Returns the value of an expression that only selects a part of a variable, if that part contains a secret. */
+    static Optional<Object> findSelectedSecret(
+            CelRuntime runtime, CelAbstractSyntaxTree tree, Map<String, Object> values) {
+        if (UnreadableValue.findInOperand(values).isEmpty()) {
+            return Optional.empty();
+        }
+        var finder = new UnreadableValueFinder(runtime, tree);
+        var selected = finder.resolve(tree.getExpr(), values);
+        return selected.stream()
+                .findFirst()
+                .filter(value -> selected.size() == 1
+                        && finder.found.isEmpty()
+                        && finder.isExact
+                        && UnreadableValue.findIn(value).isEmpty()
+                        && UnreadableValue.findInOperand(value).isPresent());
+    }
+
     /** Checks an expression whose complete value is used. */
     private void checkContent(CelExpr expression, Map<String, Object> values) {
         for (var value : resolve(expression, values)) {
-            found = found.or(() -> UnreadableValue.findIn(value));
+            found = found.or(() -> UnreadableValue.findInOperand(value));
         }
     }
 
@@ -52,7 +73,7 @@ final class UnreadableValueFinder {
             if (value instanceof Map<?, ?> map) {
                 select(List.of(map), Optional.of(InventoryHost.UNREADABLE_FILE));
             } else {
-                found = found.or(() -> UnreadableValue.findIn(value));
+                found = found.or(() -> UnreadableValue.findInOperand(value));
             }
         }
     }
@@ -103,7 +124,7 @@ final class UnreadableValueFinder {
                     if (container instanceof Map) {
                         listEntries(container, key);
                     } else {
-                        found = found.or(() -> UnreadableValue.findIn(container));
+                        found = found.or(() -> UnreadableValue.findInOperand(container));
                     }
                 }
             }
@@ -163,7 +184,11 @@ final class UnreadableValueFinder {
             }
             return key.isEmpty() ? map.values() : entry.stream().toList();
         }
+        if (container instanceof SecretText) {
+            found = found.or(() -> UnreadableValue.findInOperand(container));
+        }
         if (container instanceof List<?> list) {
+            isExact &= key.orElse(0L) instanceof Long position && position >= 0;
             return key.orElse(null) instanceof Long index
                     ? list.stream().skip(Math.max(0, index)).limit(1).toList()
                     : list;
@@ -179,7 +204,9 @@ final class UnreadableValueFinder {
 
     private Optional<Object> checkAndEvaluate(CelExpr expression, Map<String, Object> values) {
         checkContent(expression, values);
-        return evaluate(expression, values);
+        var value = evaluate(expression, values);
+        isExact &= value.isPresent();
+        return value;
     }
 
     /** Returns the value of a part of the expression, or empty if the value is not known. */

@@ -1,6 +1,7 @@
 package dev.runbook.language.expression;
 
 import dev.runbook.api.step.ValueType;
+import dev.runbook.inventory.HostVariables;
 import dev.runbook.inventory.Inventory;
 import dev.runbook.inventory.InventoryHost;
 import java.util.HashSet;
@@ -9,8 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The variables that the expressions of a step may use.
@@ -19,7 +24,8 @@ import java.util.stream.Collectors;
  * @param unknownSteps the IDs of invalid steps, whose outputs are therefore unknown
  * @param laterSteps the IDs of the steps that come later in the same file
  */
-public record VariableDeclarations(Map<String, Declaration> values, Set<String> unknownSteps, Set<String> laterSteps) {
+public record VariableDeclarations(
+        Map<String, Declaration> values, Set<String> unknownSteps, Set<String> laterSteps, Inventory inventory) {
     /**
      * The declaration of an expression variable.
      *
@@ -42,6 +48,7 @@ public record VariableDeclarations(Map<String, Declaration> values, Set<String> 
         }
     }
 
+    private static final Pattern SELECTION = Pattern.compile("\\bvars\\b(?:\\.(\\w++)(?!\\s*\\())?");
     private static final Map<String, ValueType> BUILT_IN =
             Map.of("host.name", ValueType.STRING, "host.groups", ValueType.STRING_LIST, "run.id", ValueType.STRING);
 
@@ -68,36 +75,50 @@ public record VariableDeclarations(Map<String, Declaration> values, Set<String> 
                         () -> inventory.hosts().stream()
                                 .collect(Collectors.toMap(
                                         InventoryHost::name,
-                                        ExpressionScope::collectVariables,
+                                        host -> ExpressionScope.collectVariables(
+                                                new HostVariables(inventory, host), _ -> true),
                                         (first, _) -> first,
                                         LinkedHashMap::new))));
     }
 
     private static Declaration declareInventoryVariable(Inventory inventory, Supplier<Object> value) {
         var type = new ExpressionType.DynamicType();
+        var cached = new AtomicReference<@Nullable Object>();
         return Declaration.of(
                 inventory.hosts().isEmpty()
                         ? VariableDefinition.ofUnknownValue(type)
                         : new VariableDefinition(
-                                type, Set.of(), (_, _) -> new EvaluationResult.EvaluatedValue(value.get())));
+                                type,
+                                Set.of(),
+                                (_, _) -> new EvaluationResult.EvaluatedValue(Objects.requireNonNull(
+                                        cached.updateAndGet(known -> known == null ? value.get() : known)))));
     }
 
-    /** Returns the definition of a declared variable or of the whole {@code vars} map. */
     VariableDefinition definitionOf(String name) {
-        return name.equals("vars")
-                ? defineAllVariables()
-                : Objects.requireNonNull(values.get(name), name).definition();
+        return Objects.requireNonNull(values.get(name), name).definition();
     }
 
-    /** Defines the {@code vars} map. As in Ansible, runbook variables override inventory variables. */
-    private VariableDefinition defineAllVariables() {
+    /**
+     * Defines the {@code vars} map for a CEL expression. As in Ansible, runbook variables override inventory variables.
+     * If the expression only selects variables by name, no other inventory variable is evaluated.
+     */
+    VariableDefinition defineAllVariables(String source) {
+        var selected = SELECTION
+                .matcher(source)
+                .results()
+                .map(match -> Objects.requireNonNullElse(match.group(1), ""))
+                .collect(Collectors.toSet());
+        Predicate<String> isUsed =
+                name -> selected.contains("") || selected.contains(name) || name.equals(InventoryHost.UNREADABLE_FILE);
+        var jinja = new JinjaContext(this);
         Map<String, VariableDefinition> own = new LinkedHashMap<>();
         listNamesWithPrefix("vars.").forEach(name -> own.put(name, deferFailure(definitionOf("vars." + name))));
         var overrides = VariableDefinition.ofMapping(own);
         Set<String> references = new HashSet<>(overrides.references());
-        references.add("vars");
+        references.addAll(jinja.listVariableReferences(selected));
         return new VariableDefinition(overrides.type(), references, (scope, usage) -> {
-            Map<Object, Object> all = new LinkedHashMap<>(ExpressionScope.collectVariables(scope.host()));
+            Map<Object, Object> all =
+                    new LinkedHashMap<>(ExpressionScope.collectVariables(jinja.createVariables(scope, usage), isUsed));
             if (overrides.evaluate(scope, usage) instanceof EvaluationResult.EvaluatedValue(Map<?, ?> defined)) {
                 all.putAll(defined);
             }

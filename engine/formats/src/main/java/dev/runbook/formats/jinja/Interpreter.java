@@ -1,0 +1,306 @@
+package dev.runbook.formats.jinja;
+
+import static dev.runbook.formats.jinja.JinjaException.invalid;
+import static dev.runbook.formats.jinja.JinjaException.unsupported;
+import static dev.runbook.formats.jinja.Values.NONE;
+import static dev.runbook.formats.jinja.Values.isTrue;
+import static dev.runbook.formats.jinja.Values.toList;
+
+import dev.runbook.formats.jinja.JinjaValue.Attributes;
+import dev.runbook.formats.jinja.JinjaValue.Callable;
+import dev.runbook.formats.jinja.JinjaValue.Tuple;
+import dev.runbook.formats.jinja.JinjaValue.Undefined;
+import dev.runbook.formats.yaml.YamlValue.Scalar;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Evaluates one template once. */
+final class Interpreter {
+    private static final int MAX_DEPTH = 80;
+    private static final int MAX_STEPS = 20_000_000;
+
+    /** The local variables of a template, a loop iteration or a macro call. */
+    private record Frame(Map<String, Object> values, Optional<Frame> parent) {
+        Frame enter() {
+            return new Frame(new HashMap<>(), Optional.of(this));
+        }
+
+        Optional<Object> find(String name) {
+            return Optional.ofNullable(values.get(name)).or(() -> parent.flatMap(outer -> outer.find(name)));
+        }
+    }
+
+    private final Scalar source;
+    private final Function<String, Object> variables;
+    private final Map<String, Object> copies = new HashMap<>();
+    private final Set<Object> literals = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> macros = new HashSet<>();
+    private int depth;
+    private int steps;
+
+    Interpreter(Scalar source, Function<String, Object> variables) {
+        this.source = source;
+        this.variables = variables;
+    }
+
+    Object run(List<Statement> body) {
+        try {
+            return capture(body, new Frame(new HashMap<>(), Optional.empty()));
+        } catch (JinjaException e) {
+            throw e.at(source.position());
+        }
+    }
+
+    private Object capture(List<Statement> body, Frame frame) {
+        var output = new ArrayList<Object>();
+        executeAll(body, frame, output);
+        return switch (output.size()) {
+            case 0 -> NONE;
+            case 1 -> Values.toOutput(output.getFirst());
+            // Ansible formats the values last, so it prints a list with the items that were appended in between.
+            default ->
+                SecretValues.concatenate(output.stream().map(Values::toOutput).toList());
+        };
+    }
+
+    private void executeAll(List<Statement> body, Frame frame, List<Object> output) {
+        for (var statement : body) {
+            execute(statement, frame, output);
+        }
+    }
+
+    private void execute(Statement statement, Frame frame, List<Object> output) {
+        switch (statement) {
+            case Statement.Located(var token, var inner) -> {
+                try {
+                    execute(inner, frame, output);
+                } catch (JinjaException e) {
+                    throw locate(e, token);
+                }
+            }
+            case Statement.Output(var term) -> {
+                var value = evaluate(term, frame);
+                if (Values.toOutput(value) != NONE) {
+                    output.add(copyLiterals(value, false));
+                }
+            }
+            case Statement.If(var condition, var then, var otherwise) ->
+                executeAll(isTrue(evaluate(condition, frame)) ? then : otherwise, frame, output);
+            case Statement.For loop -> executeLoop(loop, frame, output);
+            case Statement.Assignment(var target, var value) -> assign(target, evaluate(value, frame), frame);
+            case Statement.With(var assignments, var body) -> {
+                var inner = frame.enter();
+                assignments.forEach(each -> assign(each.target(), evaluate(each.value(), frame), inner));
+                executeAll(body, inner, output);
+            }
+            case Statement.Macro(var name, var parameters, var body) -> {
+                var macro = new Callable(arguments -> {
+                    var inner = frame.enter();
+                    parameters.forEach((parameter, fallback) -> inner.values()
+                            .put(
+                                    parameter,
+                                    arguments.takeIfGiven(parameter).orElseGet(() -> evaluate(fallback, inner))));
+                    return capture(body, inner);
+                });
+                macros.add(macro);
+                frame.values().put(name, macro);
+            }
+        }
+    }
+
+    private void executeLoop(Statement.For loop, Frame frame, List<Object> output) {
+        var cursor = new LoopCursor(evaluate(loop.items(), frame), item -> {
+            var inner = frame.enter();
+            assign(loop.target(), item, inner);
+            return isTrue(evaluate(loop.condition(), inner));
+        });
+        for (int index = 0; cursor.hasItem(index); index++) {
+            var inner = frame.enter();
+            assign(loop.target(), cursor.getItem(index), inner);
+            inner.values().put("loop", cursor.createLoopVariable(index));
+            executeAll(loop.body(), inner, output);
+        }
+        if (!cursor.hasItem(0)) {
+            executeAll(loop.otherwise(), frame.enter(), output);
+        }
+    }
+
+    private void assign(Term target, Object value, Frame frame) {
+        if (target instanceof Term.Name(var name)) {
+            frame.values().put(name, value);
+        } else if (target instanceof Term.Items(var targets, var _)) {
+            var items = toList(value);
+            if (items.size() != targets.size()) {
+                throw invalid("cannot unpack " + items.size() + " values into " + targets.size() + " names");
+            }
+            for (int i = 0; i < items.size(); i++) {
+                assign(targets.get(i), items.get(i), frame);
+            }
+        } else if (target instanceof Term.Attribute(var owner, var name)
+                && evaluate(owner, frame) instanceof Attributes(var values)) {
+            values.put(name, value);
+        } else {
+            throw invalid("only the attributes of a namespace can be assigned");
+        }
+    }
+
+    private Object evaluate(Term term, Frame frame) {
+        if (++steps > MAX_STEPS) {
+            throw unsupported("a template with more than " + MAX_STEPS + " operations");
+        }
+        return switch (term) {
+            case Term.Literal(var value) -> value;
+            case Term.Name(var name) -> frame.find(name).orElseGet(() -> lookUp(name));
+            case Term.Located located -> evaluateLocated(located, frame);
+            case Term.Items(var items, var isTuple) ->
+                isTuple ? new Tuple(evaluateAll(items, frame)) : markAsLiteral(evaluateAll(items, frame));
+            case Term.Dictionary(var entries) -> {
+                var map = new LinkedHashMap<Object, Object>();
+                entries.forEach(entry ->
+                        map.put(Values.asKey(evaluate(entry.getKey(), frame)), evaluate(entry.getValue(), frame)));
+                yield markAsLiteral(map);
+            }
+            case Term.Unary(var operator, var operand) -> Operators.applyUnary(operator, evaluate(operand, frame));
+            case Term.Binary binary -> evaluateBinary(binary, frame);
+            case Term.Comparison comparison -> evaluateComparison(comparison, frame);
+            case Term.Conditional(var condition, var then, var otherwise) ->
+                evaluate(isTrue(evaluate(condition, frame)) ? then : otherwise, frame);
+            case Term.Attribute(var owner, var name) -> {
+                var value = evaluate(owner, frame);
+                yield Members.getAttribute(
+                        Set.of("items", "values", "copy").contains(name) ? copyLiterals(value, false) : value, name);
+            }
+            case Term.Index(var owner, var key) -> Members.getItem(evaluate(owner, frame), evaluate(key, frame));
+            case Term.Slice(var owner, var start, var stop, var step) ->
+                Members.slice(
+                        evaluate(owner, frame), evaluate(start, frame), evaluate(stop, frame), evaluate(step, frame));
+            case Term.Call(var callee, var arguments) ->
+                copyLiterals(call(evaluate(callee, frame), evaluateArguments(arguments, frame)), false);
+            case Term.Filter(var input, var name, var arguments) ->
+                Filters.applyFilter(
+                        name,
+                        copyLiterals(evaluate(input, frame), false),
+                        evaluateArguments(arguments, frame).map(value -> copyLiterals(value, false)));
+            case Term.Test(var input, var name, var arguments) ->
+                Filters.applyTest(name, evaluate(input, frame), evaluateArguments(arguments, frame));
+            case Term.Capture(var body) -> capture(body, frame.enter());
+        };
+    }
+
+    private Object evaluateLocated(Term.Located located, Frame frame) {
+        try {
+            if (++depth > MAX_DEPTH) {
+                throw unsupported("recursion of more than " + MAX_DEPTH + " levels");
+            }
+            var value = evaluate(located.term(), frame);
+            return value instanceof Undefined(var failure) ? new Undefined(locate(failure, located.token())) : value;
+        } catch (JinjaException e) {
+            throw locate(e, located.token());
+        } catch (ArithmeticException _) {
+            throw locate(unsupported("a number of this size"), located.token());
+        } catch (UnsupportedOperationException _) {
+            throw locate(
+                    unsupported(
+                            "changing an argument of a macro, which ansible-core 2.19 ignores and earlier versions do"
+                                    + " not,"),
+                    located.token());
+        } finally {
+            depth--;
+        }
+    }
+
+    private Object evaluateBinary(Term.Binary binary, Frame frame) {
+        var left = evaluate(binary.left(), frame);
+        if (binary.operator().equals("and") || binary.operator().equals("or")) {
+            return isTrue(left) == binary.operator().equals("and") ? evaluate(binary.right(), frame) : left;
+        }
+        var right = evaluate(binary.right(), frame);
+        var result = Operators.apply(binary.operator(), left, right);
+        return literals.contains(left) && (literals.contains(right) || right instanceof Long)
+                ? markAsLiteral(result)
+                : result;
+    }
+
+    private boolean evaluateComparison(Term.Comparison comparison, Frame frame) {
+        var left = evaluate(comparison.first(), frame);
+        for (var link : comparison.rest()) {
+            var right = evaluate(link.getValue(), frame);
+            if (!Operators.holds(link.getKey(), left, right)) {
+                return false;
+            }
+            left = right;
+        }
+        return true;
+    }
+
+    private List<Object> evaluateAll(List<Term> terms, Frame frame) {
+        var values = new ArrayList<Object>();
+        terms.forEach(term -> values.add(evaluate(term, frame)));
+        return values;
+    }
+
+    private Arguments evaluateArguments(Term.ArgumentList arguments, Frame frame) {
+        var positional = evaluateAll(arguments.positional(), frame);
+        var named = new LinkedHashMap<String, Object>();
+        arguments.named().forEach((name, term) -> named.put(name, evaluate(term, frame)));
+        return new Arguments(positional, named);
+    }
+
+    private Object markAsLiteral(Object container) {
+        literals.add(container);
+        return container;
+    }
+
+    /** Ansible copies the lists and mappings that a template has created when it passes them on, but not variables. */
+    private Object copyLiterals(Object value, boolean isReadOnly) {
+        if (!literals.contains(value)) {
+            return value;
+        }
+        if (value instanceof Map<?, ?> map) {
+            var copy = new LinkedHashMap<>(LazyMap.transform(map, item -> copyLiterals(item, isReadOnly)));
+            return isReadOnly ? Collections.unmodifiableMap(copy) : copy;
+        }
+        var copy = Values.mapItems(value, item -> copyLiterals(item, isReadOnly));
+        return isReadOnly ? Collections.unmodifiableList(copy) : copy;
+    }
+
+    private Object call(Object callee, Arguments arguments) {
+        return switch (callee) {
+            case Callable(var body) ->
+                arguments
+                        .map(value -> copyLiterals(value, macros.contains(callee)))
+                        .passTo("this function", body);
+            case Undefined _ -> callee;
+            default -> throw Values.createTypeError("a function", callee);
+        };
+    }
+
+    /** Returns a private copy of a variable, because methods such as {@code append} must not affect other templates. */
+    private Object lookUp(String name) {
+        var copy = copies.get(name);
+        if (copy == null) {
+            var value = variables.apply(name);
+            copy = value instanceof Undefined
+                    ? GlobalFunctions.find(name, other -> Values.copy(variables.apply(other)))
+                            .orElse(value)
+                    : Values.copy(value);
+            copies.put(name, copy);
+        }
+        return copy;
+    }
+
+    private JinjaException locate(JinjaException failure, Lexer.Token token) {
+        return failure.position().isPresent()
+                ? failure
+                : failure.at(source.positionOf(token.offset(), token.text().length()));
+    }
+}

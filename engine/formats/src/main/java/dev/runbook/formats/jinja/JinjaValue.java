@@ -1,0 +1,50 @@
+package dev.runbook.formats.jinja;
+
+import dev.runbook.api.model.SecretText;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The values of a template other than String, Long, Double, Boolean, List and Map. */
+public sealed interface JinjaValue {
+    /** Python's {@code None}. */
+    enum None implements JinjaValue {
+        NONE
+    }
+
+    /** A missing value. It passes through attributes and filters, and fails in any other use. */
+    record Undefined(JinjaException failure) implements JinjaValue {
+        public static Undefined of(String subject) {
+            return new Undefined(new JinjaException(JinjaException.Kind.UNDEFINED, subject + " is undefined"));
+        }
+    }
+
+    /**
+     * A value that must not appear in a plan.
+     *
+     * @param text the value with names in place of secrets. Each name is a Jinja expression that computes its secret.
+     * @param value obtains the plain value
+     */
+    record Secret(SecretText text, Supplier<Object> value) implements JinjaValue {
+        public static Secret named(String expression, Supplier<Object> value) {
+            return new Secret(new SecretText(List.of(new SecretText.SecretTextPart(expression, true))), value);
+        }
+    }
+
+    /** A Python tuple, which never equals a list. */
+    record Tuple(List<Object> items) implements JinjaValue {
+        static Object of(Object... items) {
+            return new Tuple(List.of(items));
+        }
+    }
+
+    /** The result of {@code range}, which can be iterated but not printed. */
+    record Range(List<Object> items) implements JinjaValue {}
+
+    /** A macro, a built-in function or a bound method. */
+    record Callable(Function<Arguments, Object> body) implements JinjaValue {}
+
+    /** A namespace or the {@code loop} variable. */
+    record Attributes(Map<Object, Object> values) implements JinjaValue {}
+}

@@ -1,0 +1,226 @@
+package dev.runbook.formats.jinja;
+
+import static dev.runbook.formats.jinja.JinjaException.invalid;
+import static dev.runbook.formats.jinja.JinjaException.unsupported;
+
+import dev.runbook.formats.jinja.JinjaValue.Attributes;
+import dev.runbook.formats.jinja.JinjaValue.Callable;
+import dev.runbook.formats.jinja.JinjaValue.Range;
+import dev.runbook.formats.jinja.JinjaValue.Secret;
+import dev.runbook.formats.jinja.JinjaValue.Tuple;
+import dev.runbook.formats.jinja.JinjaValue.Undefined;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/** Python's conversions and comparisons. */
+public final class Values {
+    static final JinjaValue.None NONE = JinjaValue.None.NONE;
+
+    private static final int MAX_SIZE = 16 << 20;
+
+    private Values() {}
+
+    static Object requireDefined(Object value) {
+        if (value instanceof Undefined(var failure)) {
+            throw failure;
+        }
+        return value;
+    }
+
+    /** Checks the size of a string or list before it is allocated. A negative size counts as 0. */
+    static int checkSize(long size) {
+        if (size > MAX_SIZE) {
+            throw unsupported("a value of more than " + MAX_SIZE + " characters or items");
+        }
+        return (int) Math.max(0, size);
+    }
+
+    static JinjaException createTypeError(String expected, Object actual) {
+        return switch (actual) {
+            case Undefined(var failure) -> failure;
+            case Secret _ -> SecretValues.createMisuseError();
+            default -> invalid("expected " + expected + ", not " + typeName(actual));
+        };
+    }
+
+    static String typeName(Object value) {
+        return switch (value) {
+            case String _ -> "a string";
+            case Long _ -> "an integer";
+            case Double _ -> "a decimal number";
+            case Boolean _ -> "a boolean";
+            case List<?> _ -> "a list";
+            case Map<?, ?> _ -> "a mapping";
+            case Tuple _ -> "a tuple";
+            case Range _ -> "a range";
+            case Callable _ -> "a function";
+            case JinjaValue.None _ -> "none";
+            default -> "an object";
+        };
+    }
+
+    static boolean isTrue(Object value) {
+        return switch (requireDefined(value)) {
+            case Boolean flag -> flag;
+            case Number number -> number.doubleValue() != 0;
+            case String text -> !text.isEmpty();
+            case Map<?, ?> map -> !map.isEmpty();
+            case List<?> _, Tuple _, Range _ -> !toList(value).isEmpty();
+            case Secret secret -> isTrue(secret.value().get());
+            default -> value != NONE;
+        };
+    }
+
+    static boolean isNumber(Object value) {
+        return value instanceof Number || value instanceof Boolean;
+    }
+
+    static boolean isSequence(Object value) {
+        return value instanceof List || value instanceof Tuple || value instanceof Range;
+    }
+
+    /** Returns the result of Python's {@code str}. */
+    public static String toText(Object value) {
+        return value instanceof String text ? text : PythonFormat.formatLiteral(value);
+    }
+
+    /** Returns a new list of the values that a loop over the given value visits. */
+    static List<Object> toList(Object value) {
+        return new ArrayList<>(
+                switch (value) {
+                    case List<?> list -> list;
+                    case Tuple(var items) -> items;
+                    case Range(var items) -> items;
+                    case Map<?, ?> map -> map.keySet();
+                    case String text ->
+                        text.codePoints().mapToObj(Character::toString).toList();
+                    default -> throw createTypeError("a list", value);
+                });
+    }
+
+    static String asString(Object value) {
+        if (value instanceof String text) {
+            return text;
+        }
+        throw createTypeError("a string", value);
+    }
+
+    static long asLong(Object value) {
+        return switch (value) {
+            case Long number -> number;
+            case Boolean flag -> flag ? 1 : 0;
+            default -> throw createTypeError("an integer", value);
+        };
+    }
+
+    static int asInt(Object value) {
+        return Math.toIntExact(asLong(value));
+    }
+
+    static double asDouble(Object value) {
+        if (!isNumber(value)) {
+            throw createTypeError("a number", value);
+        }
+        return value instanceof Double number ? number : (double) asLong(value);
+    }
+
+    @SuppressWarnings("unchecked") // The mappings of a template accept all values.
+    static Map<Object, Object> asMap(Object value) {
+        if (value instanceof Map) {
+            return (Map<Object, Object>) value;
+        }
+        throw createTypeError("a mapping", value);
+    }
+
+    static Object asKey(Object value) {
+        if (value instanceof String || value instanceof Long || value instanceof Boolean || value == NONE) {
+            return value;
+        }
+        throw createTypeError("a string or an integer as a key", value);
+    }
+
+    static List<Object> mapItems(Object items, UnaryOperator<Object> conversion) {
+        var converted = toList(items);
+        converted.replaceAll(conversion);
+        return converted;
+    }
+
+    /** Returns a deep copy without reading the entries of mappings. */
+    static Object copy(Object value) {
+        return switch (value) {
+            case List<?> _ -> mapItems(value, Values::copy);
+            case Map<?, ?> map -> LazyMap.transform(map, Values::copy);
+            default -> value;
+        };
+    }
+
+    /** Converts a value that leaves a template. Ansible requires all parts to be defined, and turns tuples into lists. */
+    static Object toOutput(Object value) {
+        return switch (requireDefined(value)) {
+            case List<?> _, Tuple _ -> mapItems(value, Values::toOutput);
+            case Map<?, ?> map -> new LinkedHashMap<>(LazyMap.transform(map, Values::toOutput));
+            case Range _, Callable _, Attributes _ -> throw unsupported("printing " + typeName(value));
+            default -> value;
+        };
+    }
+
+    static boolean areEqual(Object left, Object right) {
+        requireDefined(left);
+        requireDefined(right);
+        if (left instanceof Secret || right instanceof Secret) {
+            return areEqual(SecretValues.reveal(left), SecretValues.reveal(right));
+        }
+        if (isNumber(left) && isNumber(right)) {
+            return compare(left, right) == 0;
+        }
+        if (areSequencesOfSameType(left, right)) {
+            var first = toList(left);
+            var second = toList(right);
+            return first.size() == second.size()
+                    && IntStream.range(0, first.size()).allMatch(i -> areEqual(first.get(i), second.get(i)));
+        }
+        if (left instanceof Map<?, ?> first && right instanceof Map<?, ?> second) {
+            return first.keySet().equals(second.keySet())
+                    && first.keySet().stream()
+                            .allMatch(key -> areEqual(LazyMap.lookUp(first, key), LazyMap.lookUp(second, key)));
+        }
+        return left.equals(right);
+    }
+
+    static boolean areSequencesOfSameType(Object left, Object right) {
+        return (left instanceof List && right instanceof List) || (left instanceof Tuple && right instanceof Tuple);
+    }
+
+    static int compare(Object left, Object right) {
+        if (isNumber(left) && isNumber(right)) {
+            return toDecimal(left).compareTo(toDecimal(right));
+        }
+        if (left instanceof String first && right instanceof String second) {
+            return Arrays.compare(
+                    first.codePoints().toArray(), second.codePoints().toArray());
+        }
+        if (areSequencesOfSameType(left, right)) {
+            return Arrays.compare(
+                    toList(left).toArray(),
+                    toList(right).toArray(),
+                    (first, second) -> areEqual(first, second) ? 0 : compare(first, second));
+        }
+        if (left instanceof Secret || right instanceof Secret) {
+            throw SecretValues.createMisuseError();
+        }
+        throw invalid("cannot compare " + typeName(requireDefined(left)) + " with " + typeName(requireDefined(right)));
+    }
+
+    static BigDecimal toDecimal(Object number) {
+        if (!Double.isFinite(asDouble(number))) {
+            throw unsupported("a number that is not finite");
+        }
+        return number instanceof Double decimal ? new BigDecimal(decimal) : BigDecimal.valueOf(asLong(number));
+    }
+}
