@@ -1,5 +1,7 @@
 package dev.runbook.cli.differential;
 
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 import dev.runbook.cli.differential.Scenario.Step;
 import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
@@ -35,7 +37,14 @@ final class Ansible {
                         .getLast();
     }
 
-    static String readVersion() throws IOException {
+    /** Returns the answers of {@code file_modules.py}, which calls Ansible's modules without a playbook. */
+static List<Optional<String>> callModules(Path directory, List<? extends Record> cases) throws IOException {
+ JsonMapper.shared().writeValue(directory.resolve("cases"), cases);
+ var output = Site.run("env", "PYTHONPATH=" + Path.of(findBinary()).resolveSibling("python"), "/usr/bin/python3", "src/test/resources/oracles/file_modules.py", directory.toString());
+ return Stream.of(JsonMapper.shared().readValue(output, String[].class)).map(Optional::ofNullable).toList();
+}
+
+static String readVersion() throws IOException {
         return Site.run(findBinary(), "--version").lines().findFirst().orElseThrow();
     }
 
@@ -99,18 +108,17 @@ final class Ansible {
      * file inherits a default ACL only if it is not. A documented difference: runbook always does both.
      */
     private static String chooseTemporaryDirectory(Step step, Site site) {
-        if (!List.of("copy", "template").contains(step.type())) {
+        if (!List.of("copy", "template", "lineinfile", "blockinfile").contains(step.type())) {
             return "";
         }
         return """
                   vars:
                     named: "%s"
-                    target: "{{ named ~ '/%s' if named is directory else named }}"
+                    target: "{{ named ~ '/%s' if named is directory else named%s }}"
                     same: "{{ (target | dirname | realpath is match('%s')) == (target is exists) }}"
                     ansible_remote_tmp: "{{ '%s' if same | bool else '%s' }}"
             """.formatted(
-                        step.parameters().get("dest"),
-                        step.parameters().getOrDefault("src", ""),
+                        step.parameters().getOrDefault("dest", step.parameters().get("path")), Path.of(step.parameters().getOrDefault("src", "").toString()).getFileName(), step.parameters().containsKey("path") ? " | realpath" : "",
                         Scenario.MEMORY,
                         site.temporaryMemory(),
                         site.directory().resolve("ansible-remote"));
@@ -136,7 +144,15 @@ final class Ansible {
                     "{{ \"%s\" ~ ('/' if \"%1$s\" is directory else '') }}"
                             .formatted(task.parameters().get("dest")));
         }
-        if ("link".equals(task.parameters().get("state"))) {
+        if (task.parameters().containsKey("remote_src")) {
+ // A documented difference: a file from the host is written like a file from the controller.
+ task = task.with("remote_src", "{{ \"%s\" is directory }}".formatted(task.parameters().get("src")));
+}
+if (task.parameters().containsKey("recurse")) {
+ // A documented difference: links in the directory are not followed.
+ task = task.with("follow", false).with("path", "{{ \"%s\" | realpath if \"%1$s\" is directory else \"%1$s\" }}".formatted(task.parameters().get("path")));
+}
+if ("link".equals(task.parameters().get("state")) && !task.parameters().containsKey("force")) {
             // A documented difference: the target of a link need not exist. Ansible allows that only with `force`,
             // which would also replace a file.
             task = task.with(

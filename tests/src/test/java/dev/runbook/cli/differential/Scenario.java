@@ -23,7 +23,10 @@ record Scenario(long seed, List<InitialPath> tree, List<Step> steps) {
     /** A directory on another file system. */
     static final String MEMORY = "/var/lib/memory";
 
-    /** The modification time of every initial file, in seconds since the epoch. */
+    /** A user and group that every real host has, but a simulated host does not. */
+static final String ACCOUNT = "daemon";
+
+/** The modification time of every initial file, in seconds since the epoch. */
     static final long INITIAL_TIME = 1_500_000_000;
 
     enum Kind {
@@ -107,7 +110,7 @@ record Scenario(long seed, List<InitialPath> tree, List<Step> steps) {
      */
     Optional<List<Step>> toSimulatedSteps() {
         if (tree.stream().anyMatch(path -> path.toStep().isEmpty())
-                || steps.stream().anyMatch(step -> List.of("command", "fetch").contains(step.type()))) {
+                || steps.stream().anyMatch(step -> List.of("command", "fetch").contains(step.type()) || step.parameters().containsValue(ACCOUNT))) {
             return Optional.empty();
         }
         return Optional.of(Stream.of(

@@ -29,7 +29,8 @@ record Site(Path directory, Path memory) implements AutoCloseable {
         Files.createDirectories(site.disk());
         Files.createDirectories(site.lib().resolve("memory"));
         for (var source : ScenarioGenerator.SOURCES.entrySet()) {
-            Files.writeString(site.directory.resolve(source.getKey()), source.getValue());
+            Files.createDirectories(site.directory.resolve(source.getKey()).getParent());
+Files.writeString(site.directory.resolve(source.getKey()), source.getValue());
         }
         Files.setAttribute(site.memory, "unix:mode", 0755);
         return site;

@@ -1,0 +1,144 @@
+package dev.runbook.runner;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.CsvSource;
+import dev.runbook.runtime.execute.RunOutcome;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Arrays;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Tag;
+
+/** Tests what the comparison with Ansible cannot show: concurrent edits, secrecy, failures and refusals. */
+@Tag("slow")
+class FileParametersTest extends LocalShellsTestBase {
+    private static final String FAIL = "\n- command: {argv: ['false'], read_only: true}";
+
+    private Path file;
+
+    @BeforeEach
+    void createHost() throws IOException {
+        Files.writeString(directory.resolve("inventory.yml"), "all: {hosts: {a: {ansible_connection: local}}}");
+        file = Files.writeString(directory.resolve("app.conf"), "tiger-lily\n");
+        Files.setAttribute(file, "unix:mode", 0644);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"echo other >>DIR/app.conf", "sed -i 1aother DIR/app.conf"})
+    void keepsEditThatAnotherProgramMakesDuringStep(String edit) throws Exception {
+        applySuccessfully("- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'grep -q other %s || " + edit + "'\"}");
+        assertThat(file).hasContent("tiger-lily\nother\nours\n");
+    }
+
+    @Test
+    void givesUpOnFileThatKeepsChanging() throws Exception {
+        var result = apply("steps:\n- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'echo other >>DIR/app.conf' %s\"}");
+        assertThat(getFailure(result).summary()).contains("another program changed " + file);
+        assertThat(file).hasContent("tiger-lily\n" + "other\n".repeat(4));
+    }
+
+    @Test
+    void editsLargeBinaryFileThatCommandCreates() throws Exception {
+        var content = new byte[4_000_000];
+        new SplittableRandom(1).nextBytes(content);
+        Files.write(file, content);
+        applySuccessfully("""
+            - command: {argv: [cp, DIR/app.conf, DIR/new], undo: [rm, DIR/new]}
+            - lineinfile: {path: DIR/new, line: ours, insertbefore: BOF}
+            """);
+        assertThat(Arrays.mismatch(Files.readAllBytes(directory.resolve("new")), ByteBuffer.allocate(content.length + 5).put("ours\n".getBytes(StandardCharsets.UTF_8)).put(content).array())).isEqualTo(-1);
+    }
+
+    @Test
+    void reportsOutputOfValidatorAndLeavesFile() throws Exception {
+        var failure = getFailure(apply("steps:\n- copy: {dest: DIR/app.conf, content: new, validate: \"sh -c 'basename %s; exit 3'\"}"));
+        assertThat(failure.summary()).contains("failed validation: sh exited with status 3");
+        assertThat(failure.stderr()).contains("candidate.conf");
+        assertThat(file).hasContent("tiger-lily\n");
+    }
+
+    @Test
+    void keepsPrivateFileOffController() throws Exception {
+        Files.setAttribute(file, "unix:mode", 0600);
+        try (var plan = prepare("""
+            steps:
+            - lineinfile: {path: DIR/app.conf, line: ours}
+            - blockinfile: {path: DIR/app.conf, block: more, validate: "sh -c 'cat %s; false'"}
+            """)) {
+            assertThat(plan.plan().toString()).doesNotContain("tiger-lily");
+            var summary = getFailure(engine.apply(plan, listener)).summary();
+            assertThat(Path.of(summary.substring(summary.lastIndexOf(' ') + 1))).content().contains("tiger-lily");
+        }
+        try (var stored = Files.walk(directory.resolve("state"))) {
+            assertThat(stored.filter(Files::isRegularFile)).isNotEmpty().allSatisfy(path -> assertThat(path).content(StandardCharsets.ISO_8859_1).doesNotContain("tiger-lily"));
+        }
+        assertThat(file).hasContent("tiger-lily\n");
+    }
+
+    @Test
+    void storesOnlyMaskedContextOfPublicFileInPlan() throws Exception {
+        Files.writeString(file, "tiger-lily\nnear\npassword=hunter2\n");
+        try (var plan = prepare("steps:\n- lineinfile: {path: DIR/app.conf, line: ours}")) {
+            assertThat(plan.plan().steps().toString()).contains("near").doesNotContain("tiger-lily", "hunter2");
+        }
+    }
+
+    @Test
+    void mergesDirectoryOfHostAndRollsBack() throws Exception {
+        var source = Files.createDirectory(directory.resolve("source"));
+        var target = Files.createDirectory(directory.resolve("target"));
+        Files.writeString(source.resolve("two\nlines *"), "new");
+        Files.createSymbolicLink(source.resolve("..link"), file);
+        var replaced = Files.writeString(target.resolve("two\nlines *"), "old");
+        var steps = """
+            - copy: {src: DIR/source/, dest: DIR/target, remote_src: true}
+            - file: {path: DIR/target, recurse: true, mode: go=}
+            """;
+        assertThat(getFailure(apply("steps:\n" + steps + FAIL)).summary()).contains("false");
+        assertThat(replaced).hasContent("old");
+        assertThat(target.resolve("..link")).doesNotExist();
+
+        applySuccessfully(steps);
+        assertThat(replaced).hasContent("new");
+        assertThat(target.resolve("..link")).isSymbolicLink();
+        assertThat(Files.getAttribute(replaced, "unix:mode")).isEqualTo(0100600);
+        assertThat(Files.getAttribute(file, "unix:mode")).isEqualTo(0100644);
+    }
+
+    @Test
+    void leavesUnknownOwnerToHostAfterCommand() throws Exception {
+        assertThat(getFailure(apply("""
+            steps:
+            - command: {argv: ['true'], undo: ['true']}
+            - file: {path: DIR/app.conf, owner: no-such-user}
+            """)).summary()).isEqualTo("user no-such-user does not exist");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
+        file: {path: DIR/app.conf, group: no-such-group}             ; group no-such-group does not exist
+        file: {path: DIR/app.conf, mode: u+q}                        ; or symbolic
+        copy: {src: DIR/none, dest: DIR/new, remote_src: true}       ; does not exist on the host
+        copy: {src: DIR, dest: DIR/new, remote_src: true}            ; into itself
+        copy: {content: a, dest: DIR/new, validate: visudo}          ; must contain %s
+        lineinfile: {path: DIR/none, line: a}                        ; because it does not exist
+        lineinfile: {path: DIR/app.conf, line: a, regexp: '(?>a)'}   ; not supported
+        lineinfile: {path: DIR/app.conf, regexp: '', state: absent}  ; would match every line
+        blockinfile: {path: DIR/app.conf, block: a, marker: '# app'} ; contains {mark}
+        """)
+    void refusesBeforeAnyChange(String step, String reason) throws Exception {
+        assertThat(plan("steps:\n- " + step)).isNotInstanceOf(PlanResult.PreparedPlan.class);
+        assertThat(problems).anySatisfy(problem -> assertThat(problem.summary()).contains(reason));
+    }
+
+    private void applySuccessfully(String steps) throws Exception {
+        assertThat(apply("steps:\n" + steps).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+    }
+}
