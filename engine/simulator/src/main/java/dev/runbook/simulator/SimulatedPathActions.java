@@ -217,10 +217,19 @@ final class SimulatedPathActions {
                     ? changeInPlace(copy, tree.resolveParents(path), owner)
                     : result;
         }
+        boolean isUpToDate = tree.findEntryAt(tree.resolveParents(path))
+                .map(tree::computeSha256)
+                .equals(Optional.of(tree.computeSha256(source)));
         return source.isDirectory()
                 ? ensureDirectory(new PathAction.EnsureDirectory(
                         copy.number(), path, tree.isDirectory(path) ? owner : withMode, true))
-                : write(copy, path, Optional.empty(), withMode, source.content(), tree.computeSha256(source));
+                : write(
+                        copy,
+                        path,
+                        Optional.empty(),
+                        isUpToDate ? owner : withMode,
+                        source.content(),
+                        tree.computeSha256(source));
     }
 
     private ActionResult setTreeAttributes(PathAction.SetTreeAttributes set) {

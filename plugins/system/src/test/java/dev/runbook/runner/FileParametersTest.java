@@ -1,20 +1,21 @@
 package dev.runbook.runner;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.runbook.runtime.execute.RunOutcome;
-import java.nio.ByteBuffer;
-import java.util.SplittableRandom;
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.Arrays;
-import java.io.IOException;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.runtime.execute.RunOutcome;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the comparison with Ansible cannot show: concurrent edits, secrecy, failures and refusals. */
 @Tag("slow")
@@ -33,13 +34,16 @@ class FileParametersTest extends LocalShellsTestBase {
     @ParameterizedTest
     @ValueSource(strings = {"echo other >>DIR/app.conf", "sed -i 1aother DIR/app.conf"})
     void keepsEditThatAnotherProgramMakesDuringStep(String edit) throws Exception {
-        applySuccessfully("- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'grep -q other %s || " + edit + "'\"}");
+        applySuccessfully("- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'grep -q other %s || "
+                + edit + "'\"}");
         assertThat(file).hasContent("tiger-lily\nother\nours\n");
     }
 
     @Test
     void givesUpOnFileThatKeepsChanging() throws Exception {
-        var result = apply("steps:\n- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'echo other >>DIR/app.conf' %s\"}");
+        var result = apply("steps:\n"
+                + "- lineinfile: {path: DIR/app.conf, line: ours, validate: \"sh -c 'echo other >>DIR/app.conf'"
+                + " %s\"}");
         assertThat(getFailure(result).summary()).contains("another program changed " + file);
         assertThat(file).hasContent("tiger-lily\n" + "other\n".repeat(4));
     }
@@ -53,12 +57,19 @@ class FileParametersTest extends LocalShellsTestBase {
             - command: {argv: [cp, DIR/app.conf, DIR/new], undo: [rm, DIR/new]}
             - lineinfile: {path: DIR/new, line: ours, insertbefore: BOF}
             """);
-        assertThat(Arrays.mismatch(Files.readAllBytes(directory.resolve("new")), ByteBuffer.allocate(content.length + 5).put("ours\n".getBytes(StandardCharsets.UTF_8)).put(content).array())).isEqualTo(-1);
+        assertThat(Arrays.mismatch(
+                        Files.readAllBytes(directory.resolve("new")),
+                        ByteBuffer.allocate(content.length + 5)
+                                .put("ours\n".getBytes(StandardCharsets.UTF_8))
+                                .put(content)
+                                .array()))
+                .isEqualTo(-1);
     }
 
     @Test
     void reportsOutputOfValidatorAndLeavesFile() throws Exception {
-        var failure = getFailure(apply("steps:\n- copy: {dest: DIR/app.conf, content: new, validate: \"sh -c 'basename %s; exit 3'\"}"));
+        var failure = getFailure(
+                apply("steps:\n- copy: {dest: DIR/app.conf, content: new, validate: \"sh -c 'basename %s; exit 3'\"}"));
         assertThat(failure.summary()).contains("failed validation: sh exited with status 3");
         assertThat(failure.stderr()).contains("candidate.conf");
         assertThat(file).hasContent("tiger-lily\n");
@@ -74,10 +85,16 @@ class FileParametersTest extends LocalShellsTestBase {
             """)) {
             assertThat(plan.plan().toString()).doesNotContain("tiger-lily");
             var summary = getFailure(engine.apply(plan, listener)).summary();
-            assertThat(Path.of(summary.substring(summary.lastIndexOf(' ') + 1))).content().contains("tiger-lily");
+            assertThat(Path.of(summary.substring(summary.lastIndexOf(' ') + 1)))
+                    .content()
+                    .contains("tiger-lily");
         }
         try (var stored = Files.walk(directory.resolve("state"))) {
-            assertThat(stored.filter(Files::isRegularFile)).isNotEmpty().allSatisfy(path -> assertThat(path).content(StandardCharsets.ISO_8859_1).doesNotContain("tiger-lily"));
+            assertThat(stored.filter(Files::isRegularFile))
+                    .isNotEmpty()
+                    .allSatisfy(path -> assertThat(path)
+                            .content(StandardCharsets.ISO_8859_1)
+                            .doesNotContain("tiger-lily"));
         }
         assertThat(file).hasContent("tiger-lily\n");
     }
@@ -110,6 +127,11 @@ class FileParametersTest extends LocalShellsTestBase {
         assertThat(target.resolve("..link")).isSymbolicLink();
         assertThat(Files.getAttribute(replaced, "unix:mode")).isEqualTo(0100600);
         assertThat(Files.getAttribute(file, "unix:mode")).isEqualTo(0100644);
+
+        applySuccessfully(steps.lines().findFirst().orElseThrow());
+        assertThat(Files.getAttribute(replaced, "unix:mode"))
+                .as("the mode of a file that is up to date")
+                .isEqualTo(0100600);
     }
 
     @Test
@@ -125,6 +147,7 @@ class FileParametersTest extends LocalShellsTestBase {
     @CsvSource(delimiter = ';', quoteCharacter = '"', textBlock = """
         file: {path: DIR/app.conf, group: no-such-group}             ; group no-such-group does not exist
         file: {path: DIR/app.conf, mode: u+q}                        ; or symbolic
+        file: {path: DIR/app.conf, mode: 420}                        ; is probably 0644
         copy: {src: DIR/none, dest: DIR/new, remote_src: true}       ; does not exist on the host
         copy: {src: DIR, dest: DIR/new, remote_src: true}            ; into itself
         copy: {content: a, dest: DIR/new, validate: visudo}          ; must contain %s

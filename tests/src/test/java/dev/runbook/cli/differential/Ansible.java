@@ -1,7 +1,5 @@
 package dev.runbook.cli.differential;
 
-import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 import dev.runbook.cli.differential.Scenario.Step;
 import dev.runbook.cli.testing.CliRunner;
 import java.io.IOException;
@@ -10,8 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Applies scenarios with the real ansible-playbook. The property {@code differential.ansible} selects the binary. */
 final class Ansible {
@@ -38,13 +39,20 @@ final class Ansible {
     }
 
     /** Returns the answers of {@code file_modules.py}, which calls Ansible's modules without a playbook. */
-static List<Optional<String>> callModules(Path directory, List<? extends Record> cases) throws IOException {
- JsonMapper.shared().writeValue(directory.resolve("cases"), cases);
- var output = Site.run("env", "PYTHONPATH=" + Path.of(findBinary()).resolveSibling("python"), "/usr/bin/python3", "src/test/resources/oracles/file_modules.py", directory.toString());
- return Stream.of(JsonMapper.shared().readValue(output, String[].class)).map(Optional::ofNullable).toList();
-}
+    static List<Optional<String>> callModules(Path directory, List<? extends Record> cases) throws IOException {
+        JsonMapper.shared().writeValue(directory.resolve("cases"), cases);
+        var output = Site.run(
+                "env",
+                "PYTHONPATH=" + Path.of(findBinary()).resolveSibling("python"),
+                "/usr/bin/python3",
+                "src/test/resources/oracles/file_modules.py",
+                directory.toString());
+        return Stream.of(JsonMapper.shared().readValue(output, String[].class))
+                .map(Optional::ofNullable)
+                .toList();
+    }
 
-static String readVersion() throws IOException {
+    static String readVersion() throws IOException {
         return Site.run(findBinary(), "--version").lines().findFirst().orElseThrow();
     }
 
@@ -118,10 +126,12 @@ static String readVersion() throws IOException {
                     same: "{{ (target | dirname | realpath is match('%s')) == (target is exists) }}"
                     ansible_remote_tmp: "{{ '%s' if same | bool else '%s' }}"
             """.formatted(
-                        step.parameters().getOrDefault("dest", step.parameters().get("path")), Path.of(step.parameters().getOrDefault("src", "").toString()).getFileName(), step.parameters().containsKey("path") ? " | realpath" : "",
-                        Scenario.MEMORY,
-                        site.temporaryMemory(),
-                        site.directory().resolve("ansible-remote"));
+                step.parameters().getOrDefault("dest", step.parameters().get("path")),
+                Path.of(step.parameters().getOrDefault("src", "").toString()).getFileName(),
+                step.parameters().containsKey("path") ? " | realpath" : "",
+                Scenario.MEMORY,
+                site.temporaryMemory(),
+                site.directory().resolve("ansible-remote"));
     }
 
     private static Step toTask(Step step, Site site) {
@@ -136,23 +146,38 @@ static String readVersion() throws IOException {
                 task = path.startsWith("/") ? task : task.with(name, site.directory() + "/" + path);
             }
         }
-        if (task.parameters().containsKey("content")) {
+        if (task.parameters().containsKey("content")
+                || Objects.equals(task.parameters().get("force"), false)) {
             // A documented difference: `content` is not written through a link to a directory, where Ansible would give
-            // the file a random name. With a trailing slash, Ansible refuses too.
+            // the file a random name. With a trailing slash, Ansible refuses too. Likewise, Ansible looks into
+            // such a directory for `force: false` only with a trailing slash.
             task = task.with(
                     "dest",
                     "{{ \"%s\" ~ ('/' if \"%1$s\" is directory else '') }}"
                             .formatted(task.parameters().get("dest")));
         }
         if (task.parameters().containsKey("remote_src")) {
- // A documented difference: a file from the host is written like a file from the controller.
- task = task.with("remote_src", "{{ \"%s\" is directory }}".formatted(task.parameters().get("src")));
-}
-if (task.parameters().containsKey("recurse")) {
- // A documented difference: links in the directory are not followed.
- task = task.with("follow", false).with("path", "{{ \"%s\" | realpath if \"%1$s\" is directory else \"%1$s\" }}".formatted(task.parameters().get("path")));
-}
-if ("link".equals(task.parameters().get("state")) && !task.parameters().containsKey("force")) {
+            // A documented difference: a file from the host is written like a file from the controller.
+            task = task.with(
+                    "remote_src",
+                    "{{ \"%s\" is directory }}".formatted(task.parameters().get("src")));
+        }
+        if (task.type().endsWith("infile")) {
+            // A documented difference: the owner and mode apply to the edited file, and not to a link that leads to it.
+            task = task.with(
+                    "path",
+                    "{{ \"%s\" | realpath if \"%1$s\" is link else \"%1$s\" }}"
+                            .formatted(task.parameters().get("path")));
+        }
+        if (task.parameters().containsKey("recurse")) {
+            // A documented difference: links in the directory are not followed.
+            task = task.with("follow", false)
+                    .with(
+                            "path",
+                            "{{ \"%s\" | realpath if \"%1$s\" is directory else \"%1$s\" }}"
+                                    .formatted(task.parameters().get("path")));
+        }
+        if ("link".equals(task.parameters().get("state")) && !task.parameters().containsKey("force")) {
             // A documented difference: the target of a link need not exist. Ansible allows that only with `force`,
             // which would also replace a file.
             task = task.with(

@@ -24,9 +24,9 @@ record Scenario(long seed, List<InitialPath> tree, List<Step> steps) {
     static final String MEMORY = "/var/lib/memory";
 
     /** A user and group that every real host has, but a simulated host does not. */
-static final String ACCOUNT = "daemon";
+    static final String ACCOUNT = "daemon";
 
-/** The modification time of every initial file, in seconds since the epoch. */
+    /** The modification time of every initial file, in seconds since the epoch. */
     static final long INITIAL_TIME = 1_500_000_000;
 
     enum Kind {
@@ -110,7 +110,9 @@ static final String ACCOUNT = "daemon";
      */
     Optional<List<Step>> toSimulatedSteps() {
         if (tree.stream().anyMatch(path -> path.toStep().isEmpty())
-                || steps.stream().anyMatch(step -> List.of("command", "fetch").contains(step.type()) || step.parameters().containsValue(ACCOUNT))) {
+                || steps.stream()
+                        .anyMatch(step -> List.of("command", "fetch").contains(step.type())
+                                || step.parameters().containsValue(ACCOUNT))) {
             return Optional.empty();
         }
         return Optional.of(Stream.of(

@@ -21,16 +21,28 @@ import java.util.function.Supplier;
  */
 final class ScenarioGenerator {
     /** The files on the controller that {@code src} can name, with their content. */
-    static final Map<String, String> SOURCES =
-            Map.of("one", "one\n", "two", "two\n  lines\n", "empty", "", "windows", "one\r\ntwo\r\n", "tree/top", "top\n", "tree/sub/.leaf", "leaf\n");
+    static final Map<String, String> SOURCES = Map.of(
+            "one",
+            "one\n",
+            "two",
+            "two\n  lines\n",
+            "empty",
+            "",
+            "windows",
+            "one\r\ntwo\r\n",
+            "tree/top",
+            "top\n",
+            "tree/sub/.leaf",
+            "leaf\n");
 
     private static final List<String> NAMES = List.of("a", "b", "c", "one", "conf.d", ".hidden", "x y", "it's", "-n*");
     private static final List<String> CONTENTS = List.of("one\n", "two\n  lines\n", "", "no line break", "caf\u00e9\n");
     private static final List<String> FILE_MODES =
             List.of("0644", "0600", "0640", "0755", "0444", "0664", "4755", "2755", "6750", "0000");
     private static final List<String> DIRECTORY_MODES = List.of("0755", "0700", "0750", "2775", "1777", "2770", "0555");
-    private static final List<String> SYMBOLIC_MODES = List.of("u=rw,g=r,o=", "a+X", "go-rwx", "+x", "g=u", "u+s,g+w", "u=rwX,go=rX");
-private static final List<Integer> IDS = List.of(0, 0, 1, 65534, 4242);
+    private static final List<String> SYMBOLIC_MODES =
+            List.of("u=rw,g=r,o=", "a+X", "go-rwx", "+x", "g=u", "u+s,g+w", "u=rwX,go=rX");
+    private static final List<Integer> IDS = List.of(0, 0, 1, 65534, 4242);
     private static final List<String> FILE_EXTRAS = List.of(
             "setfacl -m u:1234:rw",
             "setfacl -m g:77:r,m::r",
@@ -63,7 +75,11 @@ private static final List<Integer> IDS = List.of(0, 0, 1, 65534, 4242);
         }
         var steps = new ArrayList<Step>();
         for (int count = generator.random.nextInt(3, 7); count > 0; count--) {
-            if (generator.chance(10)) { steps.addAll(generator.generateTreeCopies(steps.size())); } else { steps.add(generator.generateStep(steps.size())); }
+            if (generator.chance(10)) {
+                steps.addAll(generator.generateTreeCopies(steps.size()));
+            } else {
+                steps.add(generator.generateStep(steps.size()));
+            }
         }
         return new Scenario(seed, tree, steps);
     }
@@ -95,8 +111,10 @@ private static final List<Integer> IDS = List.of(0, 0, 1, 65534, 4242);
     }
 
     private Step generateStep(int number) {
-        if (chance(20)) { return generateEdit(); }
-int choice = random.nextInt(simple ? 80 : 100);
+        if (chance(20)) {
+            return generateEdit();
+        }
+        int choice = random.nextInt(simple ? 80 : 100);
         if (choice < 28) {
             return generateWrite();
         } else if (choice < 42) {
@@ -105,7 +123,9 @@ int choice = random.nextInt(simple ? 80 : 100);
                 paths.put(parent, Kind.DIRECTORY);
             }
             var directory = file(path, "directory");
-return addAttributes(paths.get(path) == Kind.DIRECTORY && chance(40) ? directory.with("recurse", true) : directory, DIRECTORY_MODES);
+            return addAttributes(
+                    paths.get(path) == Kind.DIRECTORY && chance(40) ? directory.with("recurse", true) : directory,
+                    DIRECTORY_MODES);
         } else if (choice < 52) {
             var path = pickExisting(Kind.FILE);
             return paths.containsKey(path) || chance(10)
@@ -116,9 +136,9 @@ return addAttributes(paths.get(path) == Kind.DIRECTORY && chance(40) ? directory
             paths.putIfAbsent(path, Kind.FILE);
             return addAttributes(file(path, "touch"), FILE_MODES);
         } else if (choice < 61) {
-var path = pickExisting(Kind.FILE);
-return file(path, "link").with("src", pickLinkTarget(path)).with("force", true);
-} else if (choice < 68) {
+            var path = pickExisting(Kind.FILE);
+            return file(path, "link").with("src", pickLinkTarget(path)).with("force", true);
+        } else if (choice < 68) {
             var path = chance(35) && !list(Kind.LINK).isEmpty() ? pick(list(Kind.LINK)) : pickNew();
             var link = file(path, "link").with("src", pickLinkTarget(path));
             return chance(20) ? addAttributes(link, FILE_MODES) : link;
@@ -131,45 +151,62 @@ return file(path, "link").with("src", pickLinkTarget(path)).with("force", true);
     }
 
     private Step generateEdit() {
-  var step = pick(List.of(
-    Step.of("lineinfile", "line", "one"),
-    Step.of("lineinfile", "line", "set").with("regexp", "^(two|made)"),
-    Step.of("lineinfile", "line", "first").with("insertbefore", "BOF"),
-    Step.of("lineinfile", "search_string", "line").with("state", "absent"),
-    Step.of("blockinfile", "block", pick(CONTENTS)),
-    Step.of("blockinfile", "block", "inner").with("insertafter", "^two")));
-  boolean creates = list(Kind.FILE).isEmpty() || chance(25);
-  var path = use(creates ? pickNew() : pickExisting(Kind.FILE));
-  if (creates && !step.parameters().containsKey("state")) { paths.put(path, Kind.FILE); }
-  return addAttributes(addValidator(step.with("path", path).with("create", creates)), FILE_MODES);
-}
+        var step = pick(List.of(
+                Step.of("lineinfile", "line", "one"),
+                Step.of("lineinfile", "line", "set").with("regexp", "^(two|made)"),
+                Step.of("lineinfile", "line", "first").with("insertbefore", "BOF"),
+                Step.of("lineinfile", "search_string", "line").with("state", "absent"),
+                Step.of("blockinfile", "block", pick(CONTENTS)),
+                Step.of("blockinfile", "block", "inner").with("insertafter", "^two")));
+        boolean creates = list(Kind.FILE).isEmpty() || chance(25);
+        var path = use(creates ? pickNew() : pickExisting(Kind.FILE));
+        if (creates && !step.parameters().containsKey("state")) {
+            paths.put(path, Kind.FILE);
+        }
+        return addAttributes(addValidator(step.with("path", path).with("create", creates)), FILE_MODES);
+    }
 
-/** Uploads a directory, and may then copy it within the host, or set the attributes of everything in it. */
-private List<Step> generateTreeCopies(int number) {
-  var first = pick(List.of(Scenario.DISK, Scenario.MEMORY)) + "/uploaded" + number;
-  var second = pick(List.of(Scenario.DISK, Scenario.MEMORY)) + "/copied" + number;
-  var source = pick(List.of("tree", "tree/"));
-  var upload = addAttributes(Step.of("copy", "src", source).with("dest", first), List.of("0640", "0755"));
-  paths.put(first, Kind.DIRECTORY);
-  if (source.endsWith("/")) { paths.put(use(first + "/top"), Kind.FILE); }
-  return List.of(chance(40) ? upload.with("directory_mode", "0750") : upload,
-    chance(60) ? Step.of("copy", "src", first + pick(List.of("", "/"))).with("dest", second).with("remote_src", true)
-      : addAttributes(file(first, "directory").with("recurse", true), DIRECTORY_MODES));
-}
+    /** Uploads a directory, and may then copy it within the host, or set the attributes of everything in it. */
+    private List<Step> generateTreeCopies(int number) {
+        var first = pick(List.of(Scenario.DISK, Scenario.MEMORY)) + "/uploaded" + number;
+        var second = pick(List.of(Scenario.DISK, Scenario.MEMORY)) + "/copied" + number;
+        var source = pick(List.of("tree", "tree/"));
+        var upload = addAttributes(Step.of("copy", "src", source).with("dest", first), List.of("0640", "0755"));
+        paths.put(first, Kind.DIRECTORY);
+        if (source.endsWith("/")) {
+            paths.put(use(first + "/top"), Kind.FILE);
+        }
+        return List.of(
+                chance(40) ? upload.with("directory_mode", "0750") : upload,
+                chance(60)
+                        ? Step.of("copy", "src", first + pick(List.of("", "/")))
+                                .with("dest", second)
+                                .with("remote_src", true)
+                        : addAttributes(file(first, "directory").with("recurse", true), DIRECTORY_MODES));
+    }
 
-private Step addValidator(Step step) { return chance(20) ? step.with("validate", "test -f %s") : step; }
+    private Step addValidator(Step step) {
+        return chance(20) ? step.with("validate", "test -f %s") : step;
+    }
 
-private Step generateWrite() {
-        var source = pick(SOURCES.keySet().stream().filter(name -> !name.contains("/")).sorted().toList());
+    private Step generateWrite() {
+        var source = pick(SOURCES.keySet().stream()
+                .filter(name -> !name.contains("/"))
+                .sorted()
+                .toList());
         var step = pick(List.of(
                 Step.of("copy", "content", pick(CONTENTS)),
                 Step.of("copy", "content", pick(CONTENTS)),
                 Step.of("copy", "src", source),
                 Step.of("template", "src", source)));
-        if (chance(20) && !list(Kind.FILE).isEmpty()) { step = Step.of("copy", "src", pick(list(Kind.FILE))).with("remote_src", true); }
-if (step.type().equals("copy") && step.parameters().containsKey("src") && chance(20)) { step = step.with("mode", "preserve"); }
-step = addValidator(chance(12) ? step.with("force", false) : step);
-String destination;
+        if (chance(20) && !list(Kind.FILE).isEmpty()) {
+            step = Step.of("copy", "src", pick(list(Kind.FILE))).with("remote_src", true);
+        }
+        if (step.type().equals("copy") && step.parameters().containsKey("src") && chance(20)) {
+            step = step.with("mode", "preserve");
+        }
+        step = addValidator(chance(12) ? step.with("force", false) : step);
+        String destination;
         if (step.parameters().containsKey("src") && chance(15)) {
             destination = chance(70) ? pickExisting(Kind.DIRECTORY) + pick(List.of("", "/")) : pickNew() + "/";
         } else {
@@ -221,11 +258,13 @@ String destination;
     }
 
     private Object pickAccount() {
- if (chance(65)) { return pick(IDS); }
- return simple ? "root" : Scenario.ACCOUNT;
-}
+        if (chance(65)) {
+            return pick(IDS);
+        }
+        return simple ? "root" : Scenario.ACCOUNT;
+    }
 
-/** Picks an absolute or a relative target, which may not exist, and records the link. */
+    /** Picks an absolute or a relative target, which may not exist, and records the link. */
     private String pickLinkTarget(String link) {
         var others = paths.keySet().stream().filter(path -> !path.equals(link)).toList();
         var target = others.isEmpty() || chance(8) ? parentOf(link) + "/missing" : pick(others);

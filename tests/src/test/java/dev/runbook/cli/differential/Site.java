@@ -30,7 +30,7 @@ record Site(Path directory, Path memory) implements AutoCloseable {
         Files.createDirectories(site.lib().resolve("memory"));
         for (var source : ScenarioGenerator.SOURCES.entrySet()) {
             Files.createDirectories(site.directory.resolve(source.getKey()).getParent());
-Files.writeString(site.directory.resolve(source.getKey()), source.getValue());
+            Files.writeString(site.directory.resolve(source.getKey()), source.getValue());
         }
         Files.setAttribute(site.memory, "unix:mode", 0755);
         return site;

@@ -87,8 +87,13 @@ record PathPredictor(PredictedHostState host, String path) {
             return predictTreeCopy(copy, source);
         }
         if (resolution instanceof NotInspected || !host.hasReliableFiles()) {
-            return new PathPredictor(host.withStaleFiles(), path)
+            // Only the host knows the type of the source. If a file does not fit the destination, it must be a
+            // directory.
+            var asFile = new PathPredictor(host.withStaleFiles(), path)
                     .predictFileCopy(copy, copy.attributes(), new PathState.FileWithUnknownContent(NEW_FILE));
+            return copy.fileName().isEmpty() || asFile instanceof Refusal
+                    ? predictTreeCopy(copy, copy.source())
+                    : asFile;
         }
         if (!(resolution instanceof Resolved(var source, var file)) || file instanceof PathState.AbsentPath) {
             return new Refusal(
@@ -123,28 +128,27 @@ record PathPredictor(PredictedHostState host, String path) {
     private PathPrediction predictTreeCopy(PathAction.CopyHostPath copy, String source) {
         var top = new PathPredictor(host, copy.fileName().isEmpty() ? path : path + "/" + copy.fileName());
         var prediction = top.predictDirectory(RequestedFileAttributes.NONE, true);
-        if (prediction instanceof NoChange(var directory, var _)) {
-            var after = host;
-            for (var name : listKnownPathsBelow(directory)) {
-                var state = host.findPathState(name).orElseThrow();
-                if (state.findContentHash().isPresent()) {
-                    after = after.withPath(
-                            name,
-                            new PathState.FileWithUnknownContent(
-                                    state.findAttributes().orElseThrow()));
-                }
-            }
-            prediction = new Change(directory, true, after);
-        }
-        if (!(prediction instanceof Change(var changed, var isInPlace, var after))) {
+        if (prediction instanceof Refusal) {
             return prediction;
         }
-        return changed.startsWith(source + "/")
+        var change =
+                prediction instanceof Change created ? created : new Change(((NoChange) prediction).path(), true, host);
+        var after = change.after();
+        for (var name : listKnownPathsBelow(change.path())) {
+            var state = host.findPathState(name).orElseThrow();
+            if (state.findContentHash().isPresent()) {
+                after = after.withPath(
+                        name,
+                        new PathState.FileWithUnknownContent(
+                                state.findAttributes().orElseThrow()));
+            }
+        }
+        return change.path().startsWith(source + "/")
                 ? new Refusal(
                         "wrong-file-type",
                         "cannot copy directory " + copy.source() + " into itself",
                         "choose a `dest` outside of `src`")
-                : new Change(changed, isInPlace, after.withStaleFiles());
+                : new Change(change.path(), change.isInPlace(), after.withStaleFiles());
     }
 
     PathPrediction predictEdit(PathAction.EditFile action) {

@@ -1,6 +1,7 @@
 package dev.runbook.api.model;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,6 +23,10 @@ public record RequestedFileAttributes(
     public static final RequestedFileAttributes NONE =
             new RequestedFileAttributes(Optional.empty(), Optional.empty(), Optional.empty());
 
+    /** Common modes whose decimal form is a valid but unusual octal mode. An inventory turns an unquoted 0644 into 420. */
+    private static final Set<Integer> MISREAD_MODES =
+            Set.of(0400, 0500, 0550, 0555, 0640, 0644, 0660, 0664, 0711, 0770, 0777, 01777, 02750, 02755, 02775, 04755);
+
     public RequestedFileAttributes(Optional<String> mode, Optional<Integer> owner, Optional<Integer> group) {
         this(mode, owner, group, Optional.empty(), Optional.empty());
     }
@@ -32,6 +37,14 @@ public record RequestedFileAttributes(
      * @throws IllegalArgumentException if a value is invalid
      */
     public static RequestedFileAttributes parse(Optional<String> mode, Optional<String> owner, Optional<String> group) {
+        mode.filter(text -> text.matches("[1-7][0-7]{2,3}"))
+                .map(Integer::valueOf)
+                .filter(MISREAD_MODES::contains)
+                .ifPresent(number -> {
+                    throw new IllegalArgumentException(
+                            "the mode %d is probably 0%1$o, which YAML has read as a number; write \"0%1$o\" in quotes, or \"0%1$d\" if you mean that mode"
+                                    .formatted(number));
+                });
         var uid = owner.flatMap(text -> parseId("owner", text));
         var gid = group.flatMap(text -> parseId("group", text));
         var attributes = new RequestedFileAttributes(

@@ -1,3 +1,3 @@
 hosts: etcd
 steps:
-  - copy: {dest: /a, content: x, owner: 1.5}
+  - command: {argv: [id], read_only: true, retries: 1.5}

@@ -1,3 +1,3 @@
 hosts: etcd
 steps:
-  - copy: {dest: /a, content: x, owner: 2147483648}
+  - command: {argv: [id], read_only: true, retries: 2147483648}

@@ -109,8 +109,8 @@ rb_undo_link_owner() { # uid gid
     rb_apply_attributes "$rb_path"
 }
 
-# Merges the contents of a directory into another, after rb_begin_path_change. Files and new directories get the modes
-# of their sources. As in Ansible, the given mode applies only to the destination itself.
+# Merges the contents of a directory into another, after rb_begin_path_change. Written files and new directories get
+# the modes of their sources. As in Ansible, the given mode applies only to the destination itself.
 rb_copy_tree() { # number path mode uid gid source
     rb_follow_links "$6/."
     rb_tree_source=$rb_path
@@ -138,6 +138,8 @@ rb_copy_entry() { # source
         [ -d "$2" ] || rb_mode=$(stat -c %a -- "$1")
         rb_change_member rb_ensure_directory "$2" "$rb_mode" "$rb_tree_uid" "$rb_tree_gid" update
     else
-        rb_change_member rb_copy_host_file "$2" preserve "$rb_tree_uid" "$rb_tree_gid" '' "$1"
+        rb_mode=preserve
+        if [ -f "$1" ] && [ -f "$2" ] && [ ! -L "$2" ] && [ "$(sha256sum <"$1")" = "$(sha256sum <"$2")" ]; then rb_mode=; fi
+        rb_change_member rb_copy_host_file "$2" "$rb_mode" "$rb_tree_uid" "$rb_tree_gid" '' "$1"
     fi
 }

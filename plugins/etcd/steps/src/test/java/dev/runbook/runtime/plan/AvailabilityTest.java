@@ -51,6 +51,9 @@ class AvailabilityTest {
                 "- patch-manifest: {host_paths: {etcd-data: /mnt/etcd}}",
                 "- copy: {content: x, dest: /etc/kubernetes/manifests/etcd.yaml}",
                 "- copy: {src: inventory.yml, dest: /etc/kubernetes//pki/../manifests/kube-apiserver.yaml}",
+                "- lineinfile: {line: '# note', path: /etc/kubernetes/manifests/etcd.yaml}",
+                "- copy: {src: /backup/etcd.yaml, dest: /etc/kubernetes/manifests/etcd.yaml, remote_src: true}",
+                "- copy: {src: /backup/, dest: /etc/kubernetes/manifests, remote_src: true}",
                 "- service: {name: containerd, state: restarted}",
                 "- command: {argv: [restart-it], undo: [restart-it], restarts: [api-server]}"
             })
