@@ -24,12 +24,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Gathers the host facts of expressions and templates, with the values of Ansible's {@code setup} module. */
 final class HostFactGatherer {
     /** The name under which a plan records the facts. No probe of a runbook can have this name. */
     static final String PROBE = "host facts";
+
+    /** The lines of the script's output that are checked again. Memory and secondary addresses change on a healthy host. */
+    private static final Pattern STABLE_LINE = Pattern.compile("^(ID|VERSION_ID|nodename|uname|route4)=");
 
     private record Distribution(String name, String family) {}
 
@@ -60,7 +64,7 @@ final class HostFactGatherer {
 
     /** Queries all hosts in parallel, and returns the failures. */
     List<Problem> gather(NodeSet fleet) {
-        var command = createCommand();
+        var command = createCommand(readScript());
         var problems = new ArrayList<Problem>();
         NodeSet.runInParallel(
                         fleet.nodes().keySet(), host -> fleet.node(host).executeReadOnlyActionWithoutLock(command))
@@ -109,12 +113,20 @@ final class HostFactGatherer {
                 .map(output -> new SupplementaryPlanData.RecordedProbeResult(
                         PROBE,
                         output.getKey(),
-                        createCommand(),
-                        Map.of("stdout", FileFacts.sha256(output.getValue()))));
+                        createCommand("(" + readScript() + ") | grep -E '" + STABLE_LINE + "'"),
+                        Map.of(
+                                "stdout",
+                                FileFacts.sha256(output.getValue()
+                                        .lines()
+                                        .filter(STABLE_LINE.asPredicate())
+                                        .collect(Collectors.joining("\n"))))));
     }
 
-    private static RunCommandAction createCommand() {
-        var script = ShellScript.of(HostFactGatherer.class, "host-facts.sh").readText();
+    private static String readScript() {
+        return ShellScript.of(HostFactGatherer.class, "host-facts.sh").readText();
+    }
+
+    private static RunCommandAction createCommand(String script) {
         return new ProbeDeclaration.ProbeParameters(
                         List.of("sh", "-c", script), List.of(0), Map.of(), Duration.ofSeconds(30), Optional.empty())
                 .toCommand();

@@ -25,7 +25,7 @@ address=$(timeout 5 getent ahosts "$node" | sed 's/ .*//; q')
 if command -v ip >/dev/null; then
     # These are the addresses whose route Ansible looks up. No packet is sent.
     for query in 4/8.8.8.8 6/2404:6800:400a:800::1012; do
-        echo "route${query%/*}=$(ip route get "${query#*/}" 2>/dev/null | grep -oE '(via|dev|src) [^ ]+' | tr '\n' ' ')"
+        echo "route${query%/*}=$(ip route get "${query#*/}" 2>/dev/null | grep -oE '(via|dev|src) [^ ]+' | paste -s -d ' ' -)"
     done
     echo "addresses=$(ip -o -4 address | sed -n 's/.* inet \([0-9.]*\).*/\1/p' | tr '\n' ' ')"
 fi

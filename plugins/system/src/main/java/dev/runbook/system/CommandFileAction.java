@@ -49,7 +49,7 @@ sealed interface CommandFileAction extends PluginAction {
 
         @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("system_save_file", path, record);
+            return SCRIPT.call("system_save_command_file", path, record);
         }
 
         @Override
@@ -76,7 +76,7 @@ sealed interface CommandFileAction extends PluginAction {
 
         @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("system_restore_file", path, record);
+            return SCRIPT.call("system_restore_command_file", path, record);
         }
 
         @Override

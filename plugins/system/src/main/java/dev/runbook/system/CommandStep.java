@@ -183,8 +183,8 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                         Optional.empty()));
         var actions = new ArrayList<Action>();
         for (var path : parameters.changes()) {
-            actions.add(
-                    new CommandFileAction.SaveFile(path, "system-file-" + context.stepIndex() + "-" + actions.size()));
+            actions.add(new CommandFileAction.SaveFile(
+                    path, "system-command-file-" + context.stepIndex() + "-" + actions.size()));
         }
         actions.add(program);
         return StepPlan.PlannedActions.of(actions);

@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # the engine sets rb_run
 # Saves and restores the files under `changes` of a command. A record is a directory, which is empty for a missing file.
 
-system_save_file() { # path record
+system_save_command_file() { # path record
     [ ! -d "$rb_run/$2" ] || return 0
     if [ -L "$1" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then
         rb_refuse "$1 is not a regular file. Under \`changes\`, list the files of a directory, or the target of a link"
@@ -16,7 +16,7 @@ system_save_file() { # path record
     sync "$rb_run"
 }
 
-system_restore_file() { # path record
+system_restore_command_file() { # path record
     [ -d "$rb_run/$2" ] || rb_exit_already_done
     [ ! -L "$1" ] || rm -- "$1"
     if [ -e "$rb_run/$2/original" ]; then

@@ -55,6 +55,15 @@ class HandlersTest extends LocalShellsTestBase {
     }
 
     @Test
+    void skipsFileHandlerThatDirectlyFollowsAnUnchangedFile() throws Exception {
+        apply("handlers: [{name: reload, copy: {dest: 'DIR/${{ host.name }}.log', content: ran}}]\nsteps:\n" + COMMAND
+                + CONFIGURE);
+
+        assertThat(directory.resolve("a.log")).exists();
+        assertThat(directory.resolve("b.log")).doesNotExist();
+    }
+
+    @Test
     void runsHandlersBeforeCheckpoint() throws Exception {
         apply("serial: 1\n" + RELOAD + CONFIGURE + "- checkpoint:\n" + FAIL);
 

@@ -113,6 +113,10 @@ public record PlannedStep(
 
     /** Returns a copy of this step that each host starts as soon as that host has finished the previous step. */
     PlannedStep withoutBarrierAfter(PlannedStep previous) {
+        // The controller decides whether a handler runs, so it needs the results of the earlier steps first.
+        if (hasTriggers() || previous.hasTriggers()) {
+            return this;
+        }
         var last = previous.barrier().orElse(previous.index());
         return new PlannedStep(
                 index, name, type, roles, hosts, commits, rollsBack, question, Optional.of(last), serial);
@@ -147,5 +151,9 @@ public record PlannedStep(
                     serial));
         }
         return steps;
+    }
+
+    private boolean hasTriggers() {
+        return hosts.values().stream().anyMatch(plan -> plan.triggers().isPresent());
     }
 }

@@ -1,3 +1,3 @@
 hosts: etcd
 steps:
-  - service: {name: haproxy}
+  - template: {dest: /etc/haproxy.cfg}

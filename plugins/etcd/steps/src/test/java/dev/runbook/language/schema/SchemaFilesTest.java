@@ -36,7 +36,9 @@ class SchemaFilesTest {
         assertThat(keysAt(schema, "properties")).containsExactlyInAnyOrderElementsOf(RunbookKeywords.RUNBOOK_KEYS);
         assertThat(keysAt(schema, "$defs", "step", "properties"))
                 .containsAll(RunbookKeywords.STEP_KEYS)
+                .contains("listen")
                 .hasSize(RunbookKeywords.STEP_KEYS.size()
+                        + 1
                         + RunbookKeywords.PARAMETER_KEYS.size()
                         + Catalog.installed().types().size());
         assertThat(keysAt(schema, "$defs", "allow", "items", "properties"))
