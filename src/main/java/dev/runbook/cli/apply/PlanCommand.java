@@ -28,6 +28,7 @@ import dev.runbook.runner.Engine;
 import dev.runbook.runner.FinallySectionRunner;
 import dev.runbook.runner.PlanResult;
 import dev.runbook.runner.RunIdentityGenerator;
+import dev.runbook.runner.RunSecrets;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.planfile.SavedPlan;
@@ -206,7 +207,13 @@ public final class PlanCommand implements Callable<Integer> {
         AtomicFile.writePrivate(file, SavedPlanFile.write(Catalog.installed(), saved));
         terminal.emitJson(new CliJsonOutput.FileWritten(file.toString(), JsonOutputEnums.FileKind.PLAN));
         terminal.println("Saved the plan to " + file + ". Keep it private, because it includes file contents.");
-        terminal.println("  next: runbook apply " + file + (hasSecrets ? " -e @FILE   with the secret inputs" : ""));
+        terminal.println("  next: runbook apply " + file + (hasSecrets ? describeSecretOptions(saved) : ""));
+    }
+
+    private static String describeSecretOptions(SavedPlan saved) {
+        return RunSecrets.areSecretInputsUsedBy(saved)
+                ? " -e @FILE   with the secret inputs"
+                : RunSecrets.areSecretsUsedBy(saved) ? "   with the same vault password or key" : "";
     }
 
     @Command(name = "show", description = "Shows a saved plan without connecting to any host.")

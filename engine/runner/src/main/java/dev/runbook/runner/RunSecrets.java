@@ -55,6 +55,14 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                 .isPresent();
     }
 
+    /** Returns whether applying a saved plan needs a secret that does not come from the inventory. */
+    public static boolean areSecretInputsUsedBy(SavedPlan saved) {
+        return of(saved.plan(), saved.call()).listSecretNames().stream()
+                .flatMap(SecretResolver::streamInputNames)
+                .findAny()
+                .isPresent();
+    }
+
     /** Returns the secret requirements of the run that the events describe. A run without a plan has none. */
     public static RunSecrets of(List<RunEvent> events) {
         return new RunSecrets(

@@ -44,8 +44,15 @@ final class CollectionFilters {
                 (value, arguments) -> Values.mapItems(value, takeAttribute(arguments)).stream()
                         .reduce(arguments.take("start", 0L), CollectionFilters::add);
             case "min", "max" ->
-                (value, arguments) ->
-                        Members.getItem(sort(toList(value), name.equals("max"), takeSortKey(arguments)), 0L);
+                (value, arguments) -> {
+                    var key = takeSortKey(arguments);
+                    return Members.getItem(
+                            sort(
+                                    toList(value),
+                                    name.equals("max"),
+                                    item -> toList(key.apply(item)).getFirst()),
+                            0L);
+                };
             case "sort" ->
                 (value, arguments) -> sort(toList(value), arguments.takeFlag("reverse"), takeSortKey(arguments));
             case "dictsort" -> CollectionFilters::sortMapping;

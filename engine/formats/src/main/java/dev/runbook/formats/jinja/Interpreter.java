@@ -88,7 +88,7 @@ final class Interpreter {
                 }
             }
             case Statement.Output(var term) -> {
-                var value = evaluate(term, frame);
+                var value = evaluatePrinted(term, frame);
                 if (Values.toOutput(value) != NONE) {
                     output.add(copyLiterals(value, false));
                 }
@@ -173,7 +173,12 @@ final class Interpreter {
             case Term.Binary binary -> evaluateBinary(binary, frame);
             case Term.Comparison comparison -> evaluateComparison(comparison, frame);
             case Term.Conditional(var condition, var then, var otherwise) ->
-                evaluate(isTrue(evaluate(condition, frame)) ? then : otherwise, frame);
+                evaluate(
+                        isTrue(evaluate(condition, frame))
+                                ? then
+                                : otherwise.orElseThrow(() ->
+                                        unsupported("an inline \"if\" without \"else\" whose result is not printed")),
+                        frame);
             case Term.Attribute(var owner, var name) -> {
                 var value = evaluate(owner, frame);
                 yield Members.getAttribute(
@@ -218,7 +223,18 @@ final class Interpreter {
         }
     }
 
+    /** Evaluates a term that becomes text. A missing else branch is empty here, but is not a string in other uses. */
+    private Object evaluatePrinted(Term term, Frame frame) {
+        return term instanceof Term.Conditional(var condition, var then, var otherwise)
+                ? evaluatePrinted(
+                        isTrue(evaluate(condition, frame)) ? then : otherwise.orElse(new Term.Literal("")), frame)
+                : evaluate(term, frame);
+    }
+
     private Object evaluateBinary(Term.Binary binary, Frame frame) {
+        if (binary.operator().equals("~")) {
+            return Operators.apply("~", evaluatePrinted(binary.left(), frame), evaluatePrinted(binary.right(), frame));
+        }
         var left = evaluate(binary.left(), frame);
         if (binary.operator().equals("and") || binary.operator().equals("or")) {
             return isTrue(left) == binary.operator().equals("and") ? evaluate(binary.right(), frame) : left;

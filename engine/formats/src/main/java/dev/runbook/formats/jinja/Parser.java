@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Parses the grammar of Jinja 3.1 by recursive descent. */
@@ -175,9 +176,9 @@ final class Parser {
     private Term parseExpression() {
         var term = descend(this::parseOr);
         while (accept("if")) {
-            // Without an else branch, Jinja's result is undefined, but Ansible's is an empty string.
+
             term = new Term.Conditional(
-                    parseOr(), term, accept("else") ? descend(this::parseExpression) : new Term.Literal(""));
+                    parseOr(), term, accept("else") ? Optional.of(descend(this::parseExpression)) : Optional.empty());
         }
         return term;
     }

@@ -2,6 +2,7 @@ package dev.runbook.formats.jinja;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** An expression in a template. */
 sealed interface Term {
@@ -23,7 +24,7 @@ sealed interface Term {
     /** A chain such as {@code a < b <= c}. */
     record Comparison(Term first, List<Map.Entry<String, Term>> rest) implements Term {}
 
-    record Conditional(Term condition, Term then, Term otherwise) implements Term {}
+    record Conditional(Term condition, Term then, Optional<Term> otherwise) implements Term {}
 
     record Attribute(Term owner, String name) implements Term {}
 

@@ -104,7 +104,7 @@ class YamlDocumentTest {
     void readsInventoriesLikeAnsible() {
         assertThat(parseToString(
                         "a: yes\nb: Off\nc: 'no'\nd: &d {x: 1, y: 2}\ne: {<<: *d, y: 3}\n", YamlDialect.INVENTORY))
-                .isEqualTo("{a=true, b=false, c=no, d={x=1, y=2}, e={y=3, x=1}}");
+                .isEqualTo("{a=true, b=false, c=no, d={x=1, y=2}, e={x=1, y=3}}");
         var opaque = (Mapping) YamlDocument.parse("f", "a: !vault |\n  AES\nb: '{{ c }}'\n", YamlDialect.INVENTORY)
                 .root()
                 .orElseThrow();
