@@ -1,6 +1,7 @@
 """Runs commands, measures them, and formats the results as a table."""
 
 import os
+import shutil
 import signal
 import statistics
 import subprocess
@@ -10,6 +11,9 @@ import threading
 import time
 from dataclasses import dataclass, field
 from datetime import date
+from pathlib import Path
+
+from nodes import Nodes
 
 
 @dataclass
@@ -131,3 +135,27 @@ class Bench:
         every = " ".join(f"{call.seconds:.2f}" for call in row.calls)
         cells += [f"{median['seconds']:.2f} s", every, ratio, f"{median['cpu_seconds']:.2f} s", f"{median['memory']:.0f} MiB"]
         return f"| {' | '.join(cells)} |"
+
+
+def run_benchmark(options, scenarios, versions):
+    """Runs the scenarios, removes the nodes, prints the results and returns the exit status."""
+    directory = Path(tempfile.mkdtemp(prefix="rb-"))  # Keep the path short, because it holds Unix sockets.
+    nodes = Nodes(directory)
+    bench = Bench(options, directory, nodes)
+    signals = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
+    try:
+        for number in signals:
+            signal.signal(number, signal.default_int_handler)
+        for measure in scenarios:
+            measure(bench)
+    except KeyboardInterrupt:
+        print("benchmarks: interrupted", file=sys.stderr)
+        return 130
+    finally:
+        for number in signals:
+            signal.signal(number, signal.SIG_IGN)
+        nodes.remove()
+        shutil.rmtree(directory, ignore_errors=True)
+        if bench.rows:
+            print(bench.format_table(versions()))
+    return bench.has_failed()
