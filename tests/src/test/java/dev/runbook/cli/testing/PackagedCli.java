@@ -2,7 +2,7 @@ package dev.runbook.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.cli.Main;
+import dev.runbook.cli.StartupTraining;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,7 +89,7 @@ final class PackagedCli {
 
     private static void createAotCache(Path directory, String classPath, Path cache) throws IOException {
         var training = command(classPath, "-XX:AOTCacheOutput=" + cache);
-        training.addAll(List.of(Main.class.getName(), "demo", "--simulate"));
+        training.add(StartupTraining.class.getName());
         run(directory, training);
         assertThat(cache).exists();
     }

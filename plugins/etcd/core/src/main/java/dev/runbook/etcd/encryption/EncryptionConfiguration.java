@@ -159,7 +159,7 @@ public final class EncryptionConfiguration {
                     switch (key.provider) {
                         case "aescbc" -> decryptAesCbc(key.secret.toByteArray(), ciphertext);
                         case "aesgcm" -> decryptAesGcm(key.secret.toByteArray(), ciphertext, path);
-                        default -> decryptSecretbox(key.secret.toByteArray(), ciphertext);
+                        default -> Secretbox.decrypt(key.secret.toByteArray(), ciphertext);
                     });
         } catch (GeneralSecurityException
                 | IllegalArgumentException
@@ -187,27 +187,32 @@ public final class EncryptionConfiguration {
         return cipher.doFinal(ciphertext, 12, ciphertext.length - 12);
     }
 
-    /**
-     * Decrypts a NaCl secretbox, which consists of the nonce, the tag and the ciphertext. The first 32 bytes of the key
-     * stream are the Poly1305 key.
-     */
-    private static byte[] decryptSecretbox(byte[] key, byte[] ciphertext) throws GeneralSecurityException {
-        var stream = new XSalsa20Engine();
-        stream.init(false, new ParametersWithIV(new KeyParameter(key), Arrays.copyOf(ciphertext, NONCE_BYTES)));
-        var tagKey = new byte[32];
-        stream.processBytes(tagKey, 0, tagKey.length, tagKey, 0);
-        int length = ciphertext.length - NONCE_BYTES - TAG_BYTES;
-        var mac = new Poly1305();
-        mac.init(new KeyParameter(tagKey));
-        mac.update(ciphertext, NONCE_BYTES + TAG_BYTES, length);
-        var tag = new byte[TAG_BYTES];
-        mac.doFinal(tag, 0);
-        if (!MessageDigest.isEqual(tag, Arrays.copyOfRange(ciphertext, NONCE_BYTES, NONCE_BYTES + TAG_BYTES))) {
-            throw new AEADBadTagException("secretbox");
+    /** Keeps Bouncy Castle out of the enclosing class. Loading it verifies a signed jar, which would delay every start. */
+    private static final class Secretbox {
+        private Secretbox() {}
+
+        /**
+         * Decrypts a NaCl secretbox, which consists of the nonce, the tag and the ciphertext. The first 32 bytes of the key
+         * stream are the Poly1305 key.
+         */
+        static byte[] decrypt(byte[] key, byte[] ciphertext) throws GeneralSecurityException {
+            var stream = new XSalsa20Engine();
+            stream.init(false, new ParametersWithIV(new KeyParameter(key), Arrays.copyOf(ciphertext, NONCE_BYTES)));
+            var tagKey = new byte[32];
+            stream.processBytes(tagKey, 0, tagKey.length, tagKey, 0);
+            int length = ciphertext.length - NONCE_BYTES - TAG_BYTES;
+            var mac = new Poly1305();
+            mac.init(new KeyParameter(tagKey));
+            mac.update(ciphertext, NONCE_BYTES + TAG_BYTES, length);
+            var tag = new byte[TAG_BYTES];
+            mac.doFinal(tag, 0);
+            if (!MessageDigest.isEqual(tag, Arrays.copyOfRange(ciphertext, NONCE_BYTES, NONCE_BYTES + TAG_BYTES))) {
+                throw new AEADBadTagException("secretbox");
+            }
+            var plain = new byte[length];
+            stream.processBytes(ciphertext, NONCE_BYTES + TAG_BYTES, length, plain, 0);
+            return plain;
         }
-        var plain = new byte[length];
-        stream.processBytes(ciphertext, NONCE_BYTES + TAG_BYTES, length, plain, 0);
-        return plain;
     }
 
     /**

@@ -1,0 +1,116 @@
+package dev.runbook.cli;
+
+import dev.runbook.cli.apply.ApplyWorkflow;
+import dev.runbook.cli.options.ConnectionOptions;
+import dev.runbook.cli.options.OutputOptions;
+import dev.runbook.cli.options.RunbookTargetOptions;
+import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.TemporaryDirectory;
+import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.runner.RunStore;
+import dev.runbook.runner.UsageException;
+import dev.runbook.transport.Node;
+import dev.runbook.transport.NodeSet;
+import dev.runbook.transport.factory.NodeFactory;
+import dev.runbook.transport.shell.script.ShellSettings;
+import dev.runbook.transport.ssh.SshSettings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The workload from which the JVM records the startup cache ({@code -XX:AOTCacheOutput}). It runs during a build or an
+ * installation, so it opens no network connection and changes only temporary directories.
+ */
+public final class StartupTraining {
+    private static final String INVENTORY = """
+        all:
+          vars: {ansible_user: root, ansible_port: 22, ansible_ssh_common_args: -o ConnectTimeout=5}
+          hosts: {a: {ansible_host: a.invalid}, b: {ansible_host: b.invalid}}
+        """;
+
+    private static final String RUNBOOK = """
+        name: Training
+        hosts: all
+        inputs:
+          directory: {type: string, description: Where to write}
+          release: {type: string, description: What to write}
+        vars:
+          app: ${{ inputs.directory }}/${{ host.name }}
+        steps:
+          - serial: 1
+            block:
+              - file: {path: '${{ vars.app }}', state: directory, mode: '0755'}
+              - template: {src: app.tmpl, dest: '${{ vars.app }}/app.conf', mode: '0644'}
+              - copy: {src: app.tmpl, dest: '${{ vars.app }}/copy.conf'}
+              - command: {argv: ['true'], undo: ['true']}
+                when: inputs.release == "first"
+              - command: {argv: [echo, ready], read_only: true}
+              - checkpoint:
+        """;
+
+    private StartupTraining() {}
+
+    public static void main(String[] arguments) throws IOException, UsageException {
+        loadListedClasses();
+        requireSuccess(Main.executeCommandLine("demo", "--simulate"));
+        Main.buildCommandLine("apply").parseArgs("apply", "restore", "-i", "simulated", "-e", "name=value", "--yes");
+        try (var directory = TemporaryDirectory.create()) {
+            // The runs create the files, change them, and find them unchanged.
+            for (var release : List.of("first", "second", "second")) {
+                applyToLocalShells(directory.path(), release);
+            }
+        }
+    }
+
+    /** Loads the classes that only connections to real hosts and members need. See src/dist/list-startup-classes. */
+    private static void loadListedClasses() throws IOException {
+        try (var list = Objects.requireNonNull(StartupTraining.class.getResourceAsStream("startup-classes.txt"))) {
+            for (var name : new String(list.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList()) {
+                try {
+                    Class.forName(name, false, StartupTraining.class.getClassLoader());
+                } catch (ClassNotFoundException | LinkageError e) {
+                    // The list may come from another platform or from older libraries.
+                    System.err.println("not cached: " + e);
+                }
+            }
+        }
+    }
+
+    private static void applyToLocalShells(Path directory, String release) throws IOException, UsageException {
+        Files.writeString(directory.resolve("app.tmpl"), "host = ${{ host.name }}\nrelease = ${{ inputs.release }}\n");
+        var request = RunbookTargetOptions.buildRequest(
+                Files.writeString(directory.resolve("runbook.yml"), RUNBOOK),
+                List.of(Files.writeString(directory.resolve("inventory.yml"), INVENTORY)),
+                List.of("directory=" + directory, "release=" + release),
+                Optional.empty(),
+                List.of());
+        var factory = new NodeFactory(SshSettings.defaults(directory), ShellSettings.defaults());
+        var workflow = new ApplyWorkflow(
+                ReportCollector.none(Terminal.forCurrentProcess(new OutputOptions()), Clock.systemUTC()),
+                Clock.systemUTC(),
+                RunStore.forDirectory(directory.resolve("state")),
+                _ -> hosts -> {
+                    var nodes = new LinkedHashMap<String, Node>();
+                    hosts.forEach(host -> nodes.put(host.name(), factory.createLocalhostNode(host.name())));
+                    return new NodeSet(nodes);
+                });
+        requireSuccess(
+                workflow.apply(request, new ConnectionOptions(), new ApplyWorkflow.ApplySettings(true, false, true))
+                        .number());
+    }
+
+    private static void requireSuccess(int status) {
+        if (status != 0) {
+            throw new IllegalStateException("a training run exited with status " + status);
+        }
+    }
+}
