@@ -4,6 +4,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the secrets in a text for {@link SecretMasker}. The scanner does not parse the text, because its format is
@@ -13,27 +14,36 @@ final class SecretScanner {
     private static final String NAME = "(?<![\\w.-])(?<name>[\\w.-]{2,100}+)";
 
     /** The secrets that are recognizable without a name. Each pattern captures the secret as its first group. */
-    private static final List<Pattern> SECRET_FORMATS = List.of(
-            Pattern.compile("(?s)-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY[A-Z ]{0,6}-----(.*?)(?:-----END |\\z)"),
+    private static final List<SecretFormat> SECRET_FORMATS = List.of(
+            new SecretFormat(
+                    List.of("-----BEGIN"),
+                    "(?s)-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY[A-Z ]{0,6}-----(.*?)(?:-----END |\\z)"),
             // The password in a URL, unless the digits after the colon are a port.
-            Pattern.compile(
+            new SecretFormat(
+                    List.of("@"),
                     "://[^\\s/:,\"'\\[]{0,100}+:(?!\\d{1,5}[/,?])([^\\s\"']{1,200}?)" + "@(?![^\\s/\"'@]{0,200}+@)"),
-            Pattern.compile("://([\\w-]{20,200}+)@"),
+            new SecretFormat(List.of("@"), "://([\\w-]{20,200}+)@"),
             // The password in a Go database address, and in the user option of clients such as curl.
-            Pattern.compile("\\w:([^\\s:\"']{1,200})@(?:tcp|unix)\\("),
-            Pattern.compile("(?:(?<![\\w-])(?:-u |--user[ =])|CTL_USER=)[\"']?(?!system:)[A-Za-z][\\w.@-]{0,100}+"
-                    + ":([^\\s\"'$][^\\s\"']*+)"),
-            Pattern.compile("\\b(?i:bearer) ++(?![A-Za-z][a-z-]{0,19}+(?![\\w+/=~]|\\.\\w))(\\w[\\w+/=.~-]{5,}+)"),
-            Pattern.compile("(\\$(?:[156y]|2[aby]|apr1|argon2id?)\\$[\\w./$=,+]{20,}+)"),
+            new SecretFormat(List.of("@"), "\\w:([^\\s:\"']{1,200})@(?:tcp|unix)\\("),
+            new SecretFormat(
+                    List.of("-u", "CTL_USER"),
+                    "(?:(?<![\\w-])(?:-u |--user[ =])|CTL_USER=)[\"']?(?!system:)[A-Za-z][\\w.@-]{0,100}+"
+                            + ":([^\\s\"'$][^\\s\"']*+)"),
+            new SecretFormat(
+                    List.of("r ", "R "),
+                    "\\b(?i:bearer) ++(?![A-Za-z][a-z-]{0,19}+(?![\\w+/=~]|\\.\\w))(\\w[\\w+/=.~-]{5,}+)"),
+            new SecretFormat(List.of("$"), "(\\$(?:[156y]|2[aby]|apr1|argon2id?)\\$[\\w./$=,+]{20,}+)"),
             // A line of a .pgpass file.
-            Pattern.compile("(?m)^[\\w.*-]++:(?:\\d{4,5}|\\*):[A-Za-z*][\\w-]*+:[A-Za-z*][\\w-]*+:(\\S++)$"),
-            Pattern.compile("hooks\\.slack\\.com/\\w++/([\\w/]++)"),
+            new SecretFormat(
+                    List.of(":"), "(?m)^[\\w.*-]++:(?:\\d{4,5}|\\*):[A-Za-z*][\\w-]*+:[A-Za-z*][\\w-]*+:(\\S++)$"),
+            new SecretFormat(List.of("hooks.slack"), "hooks\\.slack\\.com/\\w++/([\\w/]++)"),
             // A JSON Web Token, a kubeadm bootstrap token, an age identity, and tokens with the prefix of a provider.
-            Pattern.compile("(?<![\\w.-])(eyJ[\\w-]{10,}+\\.[\\w-]{10,}+\\.[\\w-]*+"
-                    + "|[a-z0-9]{6}\\.(?=[a-z]{0,15}+\\d)[a-z0-9]{16}(?![\\w-]|\\.\\w)"
-                    + "|A[KS]IA[A-Z2-7]{16}\\b"
-                    + "|(?:AGE-SECRET-KEY-1|gh[opsur]_|github_pat_|glpat-|xox[abeprs]-|hv[sb]\\.|[rs]k_(?:live|test)_"
-                    + "|sk-(?:proj|ant)-|AIza)[\\w-]{20,}+)"));
+            new SecretFormat(
+                    List.of(".", "-", "IA", "AIza", "gh", "github", "k_"),
+                    "(?<![\\w.-])(eyJ[\\w-]{10,}+\\.[\\w-]{10,}+\\.[\\w-]*+"
+                        + "|[a-z0-9]{6}\\.(?=[a-z]{0,15}+\\d)[a-z0-9]{16}(?![\\w-]|\\.\\w)|A[KS]IA[A-Z2-7]{16}\\b"
+                        + "|(?:AGE-SECRET-KEY-1|gh[opsur]_|github_pat_|glpat-|xox[abeprs]-|hv[sb]\\.|[rs]k_(?:live|test)_"
+                        + "|sk-(?:proj|ant)-|AIza)[\\w-]{20,}+)"));
 
     private static final Pattern ASSIGNMENT = Pattern.compile(
             NAME + "(?:\\\\?[\"']]?)?[ \\t]*+(?<sign>=>|[!=]=(?= ?[\"'])|(?::{1,3}|[?+.])?=(?!=)|:(?!//|:))[ \\t]*+");
@@ -73,6 +83,19 @@ final class SecretScanner {
     /** A range of the text, with an exclusive end. */
     private record Span(int start, int end) {}
 
+    /** A pattern whose every match contains one of the markers. Most texts have none, and need not be searched. */
+    private record SecretFormat(List<String> markers, Pattern pattern) {
+        SecretFormat(List<String> markers, String pattern) {
+            this(markers, Pattern.compile(pattern));
+        }
+
+        Stream<MatchResult> findIn(String text) {
+            return markers.stream().anyMatch(text::contains)
+                    ? pattern.matcher(text).results()
+                    : Stream.empty();
+        }
+    }
+
     private SecretScanner(String text) {
         this.text = text;
     }
@@ -81,9 +104,11 @@ final class SecretScanner {
     static BitSet findSecretCharacters(String text) {
         var scanner = new SecretScanner(text);
         SECRET_FORMATS.forEach(format ->
-                format.matcher(text).results().forEach(found -> scanner.mark(new Span(found.start(1), found.end(1)))));
-        scanner.scanAssignments();
-        scanner.scanValuesWithoutSign();
+                format.findIn(text).forEach(found -> scanner.mark(new Span(found.start(1), found.end(1)))));
+        if (SettingName.mayContainNameOfSecret(text)) {
+            scanner.scanAssignments();
+            scanner.scanValuesWithoutSign();
+        }
         ConfigurationConventions.INSTALLED.forEach(
                 conventions -> conventions.findSecretMappings(text).forEach(scanner::scanSecretMapping));
         return scanner.secret;

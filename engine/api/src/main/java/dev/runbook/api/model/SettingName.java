@@ -1,5 +1,6 @@
 package dev.runbook.api.model;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -10,7 +11,9 @@ import java.util.regex.Pattern;
  * @param words the words of the name in lower case, separated by single spaces
  */
 record SettingName(String words) {
-    private static final Pattern WORD_BOUNDARY = Pattern.compile("[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z0-9])");
+    /** Every match of the next three patterns contains one of these texts, which rule out most names much faster. */
+    private static final List<String> STEMS =
+            List.of("pass", "pw", "secret", "token", "cred", "salt", "psk", "bearer", "key", "auth", "cookie", "sig");
 
     private static final Pattern PASSWORD = Pattern.compile(
             "pass ?(?:word|wd|phrase|code)|\\b(?:require|master|root|db|bind|store|key)?(?:pass|pwd?)\\b");
@@ -46,8 +49,27 @@ record SettingName(String words) {
     private static final int SAMPLE_LENGTH = 48;
 
     static SettingName parse(String name) {
-        return new SettingName(
-                WORD_BOUNDARY.matcher(name).replaceAll(" ").strip().toLowerCase(Locale.ROOT));
+        var words = new StringBuilder();
+        char previous = ' ';
+        for (int index = 0; index < name.length(); index++) {
+            char next = name.charAt(index);
+            if (next > 'z' || !Character.isLetterOrDigit(next)) {
+                previous = ' ';
+                continue;
+            }
+            // A word starts after punctuation, and where a capital or a digit follows a lowercase letter.
+            if (!words.isEmpty() && (previous == ' ' || (previous >= 'a' && next < 'a'))) {
+                words.append(' ');
+            }
+            words.append(Character.toLowerCase(next));
+            previous = next;
+        }
+        return new SettingName(words.toString());
+    }
+
+    /** Returns false if no name in a text can hold a secret. */
+    static boolean mayContainNameOfSecret(String text) {
+        return STEMS.stream().anyMatch(text.toLowerCase(Locale.ROOT)::contains);
     }
 
     boolean isPassword() {
@@ -68,7 +90,8 @@ record SettingName(String words) {
     }
 
     boolean canHoldSecret() {
-        return namesSecret() || AMBIGUOUS.matcher(words).find();
+        return mayContainNameOfSecret(words)
+                && (namesSecret() || AMBIGUOUS.matcher(words).find());
     }
 
     boolean isSecretValue(String value) {

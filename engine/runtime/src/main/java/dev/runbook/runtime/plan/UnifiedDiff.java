@@ -9,20 +9,27 @@ import com.github.difflib.patch.Patch;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 
 /** Renders a file change as a unified diff, masking values that look like secrets. */
 public final class UnifiedDiff {
     private static final int CONTEXT_LINES = 2;
-    private static final Pattern LINE_END = Pattern.compile("(?<=\n)|(?<=\r)(?!\n)");
+
+    /** Masking is slow, and a diff is needed for the terminal, the journal and each report, often for many hosts. */
+    private static final Map<FileDiff, List<String>> RENDERED = Collections.synchronizedMap(new WeakHashMap<>());
 
     private UnifiedDiff() {}
 
     public static List<String> render(FileDiff diff) {
         // Complete files are masked, because the name of a secret can be outside the lines that the diff shows.
-        return render(diff, SecretMasker.maskSecrets(diff.before()), SecretMasker.maskSecrets(diff.after()));
+        return RENDERED.computeIfAbsent(
+                diff,
+                _ -> List.copyOf(
+                        render(diff, SecretMasker.maskSecrets(diff.before()), SecretMasker.maskSecrets(diff.after()))));
     }
 
     /** Renders a diff without masking, for content whose secrets are already hidden or were explicitly requested. */
@@ -36,6 +43,7 @@ public final class UnifiedDiff {
         var after = splitLines(diff.after());
         var oldLines = new ArrayList<>(shownBefore.lines().toList());
         var newLines = shownAfter.lines().toList();
+        var unmaskedLines = diff.before().lines().toList();
         var patch = new Patch<String>();
         for (var delta : DiffUtils.diff(before, after, true).getDeltas()) {
             var source = delta.getSource();
@@ -48,7 +56,7 @@ public final class UnifiedDiff {
             // An unchanged line can be part of a secret in only one version of the file.
             for (int offset = 0; offset < source.size(); offset++) {
                 var line = newLines.get(target.getPosition() + offset);
-                if (!line.equals(source.getLines().get(offset).replaceFirst("\\R\\z", ""))) {
+                if (!line.equals(unmaskedLines.get(source.getPosition() + offset))) {
                     oldLines.set(source.getPosition() + offset, line);
                 }
             }
@@ -58,7 +66,15 @@ public final class UnifiedDiff {
 
     /** Splits a text at the same positions as {@link String#lines}, but keeps the line breaks. */
     private static List<String> splitLines(String text) {
-        return text.isEmpty() ? List.of() : List.of(LINE_END.split(text));
+        var lines = new ArrayList<String>();
+        int start = 0;
+        for (var line : text.lines().toList()) {
+            int end = start + line.length();
+            end = Math.min(text.length(), end + (text.startsWith("\r\n", end) ? 2 : 1));
+            lines.add(text.substring(start, end));
+            start = end;
+        }
+        return lines;
     }
 
     /** Renders changed lines. A line that differs from the other version only in its invisible end gets a note. */
