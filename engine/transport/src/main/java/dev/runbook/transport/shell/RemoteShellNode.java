@@ -3,7 +3,6 @@ package dev.runbook.transport.shell;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginProbe;
-import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.ShellCall;
@@ -20,11 +19,9 @@ import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeLockResult;
 import dev.runbook.transport.RetainedDirectory;
 import dev.runbook.transport.shell.result.ActionResultParser;
-import dev.runbook.transport.shell.result.QueryResultParser;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.transport.shell.script.PluginScriptLoader;
 import dev.runbook.transport.shell.script.ProbeScriptRenderer;
-import dev.runbook.transport.shell.script.QueryScriptRenderer;
 import dev.runbook.transport.shell.script.ShellSettings;
 import dev.runbook.transport.shell.wire.Deadline;
 import dev.runbook.transport.shell.wire.HostTransport;
@@ -41,7 +38,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -114,7 +110,7 @@ public final class RemoteShellNode implements Node {
     @Override
     public synchronized List<HostQueryResult> query(List<HostQuery> queries, Duration deadline)
             throws NodeUnreachableException {
-        return runWithShell(shell -> executeQueries(shell, queries, deadline));
+        return runWithShell(shell -> new QueryExecution(shell, secrets, deadline, queries).run());
     }
 
     @Override
@@ -435,24 +431,5 @@ public final class RemoteShellNode implements Node {
         return services.stream()
                 .flatMap(service -> service.findTimeoutDiagnosis(probe).stream())
                 .findFirst();
-    }
-
-    private List<HostQueryResult> executeQueries(RemoteShellSession shell, List<HostQuery> queries, Duration deadline)
-            throws ShellDisconnectedException {
-        var until = Deadline.after(deadline);
-        var script = new StringBuilder();
-        for (var index = 0; index < queries.size(); index++) {
-            if (queries.get(index) instanceof PluginQuery plugin) {
-                shell.require(plugin.call());
-            }
-            script.append(BatchScriptRenderer.renderQuery(
-                    index, QueryScriptRenderer.render(queries.get(index), deadline, secrets)));
-        }
-        shell.sendScript(script.toString());
-        var results = new ArrayList<HostQueryResult>();
-        for (var query : queries) {
-            results.add(QueryResultParser.parse(query, shell.awaitResult(results.size(), until)));
-        }
-        return results;
     }
 }

@@ -63,7 +63,7 @@ final class NoDelaySocketFactory extends SocketFactory {
 
     /** A socket with buffered input, because sshj reads the length of each packet separately. */
     private static final class BufferedSocket extends Socket {
-        private static final int BUFFER_BYTES = 1 << 18;
+        private static final int BUFFER_BYTES = 1 << 16;
 
         private volatile @Nullable BatchingInputStream batchingInput;
 
@@ -75,7 +75,7 @@ final class NoDelaySocketFactory extends SocketFactory {
         }
     }
 
-    /** Reads once per millisecond during bulk transfers, instead of waking the thread for every packet. */
+    /** Lets data accumulate for a millisecond during bulk transfers, instead of waking the thread for every packet. */
     private static final class BatchingInputStream extends FilterInputStream {
         private static final Duration PAUSE = Duration.ofMillis(1);
 
@@ -88,6 +88,7 @@ final class NoDelaySocketFactory extends SocketFactory {
         private final Socket socket;
         private final boolean supportsQuickAck;
         private int consecutiveReads;
+        private boolean isDrained;
         private volatile String banner = "";
 
         BatchingInputStream(Socket socket, InputStream in) {
@@ -98,11 +99,12 @@ final class NoDelaySocketFactory extends SocketFactory {
 
         @Override
         public int read(byte[] bytes, int from, int length) throws IOException {
-            if (consecutiveReads > BULK_READ_THRESHOLD) {
+            if (isDrained && consecutiveReads > BULK_READ_THRESHOLD) {
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
             var startNanos = System.nanoTime();
             var count = super.read(bytes, from, length);
+            isDrained = count < length;
             if (banner.isEmpty() && count > 0) {
                 banner = new String(bytes, from, Math.min(count, 255), StandardCharsets.ISO_8859_1);
             }

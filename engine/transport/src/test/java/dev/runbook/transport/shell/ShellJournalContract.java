@@ -31,6 +31,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -340,5 +341,30 @@ public abstract class ShellJournalContract extends NodeContractTest {
         } catch (NodeUnreachableException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    @Test
+    void answersQueriesAboutManyPathsLikeSingleQueries() throws Exception {
+        var paths = new ArrayList<>(List.of("/proc", "/dev/null", directory(), work + "/missing", work + "/a b/below"));
+        for (var name : List.of("a b", "line\nbreak", "back\\slash", "*", "%n:")) {
+            paths.add(Files.writeString(work.resolve(name), name).toString());
+        }
+        paths.add(Files.createSymbolicLink(work.resolve("link"), work.resolve("*"))
+                .toString());
+        paths.add(Files.createSymbolicLink(work.resolve("dangling"), work.resolve("none"))
+                .toString());
+        var queries = new ArrayList<HostQuery>();
+        var expected = new ArrayList<HostQueryResult>();
+        for (var path : paths) {
+            for (var query : List.<HostQuery>of(
+                    new HostQuery.FileStatQuery(path),
+                    new HostQuery.RealPathQuery(path),
+                    new HostQuery.FileChecksumQuery(path))) {
+                queries.add(query);
+                expected.add(query(query));
+            }
+        }
+
+        assertThat(node.query(queries, TIMEOUT)).isEqualTo(expected);
     }
 }

@@ -33,6 +33,13 @@ public final class QueryResultParser {
         return parseOutput(query, outcome.collectOutput());
     }
 
+    /** Parses the answer for one path of a call that covers many paths. An empty answer means that the path is missing. */
+    public static HostQueryResult parseSharedAnswer(HostQuery query, String answer) {
+        return answer.isEmpty()
+                ? new HostQueryResult.NotFoundResult()
+                : parseOutput(query, answer.getBytes(StandardCharsets.UTF_8));
+    }
+
     static HostQueryResult parseOutput(HostQuery query, byte[] bytes) {
         var text = new String(bytes, StandardCharsets.UTF_8);
         try {
@@ -40,7 +47,7 @@ public final class QueryResultParser {
                 case HostQuery.HostIdentityQuery() -> parseIdentity(text.lines().toList());
                 case HostQuery.FileStatQuery(var path) ->
                     parsePathInfo(text.strip().split(" ", 10));
-                case HostQuery.RealPathQuery _ -> parseResolvedPath(text.split("\0", 2));
+                case HostQuery.RealPathQuery _ -> parseResolvedPath(text.split(":", 2));
                 case HostQuery.TextFileQuery(var path, var maximum) -> parseText(path, bytes, maximum);
                 case HostQuery.FileBlocksQuery blocks ->
                     new HostQueryResult.BinaryContent(ByteBuffer.wrap(decompress(
@@ -123,11 +130,11 @@ public final class QueryResultParser {
 
     private static HostQueryResult parseResolvedPath(String[] field) {
         return new HostQueryResult.ResolvedPath(
-                field[0],
-                field[1].isEmpty()
+                field[1],
+                field[0].isEmpty()
                         ? Optional.empty()
                         : Optional.of(HostQueryResult.ReadOnlyPathReason.valueOf(
-                                field[1].toUpperCase(Locale.ROOT).replace('-', '_'))));
+                                field[0].toUpperCase(Locale.ROOT).replace('-', '_'))));
     }
 
     private static HostQueryResult parseText(String path, byte[] bytes, int maximum) throws CharacterCodingException {

@@ -18,8 +18,9 @@ public final class LoginShellCommandBuilder {
     private static final String LOOP = "exec 3<&0 4>&1 </dev/null; rb_umask=$(umask) rb_login_locale=${2-${LC_ALL-}}; "
             + "umask 077; LC_ALL=C; export LC_ALL; "
             + "printf \"\\n%s ready\\n\" \"$1\" >&4; IFS= read -r rb_nonce <&3 || exit 1; "
-            + "while read -r rb_length <&3; do "
-            + "rb_script=$(dd bs=\"$rb_length\" count=1 iflag=fullblock status=none <&3) || exit 1; "
+            + "while read -r rb_length rb_unit <&3; do "
+            + "if [ \"$rb_unit\" = lines ]; then rb_read_script_lines \"$rb_length\" <&3; else "
+            + "rb_script=$(dd bs=\"$rb_length\" count=1 iflag=fullblock status=none <&3); fi || exit 1; "
             + "eval \"$rb_script\"; done";
 
     // sudo prints its password prompt verbatim, so the prompt can serve as a marker line in the shell's output. sudo

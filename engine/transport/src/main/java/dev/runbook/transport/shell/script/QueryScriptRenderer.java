@@ -9,6 +9,7 @@ import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.model.Secrets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Renders a query as a call to a function of the shell library. */
 public final class QueryScriptRenderer {
@@ -48,6 +49,20 @@ public final class QueryScriptRenderer {
             case HostQuery.BinaryLookupQuery(var program, var versionArguments) ->
                 concatArguments(List.of("rb_find_tool", program), versionArguments);
             case PluginQuery plugin -> PluginScriptLoader.render(plugin.call(), secrets);
+        };
+    }
+
+    /** A shell function that answers a query for many paths at once, and the path of one query. */
+    public record SharedCall(String function, String path) {}
+
+    public static Optional<SharedCall> findSharedCall(HostQuery query) {
+        return switch (query) {
+            case HostQuery.FileStatQuery(var path) -> Optional.of(new SharedCall("rb_stat_each", normalizePath(path)));
+            case HostQuery.RealPathQuery(var path) ->
+                Optional.of(new SharedCall("rb_resolve_each", normalizePath(path)));
+            case HostQuery.FileChecksumQuery(var path) ->
+                Optional.of(new SharedCall("rb_hash_each", normalizePath(path)));
+            case HostQuery _ -> Optional.empty();
         };
     }
 }

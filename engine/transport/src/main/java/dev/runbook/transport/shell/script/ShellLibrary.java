@@ -56,7 +56,12 @@ public final class ShellLibrary {
                 .collect(Collectors.joining("\n")));
     }
 
+    /** Reads a script without its comment lines, which are a quarter of its size. */
     private static String loadScript(String name) {
-        return ShellScript.of(ShellLibrary.class, name + ".sh").readText();
+        return ShellScript.of(ShellLibrary.class, name + ".sh")
+                .readText()
+                .lines()
+                .filter(line -> !line.stripLeading().startsWith("#"))
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 }

@@ -21,6 +21,9 @@ public final class RemoteShellSession implements AutoCloseable {
     private static final int OUTPUT_LIMIT = 32 << 20;
     private static final int ERRORS_LIMIT = 4096;
 
+    /** The size up to which the shell reads a script byte by byte faster than it can start a process for that. */
+    private static final int MAX_BYTES_READ_BY_SHELL = 2048;
+
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(5);
 
     /** The length limit for the message that a program such as nologin prints instead of starting a shell. */
@@ -75,9 +78,14 @@ public final class RemoteShellSession implements AutoCloseable {
         if (script.isBlank()) {
             throw new IllegalArgumentException("the shell script must not be empty");
         }
-        var bytes = ("{\n" + plugins.takeDefinitions() + script + "\n}\n").getBytes(StandardCharsets.UTF_8);
+        var text = "{\n" + plugins.takeDefinitions() + script + "\n}\n";
+        var bytes = text.getBytes(StandardCharsets.UTF_8);
+        // In some shells, `read` alters control characters and bytes outside ASCII.
+        boolean isReadByShell = bytes.length <= MAX_BYTES_READ_BY_SHELL
+                && text.chars().allMatch(next -> next == '\n' || (next >= ' ' && next <= '~'));
+        var header = isReadByShell ? text.lines().count() + " lines\n" : bytes.length + " bytes\n";
         var framed = new ByteArrayOutputStream();
-        framed.writeBytes((bytes.length + "\n").getBytes(StandardCharsets.US_ASCII));
+        framed.writeBytes(header.getBytes(StandardCharsets.US_ASCII));
         framed.writeBytes(bytes);
         writeToStandardInput(framed.toByteArray());
     }

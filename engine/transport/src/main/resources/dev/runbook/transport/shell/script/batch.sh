@@ -35,7 +35,7 @@ rb_find_journal_end() {
     { read -r rb_entry <"$rb_run/inflight"; } 2>/dev/null || rb_entry=
     [ "$rb_entry $rb_positioned_run" != "$rb_session $$ $rb_run" ] || return 0
     rb_pending=
-    rb_position=$(tr -d '\000' <"$rb_run/journal" | wc -l)
+    rb_position=$(wc -l <"$rb_run/journal")
     if rb_read_result "$rb_run"; then
         (
             set -eu
@@ -151,6 +151,7 @@ rb_run_action() { # index number kind read-only|mutating|detached function argum
     shift 4
     rb_attempt=$((rb_attempt + 1))
     [ "$rb_no_copy" != unknown ] || rb_detect_no_copy
+    [ "$rb_kind" != command.run ] || rb_detect_signal_reset
     (
         set -eu
         if rb_is_cancelled; then rb_reject "cancelled before the action started"; fi
@@ -205,7 +206,6 @@ rb_record_result() {
 # Runs a query. The standard output of the query is its result. If a function with the suffix _cached exists, it is
 # tried first. It runs outside of a subshell so that it can keep state, and returns 1 if it has not answered the query.
 rb_run_query() { # index function argument...
-    rb_positioned_run=
     rb_index=$1
     rb_query=$2
     rb_number=-
@@ -217,6 +217,12 @@ rb_run_query() { # index function argument...
             "$rb_query" "$@"
         )
         rb_status=$?
+    fi
+    # The next batch must search for the end of the journal if a query may have moved it or a result awaits its record.
+    if [ "$rb_query $rb_status" = 'rb_append_note 0' ] && [ -z "$rb_pending" ]; then
+        rb_position=$((${rb_position:-0} + 1))
+    else
+        rb_positioned_run=
     fi
     rb_print_end_marks
 }

@@ -66,7 +66,7 @@ rb_run_detached() { # seconds directory command...
 rb_start_detached() { # command...
     trap '' HUP PIPE
     if [ -z "$rb_working_directory" ] && [ -n "$rb_ok_codes" ]; then rb_find_login_directory; fi
-    (cd -- "${rb_working_directory:-/}") 2>/dev/null ||
+    [ -x "${rb_working_directory:-/}/." ] ||
         rb_fail "cannot enter the working directory $rb_working_directory as user $(id -un)"
     rb_begin_log
     if [ -z "$rb_ok_codes" ]; then
@@ -95,7 +95,7 @@ rb_find_login_directory() {
 
 # After sudo, the user may have no access to the directory of the login.
 rb_print_login_directory() {
-    (cd -- "$PWD" && pwd) 2>/dev/null || printf '/\n'
+    if [ -x "$PWD/." ]; then printf '%s\n' "$PWD"; else printf '/\n'; fi
 }
 
 # Replaces the current subshell with a command. The environment is set last, because it may change PATH or any variable
@@ -104,11 +104,11 @@ rb_exec_command() { # command...
     exec 3<&- 4>&- 7>&- 8>&- 9>&-
     cd -- "${rb_working_directory:-/}" || exit 126
     umask 022
-    set -- "$(command -v timeout)" -k 5 "$rb_seconds" "$@"
-    # A process inherits ignored signals. Only env can reset those that this shell has itself inherited, and only in
-    # coreutils 8.31 and later.
+    rb_locate timeout || exit 127
+    set -- "$rb_executable" -k 5 "$rb_seconds" "$@"
     trap - PIPE
-    if env --default-signal true 2>/dev/null; then set -- "$(command -v env)" --default-signal "$@"; fi
+    rb_detect_signal_reset
+    if [ -n "$rb_resets_signals" ] && rb_locate env; then set -- "$rb_executable" --default-signal "$@"; fi
     set -- ${rb_terminal:+"$(command -v setsid)"} "$@"
     if [ -n "$rb_ok_codes" ]; then
         # As in Ansible, the commands of a runbook's author get the umask and the locale of the login.
@@ -117,6 +117,14 @@ rb_exec_command() { # command...
     fi
     [ -z "$rb_environment" ] || eval "export $rb_environment"
     exec "$@"
+}
+
+# A process inherits ignored signals. Only env can reset those that this shell has itself inherited, and only in
+# coreutils 8.31 and later.
+rb_detect_signal_reset() {
+    [ "$rb_resets_signals" = unknown ] || return 0
+    rb_resets_signals=
+    if env --default-signal --version >/dev/null 2>&1; then rb_resets_signals=yes; fi
 }
 
 # Kills the rest of a process group. timeout exits together with its command, and leaves behind child processes that

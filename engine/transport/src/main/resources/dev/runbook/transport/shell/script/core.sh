@@ -1,6 +1,17 @@
 # Protocol marks, error reporting, and running commands with a timeout. File descriptor 3 is the shell's own standard
 # input. Marks are written to file descriptor 4.
 
+# Reads a short script into rb_script without starting a process. Fails if the input ends early.
+rb_read_script_lines() { # count
+    rb_script=
+    while [ "$1" != 0 ]; do
+        IFS= read -r rb_line || return 1
+        rb_script="$rb_script$rb_line
+"
+        set -- "$(($1 - 1))"
+    done
+}
+
 # Prints a mark, which is a protocol line that starts with the nonce. Only this shell can print a mark, because the
 # nonce arrived on standard input and is not in the environment of any process. The write fails if the controller is
 # gone, which must not turn an action that has succeeded into a failed one.
@@ -83,10 +94,6 @@ rb_has_command() {
 # kernels.
 # shellcheck disable=SC2032 # find calls the binary directly and passes the same option
 sync() { # path...
-    if [ "$rb_datasync" = unknown ]; then
-        rb_datasync=
-        case $(command sync --version 2>/dev/null) in *uutils*) rb_datasync=-d ;; esac
-    fi
     # shellcheck disable=SC2086 # expands to one option or to nothing
     command sync $rb_datasync "$@"
 }

@@ -22,5 +22,7 @@ export PATH
 rb_shared_root=
 [ "$rb_uid" = 0 ] || rb_choose_user_root
 rb_no_copy=unknown
-rb_datasync=unknown
+rb_resets_signals=unknown
+rb_datasync=
+case $(exec sync --version 2>/dev/null) in *uutils*) rb_datasync=-d ;; esac
 rb_print_mark prepared

@@ -584,39 +584,80 @@ rb_displace_path() { # move|link
     rb_write_path_record displaced -
     if [ "$1" = move ]; then mv -T -- "$rb_path" "$rb_holding/original"; else rb_link_original; fi
     # Data that cannot be moved to the run's directory is safe where it is, and must not stop the rollback.
-    if rb_archive_holding; then rb_holding=$rb_record.files; fi
+    if [ "$rb_holding" != "$rb_record.files" ] && rb_archive_holdings "$rb_record"; then rb_holding=$rb_record.files; fi
     rb_send_message note "$rb_path was changed after this run had written it. That version is now in $rb_holding/original"
 }
 
-# Moves a holding directory from another file system to the run's directory. Fails and leaves the directory in place if
-# it is larger than 1 GiB or a quarter of the free space, because a service may share the disk with the run's directory.
-rb_archive_holding() {
-    [ "$rb_holding" != "$rb_record.files" ] || return 0
-    if rb_exists "$rb_holding/original" && [ ! -d "$rb_record.files" ]; then
-        rb_measure_directory "$rb_holding"
-        rb_free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
-        # shellcheck disable=SC2004 # the variable holds an expression
-        [ "$rb_bytes" -le 1073741824 ] && [ "$rb_bytes" -le $(($rb_free / 4)) ] || return 1
-        rb_copy=$rb_record.files.part
-        [ ! -e "$rb_copy" ] || rm -rf --one-file-system -- "$rb_copy" || return 1
-        { cp -a -T -- "$rb_holding" "$rb_copy" && rb_sync_copy "$rb_copy" && rb_rename "$rb_copy" "$rb_record.files"; } || {
-            rm -rf --one-file-system -- "$rb_copy"
-            return 1
-        }
-        sync "$rb_run" || return 1
-    fi
-    rm -rf --one-file-system -- "$rb_holding" && rm -- "$rb_record.holding"
+# Archives holding directories together, or else one by one. Adds those that remain in place to rb_left.
+rb_archive_what_fits() { # record...
+    if [ $# -gt 1 ] && rb_archive_holdings "$@"; then return 0; fi
+    for rb_record; do
+        rb_find_holding
+        [ "$rb_holding" = "$rb_record.files" ] || rb_archive_holdings "$rb_record" || rb_left="$rb_left, $rb_holding"
+    done
 }
 
-# Syncs a copy of a holding directory. Only a tree is worth syncing the whole file system for.
-rb_sync_copy() { # directory
-    if [ -L "$1/original" ]; then
-        sync "$1"
-    elif [ -f "$1/original" ] && [ -r "$1/original" ]; then
-        sync "$1/original" "$1"
-    else
-        command sync -f "$1"
+# Moves holding directories from other file systems to the run's directory.
+rb_archive_holdings() { # record...
+    rb_copy=$rb_run/paths.part
+    [ ! -e "$rb_copy" ] || rm -rf --one-file-system -- "$rb_copy" || return 1
+    rb_copy_holdings "$@" || {
+        rm -rf --one-file-system -- "$rb_copy"
+        return 1
+    }
+    rb_delete_holdings "$@" || return 1
+    for rb_record; do
+        shift
+        set -- "$@" "$rb_record.holding"
+    done
+    rm -rf -- "$@" "$rb_copy"
+}
+
+rb_delete_holdings() { # record...
+    for rb_record; do
+        shift
+        rb_find_holding
+        set -- "$@" "$rb_holding"
+    done
+    rm -rf --one-file-system -- "$@"
+}
+
+# Copies holding directories by way of the directory rb_copy. Fails if they are larger than 1 GiB or a quarter of the
+# free space, because a service may share the disk with the run's directory.
+rb_copy_holdings() { # record...
+    for rb_record; do
+        shift
+        rb_find_holding
+        if rb_exists "$rb_holding/original" && [ ! -d "$rb_record.files" ]; then set -- "$@" "$rb_holding"; fi
+    done
+    if [ $# != 0 ]; then
+        rb_bytes=$(du -csx -B1 -- "$@") && rb_free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
+        rb_bytes=${rb_bytes%?total}
+        rb_bytes=${rb_bytes##*[!0-9]}
+        # shellcheck disable=SC2004 # the variable holds an expression
+        [ "$rb_bytes" -le 1073741824 ] && [ "$rb_bytes" -le $(($rb_free / 4)) ] || return 1
+        mkdir -- "$rb_copy" && cp -a -t "$rb_copy" -- "$@" && rb_sync_copies "$@" || return 1
     fi
+    # The name of a holding directory ends with the name of its record.
+    for rb_item; do rb_rename "$rb_copy/${rb_item##*/}" "$rb_run/path-${rb_item##*.path-}.files" || return 1; done
+    sync "$rb_run"
+}
+
+# Syncs the copies in rb_copy. Only a tree is worth syncing the whole file system for.
+rb_sync_copies() { # holding-directory...
+    for rb_item; do
+        shift
+        rb_item=$rb_copy/${rb_item##*/}
+        if [ -L "$rb_item/original" ]; then
+            set -- "$@" "$rb_item"
+        elif [ -f "$rb_item/original" ] && [ -r "$rb_item/original" ]; then
+            set -- "$@" "$rb_item/original" "$rb_item"
+        else
+            command sync -f "$rb_copy"
+            return
+        fi
+    done
+    sync "$@"
 }
 
 # Deletes the retained copy of a file with secrets if the change in rb_record replaced or removed that file.
@@ -647,6 +688,7 @@ rb_archive_retained_paths() { # number...
     rb_expand_groups "$@"
     rb_left=
     set --
+    rb_elsewhere=
     for rb_each in $rb_numbers; do
         rb_record=$rb_run/path-$rb_each
         [ ! -e "$rb_record.upload" ] || rm -- "$rb_record.upload"
@@ -662,8 +704,17 @@ rb_archive_retained_paths() { # number...
             rb_delete_duplicate_original
             ;;
         esac
-        rb_archive_holding || rb_left="$rb_left, $rb_holding"
+        [ "$rb_holding" = "$rb_record.files" ] || rb_elsewhere="$rb_elsewhere $rb_each"
     done
+    set --
+    for rb_each in $rb_elsewhere; do
+        set -- "$@" "$rb_run/path-$rb_each"
+        [ $# -lt 100 ] || {
+            rb_archive_what_fits "$@"
+            set --
+        }
+    done
+    [ $# = 0 ] || rb_archive_what_fits "$@"
     [ -z "$rb_left" ] || rb_fail "retained copies are too large for $rb_run or cannot be copied, and remain in ${rb_left#, }"
 }
 

@@ -27,10 +27,74 @@ rb_stat() { # path
     stat -c "%f %u %g %s %.9Y %d $rb_mounted %h %i ${rb_label:-?}" -- "$1"
 }
 
-# Prints the resolved path and the reason, if any, why the path cannot be modified. The kernel reports a file as not
+# The functions whose names end in _each answer a query for many paths (QueryExecution.java). They print each path and
+# its answer, both followed by a NUL byte. The answer for a missing path is empty. Any path may be left out.
+rb_print_answer() { # path answer
+    printf '%s\000%s\000' "$1" "$2"
+}
+
+rb_stat_each() { # seconds path...
+    shift
+    rb_label='?'
+    [ ! -e /sys/fs/selinux/enforce ] || rb_label=%C
+    for rb_item; do
+        shift
+        if ! rb_exists "$rb_item"; then
+            rb_print_answer "$rb_item" ''
+        elif [ -d "$rb_item" ] && [ ! -L "$rb_item" ] && rb_is_mount "$rb_item"; then
+            stat --printf "%n\\000%f %u %g %s %.9Y %d yes %h %i $rb_label\\000" -- "$rb_item"
+        else
+            set -- "$@" "$rb_item"
+        fi
+    done
+    [ $# = 0 ] || stat --printf "%n\\000%f %u %g %s %.9Y %d no %h %i $rb_label\\000" -- "$@"
+}
+
+rb_resolve_each() { # seconds path...
+    shift
+    for rb_item; do
+        if rb_exists "$rb_item"; then
+            rb_find_resolved_path "$rb_item"
+            rb_print_answer "$rb_item" "$rb_read_only_reason:$rb_resolved"
+        else
+            rb_print_answer "$rb_item" ''
+        fi
+    done
+}
+
+rb_hash_each() { # seconds path...
+    rb_seconds=$1
+    shift
+    for rb_item; do
+        shift
+        if ! rb_exists "$rb_item"; then
+            rb_print_answer "$rb_item" ''
+        elif [ -f "$rb_item" ] && [ -r "$rb_item" ]; then
+            set -- "$@" "$rb_item"
+        fi
+    done
+    [ $# != 0 ] || return 0
+    # sha256sum prints one line for each file. The line starts with a backslash if the name had to be escaped.
+    rb_sums=$(timeout "$rb_seconds" sha256sum -- "$@")
+    set -f
+    IFS='
+'
+    for rb_line in $rb_sums; do
+        rb_line=${rb_line#\\}
+        rb_print_answer "$1" "${rb_line%% *}"
+        shift
+    done
+}
+
+# Prints the reason, if any, why the path cannot be modified, and the resolved path. The kernel reports a file as not
 # writable for root if the file is immutable or its file system is read-only.
 rb_resolve_path() { # path
     rb_exists "$1" || rb_exit_not_found
+    rb_find_resolved_path "$1"
+    printf '%s' "$rb_read_only_reason:$rb_resolved"
+}
+
+rb_find_resolved_path() { # path
     rb_resolved=$1
     rb_remaining=$1
     while [ -n "$rb_remaining" ]; do
@@ -53,7 +117,6 @@ rb_resolve_path() { # path
             rb_is_same_mount "$rb_resolved" "$rb_directory" || rb_read_only_reason=mounted
         fi
     fi
-    printf '%s\000%s' "$rb_resolved" "$rb_read_only_reason"
 }
 
 rb_read_link() { # path
@@ -64,7 +127,7 @@ rb_read_link() { # path
 rb_read_text() { # path bytes
     [ -e "$1" ] || rb_exit_not_found
     [ ! -d "$1" ] || rb_refuse "$1 is a directory"
-    head -c "$2" -- "$1"
+    exec head -c "$2" -- "$1"
 }
 
 # Prints blocks of a file. The output is compressed if gzip is installed, because the data is mostly text or zeros. The

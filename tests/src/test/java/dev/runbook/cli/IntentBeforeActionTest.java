@@ -1,0 +1,123 @@
+package dev.runbook.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.terminal.ExitCode;
+import dev.runbook.cli.testing.CliRunner;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.LocalHostInventory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * Traces the system calls of the controller and a local host, to check that no change can reach the disk before its
+ * intent. Killing a process cannot show a missing sync, because the page cache survives.
+ */
+@Tag("slow")
+@ResourceLock(ControlPlanes.NO_FLEET)
+class IntentBeforeActionTest {
+    private static final String CHANGES = "rename|link|unlink|symlink|mkdir|rmdir|f?chmod|[fl]?chown|utimens";
+    private static final Pattern CALL = Pattern.compile("(\\d+) +(.*)");
+
+    /** Step N changes the path target-N. The file steps share one batch. */
+    private static final String RUNBOOK = """
+        hosts: all
+        steps:
+          - copy: {dest: /var/lib/target-0, content: replaced}
+          - copy: {dest: /var/lib/target-1, content: created}
+          - file: {path: /var/lib/target-2, mode: "0700"}
+          - file: {path: /var/lib/target-3, state: absent}
+          - file: {path: /var/lib/target-4, state: directory}
+          - file: {path: /var/lib/target-5, state: link, src: /etc}
+          - command: {argv: [mkdir, /var/lib/target-6], undo: [rmdir, /var/lib/target-6]}
+          - command: {argv: ["false"], read_only: true}
+        """;
+
+    private static final int FILE_STEPS = 6;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void syncsEveryIntentBeforeItsChangeAndBeforeItsUndo() throws IOException {
+        var calls = traceRun();
+        int failure = indexOf(calls, 0, "^write.*journal.jsonl>.*rollback");
+
+        for (int step = 0; step <= FILE_STEPS; step++) {
+            // A hard link to the original does not change the target.
+            var change = "^(?!link)(" + CHANGES + ")\\w*\\(.*target-" + step + "[\">]";
+            var beforeChange = calls.subList(0, indexOf(calls, 0, change));
+            assertSynced(beforeChange, "/plan(.new)?", "");
+            assertSynced(beforeChange, "/journal", "started " + step * 1000 + " ");
+            if (step < FILE_STEPS) {
+                assertSynced(beforeChange, "/journal.jsonl", "first\\W+0\\W+last\\W+5");
+                assertSynced(beforeChange, "/path-" + (step + 1), "target-" + step);
+            } else {
+                assertSynced(beforeChange, "/journal.jsonl", "step\\W+" + step);
+            }
+            var beforeUndo = calls.subList(failure, indexOf(calls, failure, change));
+            assertSynced(beforeUndo, "/journal.jsonl", "undo.*step\\W+" + step);
+            assertSynced(beforeUndo, "/journal", "started " + (1_000_000 + step * 1000) + " ");
+        }
+    }
+
+    /** Asserts that the calls write a text to a file and then sync that file. */
+    private static void assertSynced(List<String> calls, String file, String text) {
+        int write = indexOf(calls, 0, "^write\\(\\d+<[^>]*" + file + ">.*" + text);
+        assertThat(calls.subList(write, calls.size()))
+                .withFailMessage("not synced before the change: %s", calls.get(write))
+                .anyMatch(call -> call.matches("f(data)?sync\\(\\d+<[^>]*" + file + ">.*= 0"));
+    }
+
+    private static int indexOf(List<String> calls, int from, String regex) {
+        var matches = Pattern.compile(regex).asPredicate();
+        return IntStream.range(from, calls.size())
+                .filter(index -> matches.test(calls.get(index)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("this system call is missing or too late: " + regex));
+    }
+
+    /** Returns the system calls of a run and its rollback, in the order in which they completed. */
+    private List<String> traceRun() throws IOException {
+        var inventory = LocalHostInventory.create(directory);
+        for (var existing : List.of("target-0", "target-2", "target-3")) {
+            Files.writeString(directory.resolve("disk").resolve(existing), "original");
+        }
+        var runbook = Files.writeString(directory.resolve("runbook.yml"), RUNBOOK);
+        var trace = directory.resolve("trace");
+        new CliRunner(directory.resolve("state"))
+                .runUnder(
+                        List.of(
+                                "strace",
+                                "--seccomp-bpf",
+                                "-fy",
+                                "-s120",
+                                "-o",
+                                trace.toString(),
+                                "-e",
+                                "trace=/^(write|f(data)?sync|" + CHANGES + ")"),
+                        List.of("apply", runbook.toString(), "-i", inventory.toString(), "--yes"))
+                .expect(ExitCode.ROLLED_BACK);
+        var calls = new ArrayList<String>();
+        var unfinished = new HashMap<String, String>();
+        CALL.matcher(Files.readString(trace)).results().forEach(line -> {
+            var call = line.group(2);
+            if (call.endsWith("<unfinished ...>")) {
+                unfinished.put(line.group(1), call);
+            } else {
+                calls.add(call.startsWith("<...") ? unfinished.remove(line.group(1)) + call : call);
+            }
+        });
+        return calls;
+    }
+}
