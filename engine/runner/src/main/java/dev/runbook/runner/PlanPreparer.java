@@ -249,7 +249,7 @@ final class PlanPreparer {
     private FactCollector.Result gatherFacts(
             RunbookLoadResult.LoadedRunbook loaded, NodeSet fleet, Map<String, List<String>> groups) {
         var gatherers = findRequiredProviders(loaded).stream()
-                .map(provider -> provider.createGatherer(fleet, groups))
+                .map(provider -> provider.createGathererForRunbook(fleet, loaded))
                 .toList();
         try (var progress = listener.onFactGathering(fleet)) {
             return FactCollector.collectFacts(

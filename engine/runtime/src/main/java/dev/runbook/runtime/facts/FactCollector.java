@@ -75,7 +75,7 @@ public final class FactCollector {
             Catalog catalog, NodeSet fleet, Facts earlier, Clock clock, Consumer<String> onHostFinished) {
         var gatherers = catalog.extensions(FactProvider.class).stream()
                 .filter(provider -> earlier.find(provider.type()).isPresent())
-                .map(provider -> provider.createGatherer(fleet, earlier.groups()))
+                .map(provider -> provider.createGathererForComparison(fleet, earlier))
                 .toList();
         return collectFacts(fleet, earlier.groups(), clock, gatherers, onHostFinished);
     }

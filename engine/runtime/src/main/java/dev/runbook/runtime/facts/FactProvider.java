@@ -34,6 +34,16 @@ public interface FactProvider {
     /** Creates the gatherer for the given hosts. {@code groups} has the host names by inventory group. */
     FactGatherer createGatherer(NodeSet fleet, Map<String, List<String>> groups);
 
+    /** Creates the gatherer for a runbook. The gatherer may leave out facts that the runbook does not need. */
+    default FactGatherer createGathererForRunbook(NodeSet fleet, RunbookLoadResult.LoadedRunbook loaded) {
+        return createGatherer(fleet, loaded.inventory().listHostsByGroup());
+    }
+
+    /** Creates a gatherer whose facts can be compared with facts that were gathered earlier. */
+    default FactGatherer createGathererForComparison(NodeSet fleet, Facts earlier) {
+        return createGatherer(fleet, earlier.groups());
+    }
+
     /** Returns the facts with the answers to this plugin's requests added. Paths and units are already inspected. */
     default Facts gatherRequested(Facts facts, List<HostFactRequest> requests, FactSources sources)
             throws UnfulfilledRequestException {

@@ -12,6 +12,7 @@ import dev.runbook.cluster.facts.NewControlPlaneFactCollector;
 import dev.runbook.cluster.facts.UnreachableMemberCheck;
 import dev.runbook.cluster.facts.VersionFactCollector;
 import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.step.ClusterFactRequest;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.language.RunbookLoadResult;
@@ -31,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Supplies the {@link ClusterFacts}, and answers each {@link ClusterFactRequest}. */
 public final class ClusterFactProvider implements FactProvider {
@@ -70,6 +72,32 @@ public final class ClusterFactProvider implements FactProvider {
     @Override
     public FactGatherer createGatherer(NodeSet fleet, Map<String, List<String>> groups) {
         return new ClusterFactCollector(fleet, groups);
+    }
+
+    /** If no step reads the facts, they only serve to protect a control plane, and other hosts need not supply them. */
+    @Override
+    public FactGatherer createGathererForRunbook(NodeSet fleet, RunbookLoadResult.LoadedRunbook loaded) {
+        var groups = loaded.inventory().listHostsByGroup();
+        boolean isReadByStep =
+                loaded.selectedSteps().stream().anyMatch(step -> FactProvider.super.isRequiredBy(loaded, step));
+        return new ClusterFactCollector(
+                fleet,
+                groups,
+                host -> isReadByStep
+                        || Stream.of("etcd", "kube_control_plane")
+                                .anyMatch(group ->
+                                        groups.getOrDefault(group, List.of()).contains(host)));
+    }
+
+    @Override
+    public FactGatherer createGathererForComparison(NodeSet fleet, Facts earlier) {
+        var hosts = ClusterFacts.from(earlier).hosts();
+        return new ClusterFactCollector(
+                fleet,
+                earlier.groups(),
+                host -> Optional.ofNullable(hosts.get(host))
+                        .filter(HostFacts::hasNoControlPlane)
+                        .isEmpty());
     }
 
     /** If a host cannot be queried, the problem is recorded in its facts. */

@@ -25,14 +25,22 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Gathers the facts about the control plane from all hosts. */
 public final class ClusterFactCollector implements FactGatherer {
     private final NodeSet fleet;
     private final Map<String, List<String>> groups;
     private final Map<String, HostFacts> gathered = new ConcurrentHashMap<>();
+    private final Predicate<String> needsAllFacts;
 
     public ClusterFactCollector(NodeSet fleet, Map<String, List<String>> groups) {
+        this(fleet, groups, _ -> true);
+    }
+
+    /** Creates a collector that examines the hosts outside {@code needsAllFacts} only if they may run a control plane. */
+    public ClusterFactCollector(NodeSet fleet, Map<String, List<String>> groups, Predicate<String> needsAllFacts) {
+        this.needsAllFacts = needsAllFacts;
         this.fleet = fleet;
         this.groups = groups;
     }
@@ -62,7 +70,12 @@ public final class ClusterFactCollector implements FactGatherer {
     @Override
     public void gatherFromHost(Node node, LoginFacts login) throws NodeUnreachableException {
         boolean member = groups.getOrDefault("etcd", List.of(login.host())).contains(login.host());
-        gathered.put(login.host(), new HostFactCollector(node, member).collectFacts(login));
+        var collector = new HostFactCollector(node, member);
+        gathered.put(
+                login.host(),
+                needsAllFacts.test(login.host()) || collector.mayRunControlPlane()
+                        ? collector.collectFacts(login)
+                        : HostFacts.outsideControlPlane(login.host(), login.identity(), login.clockSkew()));
     }
 
     @Override

@@ -85,6 +85,14 @@ public final class HostFactCollector {
         this.host = new CachingHostQueryClient(node);
     }
 
+    /** Returns false if {@link #collectFacts} would find neither static pods nor a unit of the control plane. */
+    boolean mayRunControlPlane() throws NodeUnreachableException {
+        var units =
+                listUnitNames().filter(unit -> !unit.equals("kubelet.service")).toList();
+        return !(host.queryUncached(new ControlPlaneDetectionQuery(KUBELET_CONFIG, KUBEADM_MANIFESTS, units))
+                instanceof HostQueryResult.NotFoundResult);
+    }
+
     public HostFacts collectFacts(LoginFacts login) throws NodeUnreachableException {
         host.addResult(new HostQuery.HostIdentityQuery(), login.identity());
         host.query(buildInitialQueries());

@@ -59,6 +59,17 @@ public record HostFacts(
     /** Creates minimal host facts that contain only the login user's identity and the host's clock skew. */
     public static HostFacts fromLoginUserAndClockSkew(
             String host, HostQueryResult.NodeIdentity identity, Duration clockSkew) {
+        return createMinimal(host, identity, clockSkew, Optional.empty());
+    }
+
+    /** Creates the facts of a host that was checked for a control plane and has none. */
+    public static HostFacts outsideControlPlane(
+            String host, HostQueryResult.NodeIdentity identity, Duration clockSkew) {
+        return createMinimal(host, identity, clockSkew, Optional.of(List.of()));
+    }
+
+    private static HostFacts createMinimal(
+            String host, HostQueryResult.NodeIdentity identity, Duration clockSkew, Optional<List<PathFacts>> paths) {
         return new HostFacts(
                 host,
                 identity,
@@ -73,8 +84,13 @@ public record HostFacts(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                paths,
                 Optional.empty());
+    }
+
+    /** Returns whether these facts were created by {@link #outsideControlPlane}. */
+    public boolean hasNoControlPlane() {
+        return equals(outsideControlPlane(host, identity, clockSkew));
     }
 
     /** Returns whether these host facts contain only the login user's identity and the host's clock skew. */
