@@ -4,6 +4,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.runtime.execute.LaterRunGuard;
 import dev.runbook.runtime.execute.RunOutcome;
 import dev.runbook.runtime.journal.JournalFile;
+import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
@@ -18,11 +19,11 @@ import java.util.function.Consumer;
  */
 record AbandonedRunTracker(RunStore store) {
     /** Marks the runs that the given run has overwritten as abandoned. Failures are only reported as notices. */
-    void markRunsOverwrittenBy(RunResult result, NodeSet fleet, Consumer<String> notices) {
+    void markRunsOverwrittenBy(RunResult result, List<RunEvent> events, NodeSet fleet, Consumer<String> notices) {
         var later = result.run();
         try {
             if (!(result.outcome() instanceof RunOutcome.SuccessOutcome)
-                    || !PreviousRun.of(later, store.requireEvents(later)).isCommitted()) {
+                    || !PreviousRun.of(later, events).isCommitted()) {
                 return;
             }
             for (var run : store.listRuns()) {

@@ -11,6 +11,7 @@ import dev.runbook.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.runtime.execute.UnknownOutcomeAction;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.runtime.journal.RunJournal;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.plan.UnreachableHostPolicy;
 import dev.runbook.runtime.planfile.SavedPlan;
@@ -18,6 +19,7 @@ import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -89,10 +91,11 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
      */
     public RunResult apply(PlanResult.PreparedPlan prepared, RunListener listener) throws UsageException, IOException {
         RunSecrets.of(prepared.plan(), prepared.call()).distribute(prepared.secrets(), prepared.fleet());
-        var result = executePlan(prepared, listener);
-        new AbandonedRunTracker(store).markRunsOverwrittenBy(result, prepared.fleet(), listener::onNotice);
+        var events = new ArrayList<RunEvent>();
+        var result = executePlan(prepared, events, listener);
+        new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, prepared.fleet(), listener::onNotice);
         runFinallySection(result, prepared.call(), prepared.secrets(), listener);
-        new RunRetention(catalog, store, clock).removeExpiredRuns(result, prepared.fleet(), listener::onNotice);
+        new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, prepared.fleet(), listener::onNotice);
         return result;
     }
 
@@ -118,7 +121,15 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
         FinallySectionRunner.run(call.supplementaryPlanDataOrEmpty(), state, secrets, listener::onNotice);
     }
 
-    private RunResult executePlan(PlanResult.PreparedPlan prepared, RunListener listener)
+    /** Returns a journal that also adds its events to a list, because parsing the file would slow down a short run. */
+    private static RunJournal copyEventsTo(List<RunEvent> events, RunJournal journal) {
+        return event -> {
+            journal.append(event);
+            events.add(event);
+        };
+    }
+
+    private RunResult executePlan(PlanResult.PreparedPlan prepared, List<RunEvent> events, RunListener listener)
             throws UsageException, IOException {
         var plan = prepared.plan();
         var run = plan.run().id();
@@ -135,7 +146,7 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
             var claim = new NodeLockRequest(run, 1, LockOwnerName.formatOwner(), time.instant());
             var executor = new RunExecutor(
                     fleet,
-                    journal,
+                    copyEventsTo(events, journal),
                     listener,
                     time,
                     interrupt,
@@ -312,15 +323,20 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 .forEach(plugin -> listener.onNotice(
                         "the run was started with the plugin " + plugin + ", but that version is not loaded"));
         RunSecrets.of(run.events()).distribute(run.secrets(), fleet);
-        var result = executeFromJournal(run, fleet, listener, operation);
-        new AbandonedRunTracker(store).markRunsOverwrittenBy(result, fleet, listener::onNotice);
+        var events = new ArrayList<>(run.events());
+        var result = executeFromJournal(run, events, fleet, listener, operation);
+        new AbandonedRunTracker(store).markRunsOverwrittenBy(result, events, fleet, listener::onNotice);
         runFinallySection(result, run.startEvent().call(), run.secrets(), listener);
-        new RunRetention(catalog, store, clock).removeExpiredRuns(result, fleet, listener::onNotice);
+        new RunRetention(catalog, store, clock).removeExpiredRuns(result, events, fleet, listener::onNotice);
         return result;
     }
 
     private RunResult executeFromJournal(
-            PreviousRun run, NodeSet fleet, RunListener listener, Function<RunExecutor, RunOutcome> operation)
+            PreviousRun run,
+            List<RunEvent> events,
+            NodeSet fleet,
+            RunListener listener,
+            Function<RunExecutor, RunOutcome> operation)
             throws UsageException, IOException {
         var id = run.runId();
         var interrupt = new RunCancellationSignal();
@@ -346,11 +362,12 @@ public record Engine(Catalog catalog, RunStore store, HostConnector connector, C
                 var claim =
                         run.getLockRequestUsedForTakeover().orElseGet(() -> run.createLockRequestForNextEpoch(clock));
                 if (run.getLockRequestUsedForTakeover().isEmpty()) {
-                    journal.append(RunOwnershipTransfer.createResumeEvent(run.startEvent(), claim, clock));
+                    copyEventsTo(events, journal)
+                            .append(RunOwnershipTransfer.createResumeEvent(run.startEvent(), claim, clock));
                 }
                 var executor = new RunExecutor(
                         fleet,
-                        journal,
+                        copyEventsTo(events, journal),
                         listener,
                         clock,
                         interrupt,

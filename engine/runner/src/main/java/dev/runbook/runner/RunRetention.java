@@ -6,6 +6,7 @@ import dev.runbook.api.step.Catalog;
 import dev.runbook.reports.RunHistoryFormatter;
 import dev.runbook.runtime.execute.RetainedDirectoryFinder;
 import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.runtime.journal.StepState;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.transport.NodeSet;
 import java.io.IOException;
@@ -25,11 +26,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Limits the number of finished runs whose files are kept. When a run ends, it joins a series on each host and on the
  * controller, and the oldest runs of that series are removed. A run that is unfinished or holds the only copy of data
- * never joins a series.
+ * never joins a series. A run that has changed nothing leaves nothing on the hosts.
  *
  * <p>Each host keeps its own record of the series, so the limit also holds if every run has a new state directory, as
  * in a CI job.
@@ -49,9 +51,9 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     private record Entry(String run, String target, String series, long position, Instant ended) {}
 
     /** Removes the runs that the given run has pushed out of its series. Failures are only reported as notices. */
-    void removeExpiredRuns(RunResult result, NodeSet fleet, Consumer<String> notices) {
+    void removeExpiredRuns(RunResult result, List<RunEvent> events, NodeSet fleet, Consumer<String> notices) {
         try {
-            var run = PreviousRun.of(result.run(), store.requireEvents(result.run()));
+            var run = PreviousRun.of(result.run(), events);
             // The journal is needed to release a lock that remains on a host.
             if (run.hasEnded() && !run.holdsOnlyCopy() && result.lockedHosts().isEmpty()) {
                 removeOnHosts(run, fleet, notices);
@@ -63,15 +65,33 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     }
 
     /**
-     * Returns the name of a run's series. Failed runs must not push out successful runs, and runs without a backup
-     * must not push out backups.
+     * Returns the name of a run's series. Runs that failed or changed nothing must not push out successful runs, and
+     * runs without a backup must not push out backups.
      */
     private String nameSeries(PreviousRun run) {
-        boolean succeeded =
-                RunHistoryFormatter.findFinalRunState(run.events()).equals(Optional.of(RunEvent.ExitState.SUCCEEDED));
         return hash(run.startEvent().runbook())
-                + (succeeded ? "-succeeded" : "-failed")
+                + (isUnchanged(run) ? "-unchanged" : hasSucceeded(run) ? "-succeeded" : "-failed")
                 + findBackupKind(run).map(kind -> "-" + kind).orElse("");
+    }
+
+    private static boolean hasSucceeded(PreviousRun run) {
+        return RunHistoryFormatter.findFinalRunState(run.events()).equals(Optional.of(RunEvent.ExitState.SUCCEEDED));
+    }
+
+    /** Returns whether a run has succeeded without changing a host or saving anything. */
+    private boolean isUnchanged(PreviousRun run) {
+        return hasSucceeded(run)
+                && findBackupKind(run).isEmpty()
+                && run.state().steps().values().stream().noneMatch(RunRetention::hasChangedOrTransferred);
+    }
+
+    private static boolean hasChangedOrTransferred(StepState step) {
+        return step.actions().keySet().stream()
+                .anyMatch(host -> IntStream.range(0, step.actionsOn(host).size())
+                        .filter(index -> step.status(host, index).hasBegun())
+                        .mapToObj(step.actionsOn(host)::get)
+                        .anyMatch(action -> action.direction().appliesToNormalRun()
+                                && (action.changesHostState() || action.isTransfer())));
     }
 
     private Optional<String> findBackupKind(PreviousRun run) {
@@ -91,15 +111,15 @@ record RunRetention(Catalog catalog, RunStore store, Clock clock) {
     private void removeOnHosts(PreviousRun run, NodeSet fleet, Consumer<String> notices) {
         var series = nameSeries(run);
         var directories = RetainedDirectoryFinder.findRetainedDirectories(run.events());
+        boolean unchanged = isUnchanged(run);
         NodeSet.runInParallel(fleet.nodes().keySet(), host -> {
+                    var node = fleet.node(host);
+                    var retained = directories.getOrDefault(host, List.of());
                     try {
-                        if (fleet.node(host).hasPersistentLockAndJournal()) {
-                            fleet.node(host)
-                                    .deleteExpiredRuns(
-                                            run.runId(),
-                                            directories.getOrDefault(host, List.of()),
-                                            series,
-                                            RUNS_TO_KEEP);
+                        if (unchanged) {
+                            node.deleteRetainedDirectories(run.runId(), retained, /* named= */ false);
+                        } else if (node.hasPersistentLockAndJournal()) {
+                            node.deleteExpiredRuns(run.runId(), retained, series, RUNS_TO_KEEP);
                         }
                         return Optional.<String>empty();
                     } catch (NodeUnreachableException e) {

@@ -110,4 +110,18 @@ class RunRetentionTest {
         assertThat(findPathsOf(oldest.run())).allMatch(path -> path.startsWith(directory.resolve("second")));
         assertThat(findPathsOf(moved.run())).anyMatch(path -> path.endsWith("ONLY-COPY"));
     }
+
+    @Test
+    void leavesNothingOnHostAfterRunWithoutChanges() throws Exception {
+        var steps =
+                new String[] {"copy: {dest: WORK/file, content: new}", "command: {argv: ['true'], read_only: true}"};
+        var changed = apply("state", "Hourly", steps);
+
+        for (int hour = 0; hour <= LIMIT; hour++) {
+            assertThat(apply("state", "Hourly", steps).outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
+        }
+
+        assertThat(listRuns("host")).containsExactly(changed.run());
+        assertThat(listRuns("state")).contains(changed.run()).hasSize(LIMIT + 1);
+    }
 }
