@@ -31,7 +31,7 @@ public record Runbook(
         boolean usesHostFacts) {
     /** The execution strategy, with the same meaning as in Ansible. */
     public enum ExecutionStrategy {
-        /** All hosts finish a step before any host starts the next step. */
+        /** All hosts finish a step before any host starts the next step, except between file steps. */
         LINEAR,
         /** A host starts the next step without waiting for others, if both steps affect only that host. */
         FREE

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,9 @@ abstract class LocalShellsTestBase {
     final List<SensitiveString> vaultPasswords = new ArrayList<>();
     boolean isProbeExecutionAllowed = true;
     Engine engine;
+
+    /** The number of scripts that the hosts have received. Each script is one round trip. */
+    final AtomicInteger scripts = new AtomicInteger();
 
     final RunListener listener = new RunListener() {
         @Override
@@ -79,7 +83,7 @@ abstract class LocalShellsTestBase {
                             host.name(),
                             "root",
                             new HostConnectionConfig.PrivilegeEscalation.NoPrivilegeEscalation(),
-                            LocalTransport::new,
+                            () -> new CountingTransport(new LocalTransport(), scripts),
                             settings,
                             shared));
         }

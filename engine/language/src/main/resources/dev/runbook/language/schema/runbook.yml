@@ -11,7 +11,7 @@ properties:
   hosts: {description: 'The default hosts for steps that do not specify their own.', $ref: '#/$defs/hosts'}
   require_hosts: {description: 'Hosts that must all take part in the run. The run is refused if one of them is excluded or unreachable.', $ref: '#/$defs/hosts'}
   strategy:
-    description: 'With `linear` (default), all hosts finish a step before any host starts the next step. With `free`, hosts do not wait for each other between steps that affect each host independently.'
+    description: 'With `linear` (default), hosts wait for each other after each step, except between file steps. With `free`, hosts do not wait for each other between steps that affect each host independently.'
     enum: [linear, free, null]
   inputs:
     description: 'Values that are passed on the command line with -e name=value.'
@@ -43,7 +43,7 @@ properties:
     minItems: 1
     items: {$ref: '#/$defs/step'}
   steps:
-    description: 'The steps, in execution order. Unless the strategy is free, all hosts finish a step before any host starts the next step.'
+    description: 'The steps, in execution order. The strategy determines where hosts wait for each other.'
     $ref: '#/$defs/steps'
 $defs:
   steps:

@@ -17,7 +17,7 @@ public sealed interface PlanJsonOutput extends JsonOutputRecord {
             List<PlannedStep> steps)
             implements PlanJsonOutput {}
 
-    @Doc("A step of the plan. All hosts finish a step before any host starts the next step.")
+    @Doc("A step of the plan.")
     record PlannedStep(
             @Doc("The step number, starting at 1.") int number,
             String name,

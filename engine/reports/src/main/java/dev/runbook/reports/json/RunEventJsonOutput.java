@@ -112,7 +112,7 @@ public sealed interface RunEventJsonOutput extends JsonOutputRecord {
             String by)
             implements RunEventJsonOutput {}
 
-    @Doc("With `strategy: free`, hosts may start this range of steps without waiting for each other.")
+    @Doc("Hosts may start this range of steps without waiting for each other.")
     record StepsReleased(
             Instant at,
 

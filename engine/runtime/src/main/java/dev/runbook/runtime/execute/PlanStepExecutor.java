@@ -256,7 +256,7 @@ final class PlanStepExecutor {
 
     private Map<String, StopCause> executeStep(RunPlan.Step step) {
         var pending = beginStep(step);
-        recordStepStartOnHosts(step);
+        recordStepStartOnHosts(List.of(step));
         droppedHosts.forEach(host -> {
             var left = pending.remove(host);
             if (left != null) {
@@ -276,10 +276,14 @@ final class PlanStepExecutor {
 
     /**
      * Records the start of a step in the journal of every host, if another machine would need that record to take over
-     * the run.
+     * the run. Of steps that start together, the last is recorded, because a lost host may have reached any of them.
      */
-    private void recordStepStartOnHosts(RunPlan.Step step) {
-        boolean changes = step.actions().values().stream().flatMap(List::stream).anyMatch(Action::changesHostState);
+    private void recordStepStartOnHosts(List<RunPlan.Step> steps) {
+        var step = steps.getLast();
+        boolean changes = steps.stream()
+                .flatMap(each -> each.actions().values().stream())
+                .flatMap(List::stream)
+                .anyMatch(Action::changesHostState);
         boolean needsNote = RunProgressJournalEntries.shouldRecordStepStartOnAllHosts(step.roles())
                 || log.state().attempt() > 1;
         if (step.isCheckpoint() || (changes && needsNote)) {
@@ -294,6 +298,7 @@ final class PlanStepExecutor {
     private Map<String, StopCause> executeStepsIndependentlyPerHost(List<RunPlan.Step> steps) {
         log.write(new RunEvent.StepsReleased(
                 clock.instant(), steps.getFirst().index(), steps.getLast().index()));
+        recordStepStartOnHosts(steps);
         var pending = new LinkedHashMap<String, List<PendingAction>>();
         for (var step : steps) {
             for (var host : step.actions().keySet()) {

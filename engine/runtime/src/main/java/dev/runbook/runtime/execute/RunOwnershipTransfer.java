@@ -64,7 +64,8 @@ public final class RunOwnershipTransfer {
     public record StoredPlan(RunEvent.RunBegan began, RunEvent.RunPlanned planned, String sha256) {
         /** Serializes a plan for storage on the hosts. */
         static NodeLockRequest.RunMetadataFile serialize(RunEvent.RunBegan began, RunEvent.RunPlanned planned) {
-            return new NodeLockRequest.RunMetadataFile(PLAN, JournalFile.serializeEvent(List.of(began, planned)));
+            return new NodeLockRequest.RunMetadataFile(
+                    PLAN, StoredPlanCompression.compress(JournalFile.serializeEvent(List.of(began, planned))));
         }
     }
 
@@ -91,7 +92,7 @@ public final class RunOwnershipTransfer {
         if (text.isEmpty()) {
             return Optional.empty();
         }
-        var events = JournalFile.parseEvents(text.get());
+        var events = JournalFile.parseEvents(StoredPlanCompression.decompress(text.get()));
         if (events.size() == 2
                 && events.getFirst() instanceof RunEvent.RunBegan began
                 && events.getLast() instanceof RunEvent.RunPlanned planned) {

@@ -1,6 +1,8 @@
 package dev.runbook.runtime.plan;
 
 import dev.runbook.api.action.Action;
+import dev.runbook.api.action.PathAction;
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.step.StepExecutionRole;
 import java.util.ArrayList;
@@ -15,8 +17,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One step with its actions for each host. Unless the runbook uses the free strategy, all hosts finish a step before
- * any host starts the next.
+ * One step with its actions for each host. Unless {@code barrier} is present, all hosts finish the previous step
+ * before any host starts this step.
  *
  * @param index the zero-based position in the plan
  * @param type the step type, such as {@code copy}, for display only
@@ -85,6 +87,20 @@ public record PlannedStep(
         var actions = new LinkedHashMap<String, List<Action>>();
         hosts.forEach((host, plan) -> actions.put(host, plan.actions()));
         return actions;
+    }
+
+    /** Returns whether the step does nothing but upload files and change paths, without involving another host. */
+    public boolean changesOnlyFiles() {
+        return hosts.values().stream()
+                .flatMap(plan -> plan.actions().stream())
+                .allMatch(action -> action instanceof PathAction || action instanceof TransferAction.SendFile);
+    }
+
+    /** Returns the hosts that meet the step's condition. */
+    List<String> listSelectedHosts() {
+        return hosts.keySet().stream()
+                .filter(host -> !HostPlan.CONDITION_FALSE.equals(hosts.get(host)))
+                .toList();
     }
 
     public PlannedStep withActions(String host, List<Action> actions) {

@@ -117,6 +117,7 @@ public final class Planner {
         loaded.warnings().forEach(this::reportProblem);
         var steps = new ArrayList<PlannedStep>();
         boolean previousWasFree = false;
+        boolean previousWasFileStep = false;
         var batchOrder = orderHosts(new PlanRule.PendingStep(facts, facts, Map.of(), Map.of()));
         for (var scheduled : ScheduledStep.schedule(loaded, facts, batchOrder)) {
             var step = scheduled.step();
@@ -129,10 +130,12 @@ public final class Planner {
             boolean rolling = step.call().type().hasRole(StepExecutionRole.ROLLING)
                     || rules.stream().anyMatch(rule -> rule.requiresRollingUpdate(pending));
             boolean free = !rolling && canHostsRunStepIndependently(step, planned);
-            var before = free && previousWasFree ? Optional.of(steps.getLast()) : Optional.<PlannedStep>empty();
-            if (before.isPresent() && before.get().rollsBack() == planned.rollsBack()) {
-                planned = planned.withoutBarrierAfter(before.get());
+            boolean fileStep = !rolling && isBatchableFileStep(step, planned);
+            if ((free && previousWasFree && steps.getLast().rollsBack() == planned.rollsBack())
+                    || (fileStep && previousWasFileStep && continuesOnSameHosts(steps.getLast(), planned))) {
+                planned = planned.withoutBarrierAfter(steps.getLast());
             }
+            previousWasFileStep = fileStep;
             previousWasFree = free;
             for (var part : rolling ? planned.splitByHost(orderHosts(pending)) : List.of(planned)) {
                 applyRules(step, part, nodes);
@@ -182,12 +185,8 @@ public final class Planner {
     /** Returns whether each host can run the step independently, without waiting for the other hosts. */
     private boolean canHostsRunStepIndependently(Step step, PlannedStep planned) {
         var type = step.call().type();
-        boolean independent = loaded.runbook().strategy() == Runbook.ExecutionStrategy.FREE
-                && !planned.commits()
-                && step.call().requiredFacts(loaded.inputs()).isEmpty()
-                && rules.stream()
-                        .noneMatch(rule -> rule.requiresBarrier(
-                                type, step.call().resolveStaticParameters(loaded.inputs()), planned, facts));
+        boolean independent =
+                loaded.runbook().strategy() == Runbook.ExecutionStrategy.FREE && !requiresBarrier(step, planned);
         return (independent || type.hasRole(StepExecutionRole.PREPARATION_ONLY))
                 && planned.question().isEmpty()
                 && Collections.disjoint(
@@ -199,6 +198,41 @@ public final class Planner {
                         .noneMatch(CommandOutputRegistrar::readsCommandResults)
                 && step.handler().isEmpty()
                 && !step.runOnce();
+    }
+
+    private boolean requiresBarrier(Step step, PlannedStep planned) {
+        return planned.commits()
+                || !step.call().requiredFacts(loaded.inputs()).isEmpty()
+                || rules.stream()
+                        .anyMatch(rule -> rule.requiresBarrier(
+                                step.call().type(),
+                                step.call().resolveStaticParameters(loaded.inputs()),
+                                planned,
+                                facts));
+    }
+
+    /**
+     * Returns whether a step can share a round trip with adjacent file steps, whatever the strategy is. A failure must
+     * roll the step back, so that the result does not depend on how far each host got. Hosts with critical services keep
+     * their barriers, because such a service may reload a certificate that the other hosts do not trust yet.
+     */
+    private boolean isBatchableFileStep(Step step, PlannedStep planned) {
+        return planned.changesOnlyFiles()
+                && planned.rollsBack()
+                && planned.question().isEmpty()
+                && Set.of(StepExecutionRole.SERIAL, StepExecutionRole.BEGINS_BATCH)
+                        .containsAll(planned.roles())
+                && planned.findSkipReason().isEmpty()
+                && planned.hosts().keySet().stream()
+                        .allMatch(host -> facts.listCriticalUnits(host).isEmpty())
+                && !requiresBarrier(step, planned);
+    }
+
+    private static boolean continuesOnSameHosts(PlannedStep previous, PlannedStep next) {
+        return previous.listSelectedHosts().equals(next.listSelectedHosts())
+                && !next.roles().contains(StepExecutionRole.BEGINS_BATCH)
+                && previous.roles().contains(StepExecutionRole.SERIAL)
+                        == next.roles().contains(StepExecutionRole.SERIAL);
     }
 
     private void rejectCurrentStep(List<Problem> causes) {

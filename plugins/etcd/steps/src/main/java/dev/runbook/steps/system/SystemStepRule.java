@@ -27,11 +27,9 @@ import dev.runbook.steps.shared.ControlPlaneStep;
 import dev.runbook.system.CheckpointStep;
 import dev.runbook.system.CommandStep;
 import dev.runbook.system.CommitStep;
-import dev.runbook.system.CopyFileStep;
 import dev.runbook.system.FileStep;
 import dev.runbook.system.RebootStep;
 import dev.runbook.system.SystemdServiceStep;
-import dev.runbook.system.TemplateStep;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -95,7 +93,7 @@ public final class SystemStepRule implements PlanRule {
                 planned.withActions(
                         RollingRestart.addHealthChecks(context, planned.actions(), listRestartedServices(command)));
             case Record _ ->
-                checkPaths(planned.actions(), type, context)
+                checkPaths(planned.actions(), context)
                         .orElseGet(() -> planned.withActions(RollingRestart.addHealthChecks(
                                 context,
                                 planned.actions().stream()
@@ -106,7 +104,7 @@ public final class SystemStepRule implements PlanRule {
 
     @Override
     public boolean requiresBarrier(StepType<?> type, RawStepParameter parameters, PlannedStep step, Facts facts) {
-        if (!writesOneFile(type)) {
+        if (!step.changesOnlyFiles()) {
             return mayAffectControlPlane(type, parameters);
         }
         return facts.find(ClusterFacts.class).stream()
@@ -115,18 +113,12 @@ public final class SystemStepRule implements PlanRule {
                         step.actionsOn(host.host()).stream().anyMatch(action -> affectsStaticPods(action, host)));
     }
 
-    private static boolean writesOneFile(StepType<?> type) {
-        return type instanceof CopyFileStep || type instanceof TemplateStep;
-    }
-
-    /** Returns whether an action of a file step is part of a restart, or writes to the kubelet's manifest directory. */
+    /** Returns whether an action of a file step writes to the kubelet's manifest directory. */
     private static boolean affectsStaticPods(Action action, HostFacts host) {
-        return action instanceof WaitForProbeAction
-                || action.hasEffect(Effect.ServiceEffect.class)
-                || host.manifests().stream()
-                        .flatMap(directory -> Stream.of(directory.path(), host.resolvePath(directory.path())))
-                        .anyMatch(directory -> action.streamAffectedPaths()
-                                .anyMatch(path -> Path.of(path).normalize().startsWith(directory)));
+        return host.manifests().stream()
+                .flatMap(directory -> Stream.of(directory.path(), host.resolvePath(directory.path())))
+                .anyMatch(directory -> action.streamAffectedPaths()
+                        .anyMatch(path -> Path.of(path).normalize().startsWith(directory)));
     }
 
     private static StepPlan checkCheckpoint(PlannedActions planned, ControlPlaneContext context) {
@@ -163,16 +155,16 @@ public final class SystemStepRule implements PlanRule {
     }
 
     /** Returns the plan that replaces actions which would remove a running member's data or rewrite an unchanged manifest. */
-    private static Optional<StepPlan> checkPaths(List<Action> actions, StepType<?> type, ControlPlaneContext context) {
-
+    private static Optional<StepPlan> checkPaths(List<Action> actions, ControlPlaneContext context) {
+        boolean overwritesOnePath = actions.stream()
+                        .flatMap(action -> action.streamEffects(Effect.OverwritesPath.class))
+                        .count()
+                == 1;
         var state = context.predictedHostState();
         for (var action : actions) {
             var prediction = action instanceof PathAction change ? change.predict(state) : null;
-            if (writesOneFile(type)
-                    && actions.stream()
-                                    .filter(other -> other.hasEffect(Effect.OverwritesPath.class))
-                                    .count()
-                            == 1
+            if (overwritesOnePath
+                    && action.hasEffect(Effect.OverwritesPath.class)
                     && prediction instanceof PathPrediction.NoChange(var path, var note)
                     && isManifest(path, context)) {
                 return Optional.of(PlannedActions.noOp(note));
