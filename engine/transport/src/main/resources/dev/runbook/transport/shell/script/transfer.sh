@@ -184,7 +184,7 @@ rb_archive_files() { # required-count path...
 }
 
 rb_write_archive() { # path...
-    rb_list=$(for rb_path; do [ ! -e "$rb_path" ] || rb_list_tree "$rb_path" 3; done | LC_ALL=C sort -u)
+    rb_list=$(for rb_listed_path; do [ ! -e "$rb_listed_path" ] || rb_list_tree "$rb_listed_path" 3; done | LC_ALL=C sort -u)
     IFS='
 '
     set -f
