@@ -389,9 +389,9 @@ final class PlanPreparer {
                         .toList()));
     }
 
-    /** Returns the hosts that any step runs on or is delegated to, in inventory order. */
+    /** Returns the hosts that any step runs on, reads from or is delegated to, in inventory order. */
     private static List<InventoryHost> findTargetHosts(RunbookLoadResult.LoadedRunbook loaded) {
-        var hostNames = new LinkedHashSet<String>();
+        var hostNames = new LinkedHashSet<>(StepRequirementCollector.findOtherHosts(loaded));
         loaded.runbook()
                 .probes()
                 .forEach(probe -> probe.hosts()

@@ -38,6 +38,12 @@ final class SimulatedCommandRunner {
         return hasUnknownEffects;
     }
 
+    /** Records that something other than a command has created paths that the simulation lacks. */
+    void assumeUnknownEffects(String assumption) {
+        hasUnknownEffects = true;
+        recordAssumption(assumption);
+    }
+
     /** Treats an action like a command if the planner also assumes that the action may change anything. */
     void noteEffectsOf(PluginAction action) {
         hasUnknownEffects |=

@@ -37,7 +37,7 @@ final class SimulatedLatencies {
             case FileAction _,
                     RunCommandAction _,
                     ControllerEvaluatedAction _,
-                    TransferAction.FetchFile _,
+                    TransferAction _,
                     SystemdUnitAction _,
                     PluginAction _ -> FILE_ACTION;
             // The downtime of the reboot is not included here, because SimulatedServiceManager adds it.

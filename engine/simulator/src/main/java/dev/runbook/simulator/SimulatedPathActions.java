@@ -85,6 +85,7 @@ final class SimulatedPathActions {
             case PathAction.EnsureLink link -> ensureLink(link);
             case PathAction.TouchPath touch -> touch(touch);
             case PathAction.SetPathAttributes set -> setAttributes(set);
+case PathAction.ExtractArchive extract -> extract(extract);
             case PathAction.RemovePath remove -> remove(remove);
         };
     }
@@ -286,6 +287,20 @@ final class SimulatedPathActions {
             });
             applyAttributes(path, requested);
         }
+        return result;
+    }
+
+    private ActionResult extract(PathAction.ExtractArchive extract) {
+        if (extract.creates().filter(this::hasTarget).isPresent()) {
+            return createUnchangedResult();
+        }
+        if (!hasTarget(extract.source())) {
+            return refuseUnlessCommandMayHaveHelped(extract, extract.source() + " does not exist");
+        }
+        var archive = tree.computeSha256(tree.findEntry(extract.source()).orElseThrow());
+        var path = tree.resolveParents(PathAction.ExtractArchive.toSimulatedPath(extract.path(), extract.receipt()));
+        var result = tree.findContent(path).equals(Optional.of(archive)) ? createUnchangedResult() : replace(extract, path, archive);
+        node.commands.assumeUnknownEffects("assuming that the archive for " + extract.path() + " is valid, and contains the paths that later steps use");
         return result;
     }
 

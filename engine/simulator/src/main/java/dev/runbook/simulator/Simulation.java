@@ -1,5 +1,8 @@
 package dev.runbook.simulator;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +17,7 @@ public final class Simulation {
     private final Set<String> committedHosts = new TreeSet<>();
     private final List<String> eventSequence = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
+    private final Map<String, SimulatedFileSystem> fileSystems = new HashMap<>();
     private final int hosts;
     private long progress;
 
@@ -71,6 +75,14 @@ public final class Simulation {
 
     public boolean canStopServices(String host) {
         return !unstoppable.contains(host);
+    }
+
+    void registerFileSystem(String host, SimulatedFileSystem files) {
+        fileSystems.put(host, files);
+    }
+
+    Optional<SimulatedFileSystem> findFileSystem(String host) {
+        return Optional.ofNullable(fileSystems.get(host));
     }
 
     void onJournalNote(String host, String line) {

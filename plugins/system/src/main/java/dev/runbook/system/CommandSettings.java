@@ -1,11 +1,13 @@
 package dev.runbook.system;
 
+import dev.runbook.api.model.SecretText;
+import java.util.Map;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.model.RunTimeExpression;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Validates and converts the parameters that the {@code command} and {@code uri} steps share. */
+/** Validates and converts the parameters that the {@code command}, {@code uri} and {@code get-url} steps share. */
 final class CommandSettings {
     static final String ENVIRONMENT_DOC =
             "Environment variables, which may contain secrets. Set this key at the step level, next to the step type.";
@@ -24,6 +26,14 @@ final class CommandSettings {
     private static final int DEFAULT_RETRIES = 3;
 
     private CommandSettings() {}
+
+static void validateHeaders(Map<String, SecretText> headers) {
+for (var name : headers.keySet()) {
+                if (!name.matches("[A-Za-z0-9_-]+")) {
+                    throw new IllegalArgumentException("\"" + name + "\" is not a valid header name");
+                }
+            }
+}
 
     static void validateRetries(Optional<Integer> retries) {
         if (retries.orElse(0) < 0) {

@@ -61,23 +61,10 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
         return List.of(new FactRequest.PathRequest(PathSteps.tidy(parameters.src()), false));
     }
 
-    /** Returns why the source is certain not to be a file when the step runs, or empty if it may be one. */
-    private static Optional<String> findSourceProblem(String source, PredictedHostState host) {
-        if (!host.hasReliableFiles()) {
-            return Optional.empty();
-        }
-        return switch (PathResolution.resolve(host, source, true)) {
-            case PathResolution.Resolved(var _, PathState.Directory _) -> Optional.of("it is a directory");
-            case PathResolution.Resolved(var path, PathState.AbsentPath _) -> Optional.of(path + " does not exist");
-            case PathResolution.MissingParent missing -> Optional.of(missing.directory() + " does not exist");
-            case PathResolution.Unresolvable(var reason) -> Optional.of(reason);
-            case PathResolution.Resolved _, PathResolution.NotInspected _ -> Optional.empty();
-        };
-    }
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {
-        var problem = findSourceProblem(parameters.src(), context.predictedHostState());
+        var problem = PathResolution.findReasonWhyNotFile(context.predictedHostState(), parameters.src());
         if (problem.isPresent()) {
             return context.createPlanningFailure(
                     "no-such-path",

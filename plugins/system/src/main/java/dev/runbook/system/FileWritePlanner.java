@@ -63,6 +63,10 @@ record FileWritePlanner(
     static List<FactRequest> listFactRequests(String dest, Optional<String> fileName, Optional<SecretText> content) {
         boolean hasSecrets =
                 content.filter(text -> text.findPlainText().isEmpty()).isPresent();
+        return listFactRequests(dest, fileName, hasSecrets);
+    }
+
+    static List<FactRequest> listFactRequests(String dest, Optional<String> fileName, boolean hasSecrets) {
         var path = toPathOnHost(dest, fileName);
         return Stream.concat(Stream.of(path), fileName.map(name -> path + "/" + name).stream())
                 .<FactRequest>map(each -> new FactRequest.PathRequest(each, !hasSecrets))
@@ -139,6 +143,20 @@ record FileWritePlanner(
                 Optional.empty(),
                 /* isSecret= */ false,
                 options));
+        return plan.build();
+    }
+
+    /**
+     * Plans a transfer to the run's directory, and the write of the transferred file.
+     *
+     * @param transfer returns the action that puts the content at the given path
+     * @param sha256 the hash of the content, if the plan knows it
+     */
+    StepPlan planTransfer(Function<String, Action> transfer, String fileName, Optional<String> sha256, boolean isSecret) {
+        var plan = startPlan(PathSteps.namesDirectory(dest));
+        var staged = PathAction.toStagingPath(context.run().id(), plan.nextNumber());
+        var write = new PathAction.CopyHostPath(plan.nextNumber(), toPathOnHost(dest, Optional.of(fileName)), attributes, staged, fileName, /* preservesMode= */ false, sha256, isSecret, options);
+        addWrite(plan, List.of(transfer.apply(staged)), write, _ -> Optional.empty());
         return plan.build();
     }
 

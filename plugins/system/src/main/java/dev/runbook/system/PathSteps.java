@@ -128,6 +128,11 @@ final class PathSteps {
         return path.endsWith("/") || path.endsWith("/.") || path.endsWith("/..");
     }
 
+    /** Returns whether no earlier step changes any file of a host, so that the results of queries still hold. */
+    static boolean hasInitialFiles(PredictedHostState host) {
+        return host.hasReliableFiles() && host.files().changeCount() == 0;
+    }
+
     /** Returns the number for the next {@link PathAction} on a host. */
     static int nextNumber(PredictedHostState host) {
         return host.files().changeCount() + 1;

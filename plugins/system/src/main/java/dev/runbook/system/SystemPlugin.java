@@ -34,7 +34,7 @@ public final class SystemPlugin implements Plugin {
                 new FileStep(),
                 new LineInFileStep(),
                 new BlockInFileStep(),
-                new FetchFileStep(),
+                new FetchFileStep(), new GetUrlStep(), new UnarchiveStep(),
                 new PackageStep(),
                 new SysctlStep(),
                 new UserStep(),

@@ -62,11 +62,7 @@ public final class UriStep extends AbstractStepType<UriStep.Parameters> {
             if (!method.matches("[A-Z]+")) {
                 throw new IllegalArgumentException("method must be an HTTP method in upper case, such as POST");
             }
-            for (var name : headers.keySet()) {
-                if (!name.matches("[A-Za-z0-9_-]+")) {
-                    throw new IllegalArgumentException("\"" + name + "\" is not a valid header name");
-                }
-            }
+            CommandSettings.validateHeaders(headers);
             if (statusCode.isEmpty() || statusCode.stream().anyMatch(code -> code < 200 || code > 599)) {
                 throw new IllegalArgumentException("status_code must list HTTP status codes from 200 to 599");
             }

@@ -135,7 +135,7 @@ final class Ansible {
     }
 
     private static Step toTask(Step step, Site site) {
-        var task = step.without("undo");
+        var task = new Step(step.type().replace('-', '_'), step.parameters()).without("undo");
         for (var name : List.of("owner", "group")) {
             if (task.parameters().get(name) instanceof Integer id) {
                 task = task.with(name, id.toString());

@@ -106,12 +106,12 @@ record Scenario(long seed, List<InitialPath> tree, List<Step> steps) {
 
     /**
      * Returns steps that create the initial tree and then apply the scenario. Returns empty if the scenario has
-     * commands, hard links or extended attributes, which a simulated host does not have.
+     * commands, archives, hard links or extended attributes, which a simulated host does not have.
      */
     Optional<List<Step>> toSimulatedSteps() {
         if (tree.stream().anyMatch(path -> path.toStep().isEmpty())
                 || steps.stream()
-                        .anyMatch(step -> List.of("command", "fetch").contains(step.type())
+                        .anyMatch(step -> List.of("command", "fetch", "unarchive").contains(step.type())
                                 || step.parameters().containsValue(ACCOUNT))) {
             return Optional.empty();
         }

@@ -169,7 +169,7 @@ public sealed interface Action
         return before;
     }
 
-    /** Returns whether the action copies a file between the controller and a host. */
+    /** Returns whether the action only copies a file to or from a host. */
     default boolean isTransfer() {
         return false;
     }

@@ -30,6 +30,11 @@ public sealed interface PathAction extends FileAction {
     /** Returns the absolute path as the runbook names it. The path may contain symbolic links and {@code ..}. */
     String path();
 
+    /** Returns where a transfer must stage the content for a change. The file is deleted when the run ends. */
+    static String toStagingPath(String run, int number) {
+        return TransferAction.toPathInRunDirectory(run, "path-" + number + ".upload");
+    }
+
     /** Returns the mode, owner and group that the path must get. */
     default RequestedFileAttributes attributes() {
         return RequestedFileAttributes.NONE;
@@ -422,5 +427,33 @@ public sealed interface PathAction extends FileAction {
         public PathPrediction predict(PredictedHostState before) {
             return new PathPredictor(before, path).predictRemoval();
         }
+    }
+
+    /**
+     * Extracts a tar or zip archive into an existing directory, and never writes outside that directory. The attributes
+     * apply to the extracted paths. The shell functions are in {@code archives.sh}.
+     *
+     * @param source an absolute path on the host, or a result of {@link #toStagingPath}
+     * @param creates a path whose existence means that there is nothing to do
+     * @param receipt the name under which the host remembers the extraction, in lowercase letters and digits. The name
+     *     must differ for other destinations, attributes or options.
+     * @param deadline the time limit for unpacking and installing all paths
+     */
+    @StoredName("path.extract-archive")
+    record ExtractArchive(int number, String path, RequestedFileAttributes attributes, String source, ExtractionOptions options,
+            Optional<String> creates, String receipt, Duration deadline) implements PathAction {
+        public boolean hasStagedSource() { return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX); }
+
+        /** Returns the file that stands for the extracted paths on a simulated host. It contains the archive's SHA-256. */
+        public static String toSimulatedPath(String directory, String receipt) {
+            return (directory.equals("/") ? "" : directory) + "/extracted-" + receipt;
+        }
+
+        @Override public String describe() {
+            return "extract " + (hasStagedSource() ? "the archive" : source) + " into " + path + attributes.describe() + options.describe()
+                    + creates.map(other -> ", unless " + other + " exists").orElse("");
+        }
+
+        @Override public PathPrediction predict(PredictedHostState before) { return new PathPredictor(before, path).predictExtraction(this); }
     }
 }

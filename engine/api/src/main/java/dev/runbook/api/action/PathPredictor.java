@@ -133,16 +133,7 @@ record PathPredictor(PredictedHostState host, String path) {
         }
         var change =
                 prediction instanceof Change created ? created : new Change(((NoChange) prediction).path(), true, host);
-        var after = change.after();
-        for (var name : listKnownPathsBelow(change.path())) {
-            var state = host.findPathState(name).orElseThrow();
-            if (state.findContentHash().isPresent()) {
-                after = after.withPath(
-                        name,
-                        new PathState.FileWithUnknownContent(
-                                state.findAttributes().orElseThrow()));
-            }
-        }
+var after = new PathPredictor(change.after(), path).forgetContentsBelow(change.path());
         return change.path().startsWith(source + "/")
                 ? new Refusal(
                         "wrong-file-type",
@@ -211,6 +202,39 @@ record PathPredictor(PredictedHostState host, String path) {
             }
             return new Change(found.path(), true, after);
         });
+    }
+
+    /** Only the host reads the archive, so any path in the destination may change, including unit files. */
+    PathPrediction predictExtraction(PathAction.ExtractArchive extract) {
+        if (extract.creates().filter(other -> PathResolution.resolve(host, other, true) instanceof Resolved found && found.state().findAttributes().isPresent()).isPresent()) {
+            return new NoChange(path, extract.creates().get() + " already exists");
+        }
+        var destination = PathResolution.resolve(host, path, true);
+        if (host.hasReliableFiles() && !path.equals("/") && !isDirectory() && !(destination instanceof NotInspected)) {
+            return new Refusal("no-such-directory", "cannot extract an archive into " + path + ", because there is no such directory",
+                    "create the directory in an earlier step, such as `file: {path: " + path + ", state: directory}`");
+        }
+        var problem = PathResolution.findReasonWhyNotFile(host, extract.source()).filter(_ -> !extract.hasStagedSource());
+        if (problem.isPresent()) {
+            return new Refusal("no-such-path", "cannot extract " + extract.source() + ", because " + problem.get(),
+                    "correct `src`, or remove `remote_src` to upload an archive from the controller");
+        }
+        var directory = destination instanceof Resolved found ? found.path() : path.replaceFirst("/$", "");
+        return new Change(directory + "/*", false, forgetContentsBelow(directory).withUnpredictableChanges());
+    }
+
+    private PredictedHostState forgetContentsBelow(String directory) {
+var after = host;
+            for (var name : listKnownPathsBelow(directory)) {
+                var state = host.findPathState(name).orElseThrow();
+                if (state.findContentHash().isPresent()) {
+                    after = after.withPath(
+                            name,
+                            new PathState.FileWithUnknownContent(
+                                    state.findAttributes().orElseThrow()));
+                }
+            }
+            return after;
     }
 
     private List<String> listKnownPathsBelow(String directory) {

@@ -1,5 +1,6 @@
 package dev.runbook.api.model;
 
+import java.util.Optional;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -99,4 +100,19 @@ public sealed interface PathResolution {
         }
         return normalized;
     }
+
+    /** Returns why a path is certain not to lead to a file, or empty if it may be one. */
+    static Optional<String> findReasonWhyNotFile(PredictedHostState host, String source) {
+        if (!host.hasReliableFiles()) {
+            return Optional.empty();
+        }
+        return switch (resolve(host, source, true)) {
+            case Resolved(var _, PathState.Directory _) -> Optional.of("it is a directory");
+            case Resolved(var path, PathState.AbsentPath _) -> Optional.of(path + " does not exist");
+            case MissingParent missing -> Optional.of(missing.directory() + " does not exist");
+            case Unresolvable(var reason) -> Optional.of(reason);
+            case Resolved _, NotInspected _ -> Optional.empty();
+        };
+    }
+
 }

@@ -28,6 +28,12 @@ public sealed interface FactRequest {
      */
     record QueryRequest(PluginQuery query) implements FactRequest {}
 
+    /**
+     * Requests facts of another host of the inventory, which then becomes part of the run. The step type must declare
+     * such requests with {@link StepType#readsOtherHosts}.
+     */
+    record OtherHostRequest(String host, FactRequest request) implements FactRequest {}
+
     /** A request that is answered by the provider of one of the step's {@link StepType#requiredFacts}. */
     non-sealed interface PluginRequest extends FactRequest {}
 }

@@ -52,6 +52,11 @@ public record StepContext(
      * empty if the query did not run, as for a step whose parameters depend on the outputs of an earlier step.
      */
     public Optional<HostQueryResult> findResult(PluginQuery query) {
+        return findResultOn(host, query);
+    }
+
+    /** Returns the result of a query on any host of the run, like {@link #findResult}. */
+    public Optional<HostQueryResult> findResultOn(String host, PluginQuery query) {
         return facts.queries().stream()
                 .filter(answered ->
                         answered.host().equals(host) && answered.query().equals(query))

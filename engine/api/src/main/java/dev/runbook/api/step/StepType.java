@@ -95,6 +95,11 @@ public interface StepType<P extends Record> {
         return List.of();
     }
 
+    /** Returns whether {@link #listFactRequests(Record)} may return a {@link FactRequest.OtherHostRequest}. */
+    default boolean readsOtherHosts(RawStepParameter parameters) {
+        return false;
+    }
+
     /** Returns the requests for one host. Override this variant if the requests depend on the host's facts. */
     default List<FactRequest> listFactRequests(P parameters, String host, Facts facts) {
         return listFactRequests(parameters);

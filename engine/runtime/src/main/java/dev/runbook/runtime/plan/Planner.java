@@ -1,5 +1,6 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.PredictedHostState;
@@ -195,7 +196,7 @@ public final class Planner {
                 && step.onFailure() != Step.FailurePolicy.CONTINUE
                 && planned.actionsByHost().values().stream()
                         .flatMap(List::stream)
-                        .noneMatch(CommandOutputRegistrar::readsCommandResults)
+                        .noneMatch(action -> CommandOutputRegistrar.readsCommandResults(action) || action instanceof TransferAction.RelayFile)
                 && step.handler().isEmpty()
                 && !step.runOnce();
     }

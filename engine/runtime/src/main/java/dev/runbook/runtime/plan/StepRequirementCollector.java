@@ -1,5 +1,7 @@
 package dev.runbook.runtime.plan;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -41,7 +43,38 @@ public final class StepRequirementCollector {
                         .forEach(request -> requests.add(new FactProvider.HostFactRequest(host, request)));
             }
         });
-        return List.copyOf(requests);
+        return requests.stream()
+                .map(each -> each.request() instanceof FactRequest.OtherHostRequest(var host, var request) ? new FactProvider.HostFactRequest(host, request) : each)
+                .filter(each -> facts.hosts().containsKey(each.host()))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the names of the hosts from which steps read, whether or not any step runs there. */
+    public static Set<String> findOtherHosts(RunbookLoadResult.LoadedRunbook loaded) {
+        var hosts = new LinkedHashSet<String>();
+        var readers = loaded.selectedSteps().stream()
+                .filter(step -> step.call().type().readsOtherHosts(step.call().resolveStaticParameters(loaded.inputs())))
+                .map(Step::call)
+                .collect(Collectors.toSet());
+        if (!readers.isEmpty()) {
+            forEachStepAndHost(loaded, (step, scope) -> {
+                if (readers.contains(step.call())) {
+                    addOtherHosts(step.call(), scope, hosts);
+                }
+            });
+        }
+        return hosts;
+    }
+
+    private static <P extends Record> void addOtherHosts(StepInvocation<P> call, ExpressionScope scope, Set<String> hosts) {
+        if (call.bindParameters(scope) instanceof ParameterBindingResult.BoundValue<P>(P parameters)) {
+            for (var request : call.type().listFactRequests(parameters)) {
+                if (request instanceof FactRequest.OtherHostRequest other) {
+                    hosts.add(other.host());
+                }
+            }
+        }
     }
 
     private static <P extends Record> List<FactRequest> listFactRequests(

@@ -1,5 +1,6 @@
 package dev.runbook.transport.shell;
 
+import java.io.IOException;
 import com.google.common.collect.Maps;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.Execution;
@@ -109,6 +110,7 @@ final class ActionBatchExecution {
                         recordResult(sent);
                     }
                     case ActionExecution.FileEditExecution(var edit) -> recordResult(editFile(index, edit));
+case ActionExecution.FileRelayExecution(var relay) -> recordResult(relayFile(index, relay));
                     case ActionExecution.RebootExecution(var reboot) -> reboot(index, reboot);
                     case ActionExecution.FileDownloadExecution(var fetch) -> recordResult(downloadFile(index, fetch));
                     case ActionExecution.PluginTaskExecution(var task) -> {
@@ -264,6 +266,25 @@ final class ActionBatchExecution {
                 return ActionResultParser.parseActionResult(edit, pause, watch);
             }
         }
+    }
+
+    private ActionResult relayFile(int index, TransferAction.RelayFile relay) throws ShellDisconnectedException, PreviousBatchStillRunningException {
+        script.append(calls.get(index));
+        sendBufferedScript();
+        var begun = awaitScriptResult(index);
+        if (begun.status() != 0) {
+            return ActionResultParser.parseActionResult(relay, begun, watch);
+        }
+        String sha256;
+        try {
+            sha256 = new FileRelay(relay, controllerActions.node(), controllerActions.cancelled()).execute(this::createTransferProgressListener);
+        } catch (IOException | NodeUnreachableException | ShellDisconnectedException e) {
+            // The broken connection may be that of the source. The destination file is untouched in any case.
+            return ActionResultParser.createFailedResult(e.getMessage(), watch);
+        }
+        script.append(BatchScriptRenderer.renderAction(batch, index, List.of("rb_finish_relay", relay.path(), sha256), true));
+        sendBufferedScript();
+        return ActionResultParser.parseActionResult(relay, awaitScriptResult(index), watch);
     }
 
     private ActionResult downloadFile(int index, TransferAction.FetchFile fetch)

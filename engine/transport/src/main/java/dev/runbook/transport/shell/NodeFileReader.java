@@ -51,7 +51,7 @@ public final class NodeFileReader extends InputStream {
             throws IOException, NodeUnreachableException, ShellDisconnectedException {
         this.node = node;
         this.path = path;
-        this.stream = startStream(node, path, List.of("rb_stream_file", path));
+        this.stream = startStream(node.openBulkShell(), path, List.of("rb_stream_file", path));
     }
 
     /** Opens a file on the host. Throws {@link AccessDeniedException} if the file is not readable. */
@@ -60,9 +60,13 @@ public final class NodeFileReader extends InputStream {
         return new NodeFileReader(node, ScriptArguments.normalizePath(path));
     }
 
-    private static RemoteStream startStream(RemoteShellNode node, String path, List<String> call)
-            throws IOException, NodeUnreachableException, ShellDisconnectedException {
-        var shell = node.openBulkShell();
+    /** Streams a file through a shell that has no other use afterwards. The caller closes the shell. */
+    static InputStream openInShell(RemoteShellSession shell, String path) throws IOException, ShellDisconnectedException {
+        return startStream(shell, path, List.of("rb_stream_file", path)).content();
+    }
+
+    private static RemoteStream startStream(RemoteShellSession shell, String path, List<String> call)
+            throws IOException, ShellDisconnectedException {
         var bytes = new BytePipe(IDLE_TIMEOUT);
         shell.sendDataTo(bytes.openOutputStream());
         shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
@@ -102,7 +106,7 @@ public final class NodeFileReader extends InputStream {
     private void switchToGzip() throws IOException {
         stream.close();
         try {
-            stream = startStream(node, path, List.of("rb_stream_with_gzip", path, Long.toString(position)));
+            stream = startStream(node.openBulkShell(), path, List.of("rb_stream_with_gzip", path, Long.toString(position)));
         } catch (NodeUnreachableException | ShellDisconnectedException e) {
             throw new IOException("failed to read " + path + ": " + e.getMessage(), e);
         }

@@ -1,5 +1,6 @@
 package dev.runbook.transport.shell;
 
+import java.util.concurrent.Semaphore;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginProbe;
@@ -55,6 +56,10 @@ public final class RemoteShellNode implements Node {
     private final ShellSettings settings;
     private final List<HostService> services;
     private final SharedFileRegistry shared;
+
+    /** Each reader needs a session, and sshd allows ten on a connection by default (MaxSessions). */
+    private final Semaphore relayPermits = new Semaphore(4, true);
+
 
     private volatile @Nullable NodeConnection link;
     private volatile @Nullable RunningBatch running;
@@ -420,6 +425,11 @@ public final class RemoteShellNode implements Node {
             throw new NodeUnreachableException("host " + name + " is not currently connected", "try again");
         }
         return start.launchShell(current.transport(), true);
+    }
+
+    /** Returns the permits for reading files for other hosts. */
+    Semaphore relayPermits() {
+        return relayPermits;
     }
 
     /** Returns another host of the same run. */

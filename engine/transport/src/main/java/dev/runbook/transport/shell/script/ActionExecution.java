@@ -28,6 +28,8 @@ public sealed interface ActionExecution {
 
     record FileEditExecution(PathAction.EditFile action) implements ActionExecution {}
 
+    record FileRelayExecution(TransferAction.RelayFile action) implements ActionExecution {}
+
     record ProbePollingExecution(WaitForProbeAction action, Probe probe) implements ActionExecution {}
 
     record PluginTaskExecution(Execution.ControllerTask task) implements ActionExecution {}
@@ -49,6 +51,7 @@ public sealed interface ActionExecution {
             case TransferAction.SendFile send -> new FileUploadExecution(send);
             case TransferAction.FetchFile fetch -> new FileDownloadExecution(fetch);
             case PathAction.EditFile edit -> new FileEditExecution(edit);
+case TransferAction.RelayFile relay -> new FileRelayExecution(relay);
             case DeferredRestartAction deferred -> of(deferred.undo(), id);
             case RebootHost reboot -> new RebootExecution(reboot);
             case ControllerEvaluatedAction result -> new ExpressionEvaluation(result);
@@ -66,7 +69,7 @@ public sealed interface ActionExecution {
                     case ShellCall _ -> new RemoteScriptExecution();
                     case Execution.ControllerTask task -> new PluginTaskExecution(task);
                 };
-            case FileAction _, SystemdUnitAction _ -> new RemoteScriptExecution();
+            case FileAction _, SystemdUnitAction _, TransferAction.DownloadUrl _ -> new RemoteScriptExecution();
         };
     }
 }

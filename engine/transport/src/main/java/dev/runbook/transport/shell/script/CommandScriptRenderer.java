@@ -1,5 +1,7 @@
 package dev.runbook.transport.shell.script;
 
+import java.util.Map;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.model.Secrets;
@@ -32,12 +34,9 @@ final class CommandScriptRenderer {
                 options.okCodes().stream().map(String::valueOf).collect(Collectors.joining(" ")),
                 options.retry().isPresent() ? "retried" : "",
                 options.discardsOutput() ? "d" : renderSecretMaskingScript(secrets),
-                options.environment().entrySet().stream()
-                        .map(variable -> ShellQuoter.quote(
-                                variable.getKey() + "=" + secrets.substituteSecretValues(variable.getValue())))
-                        .collect(Collectors.joining(" ")),
+                renderEnvironment(options.environment(), secrets),
                 options.request()
-                        .map(request -> renderCurlConfig(request, secrets))
+                        .map(request -> renderCurlConfig(request, secrets) + "compressed\n")
                         .orElse(""));
     }
 
@@ -48,7 +47,14 @@ final class CommandScriptRenderer {
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String renderCurlConfig(CommandOptions.HttpRequest request, Secrets secrets) {
+static String renderEnvironment(Map<String, SecretText> environment, Secrets secrets) {
+return environment.entrySet().stream()
+                        .map(variable -> ShellQuoter.quote(
+                                variable.getKey() + "=" + secrets.substituteSecretValues(variable.getValue())))
+                        .collect(Collectors.joining(" "));
+}
+
+    static String renderCurlConfig(CommandOptions.HttpRequest request, Secrets secrets) {
         var config = new StringBuilder(renderCurlOption(
                 "url", secrets.substituteSecretValues(request.url()).strip()));
         request.headers().forEach((name, text) -> {
@@ -61,7 +67,7 @@ final class CommandScriptRenderer {
         });
         request.body()
                 .ifPresent(body -> config.append(renderCurlOption("data-raw", secrets.substituteSecretValues(body))));
-        return config.append("compressed\n").toString();
+        return config.toString();
     }
 
     private static String renderCurlOption(String name, String value) {

@@ -20,7 +20,7 @@ public final class ShellLibrary {
                     "files",
                     "paths",
                     "contents",
-                    "trees",
+                    "trees", "archives",
                     "transfer",
                     "download",
                     "services",

@@ -477,6 +477,7 @@ rb_undo_recorded_change() {
             removed) rb_undo_removal ;;
             link-owner) rb_undo_link_owner "$2" "$3" ;;
             group) rb_undo_group ;;
+            tree) rb_undo_tree "$2" ;;
         esac
     fi
     # The record goes first, because it would be misread without the holding directory.

@@ -224,3 +224,48 @@ rb_find_excluding_retained() { # path condition...
     shift
     find "$rb_from" \( -name '.runbook-*' -o -name 'runbook-[0-9]*' \) -prune -o "$@" -print
 }
+
+# Completes the transfer of a file from another host. The message has no checksum, because the file is a secret.
+rb_finish_relay() { # path sha256
+    rb_locate_upload "$1"
+    rb_compute_large_sha256 "$rb_upload.part"
+    [ "$rb_sum" = "$2" ] || rb_fail "the source file changed during the transfer"
+    rb_rename "$rb_upload.part" "$rb_upload"
+    sync "$rb_run"
+}
+
+rb_compute_digest() { # algorithm file
+    rb_sum=$("$1sum" <"$2")
+    rb_sum=${rb_sum%% *}
+}
+
+# Downloads a URL into the run's directory, unless the destination of the step already has the content. curl reads the
+# URL and the headers from a descriptor, because they may contain secrets.
+rb_download_url() { # path algorithm digest destination name-in-directory seconds environment config curl-argument...
+    rb_require_run_path "$1"
+    rb_locate_upload "$1"
+    rb_algorithm=$2 rb_digest=$3 rb_destination=$4 rb_seconds=$6 rb_variables=$7 rb_config=$8
+    [ ! -d "$4" ] || rb_destination=$4/$5
+    shift 8
+    rb_sum=
+    if [ -f "$rb_destination" ] && [ -r "$rb_destination" ]; then rb_compute_digest "$rb_algorithm" "$rb_destination"; fi
+    if [ "$rb_sum" = "$rb_digest" ]; then
+        cat -- "$rb_destination" >"$rb_upload.part"
+    else
+        rb_has_command curl || rb_refuse "curl is not installed on this host. Install it in an earlier step"
+        # curl creates no file for an empty response.
+        : >"$rb_upload.part"
+        (
+            [ -z "$rb_variables" ] || eval "export $rb_variables"
+            rb_run_with_timeout "$rb_seconds" curl "$@" --config /dev/fd/5 --output "$rb_upload.part"
+        ) 5<<CONFIG
+$rb_config
+CONFIG
+    fi
+    rb_compute_digest "$rb_algorithm" "$rb_upload.part"
+    [ "$rb_sum" = "$rb_digest" ] ||
+        rb_fail "the download has the checksum $rb_algorithm:$rb_sum, but the step expects $rb_algorithm:$rb_digest." \
+            "Check that \`url\` and \`checksum\` are for the same version and architecture"
+    rb_rename "$rb_upload.part" "$rb_upload"
+    sync "$rb_upload" "$rb_run"
+}

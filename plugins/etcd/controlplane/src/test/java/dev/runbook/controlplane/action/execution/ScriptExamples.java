@@ -259,7 +259,10 @@ final class ScriptExamples {
                         PathAction.EditFile.IfMissing.FAIL,
                         WriteOptions.NONE),
                 new FileAction.RestorePath(7, "/run/flag"),
-                new FileAction.ArchiveRetainedPaths(List.of(1, 2, 3)));
+                new FileAction.ArchiveRetainedPaths(List.of(1, 2, 3)),
+new TransferAction.RelayFile("ca", "/srv/key", PathAction.toStagingPath("r1", 23), MINUTE),
+new TransferAction.DownloadUrl(new CommandOptions.HttpRequest(SecretText.of("https://example.com/a"), Map.of("Token", TOKEN), Optional.empty()), PathAction.toStagingPath("r1", 24), new Checksum("sha256", "2".repeat(64)), "/opt", "a", List.of("-q"), Map.of(), MINUTE),
+new PathAction.ExtractArchive(25, "/opt", PRIVATE, "/opt/a", new ExtractionOptions(List.of(), List.of("*.md"), List.of("--strip=1")), Optional.empty(), "abc", MINUTE));
     }
 
     private static MembershipAction.EtcdctlConnection clusterAccess(EtcdTool.EtcdBinary etcdctl) {

@@ -1,0 +1,258 @@
+# Extracts an archive (PathAction.ExtractArchive). tar and unzip write only to an empty, private directory, where they
+# can meet no link of the host. A group of changes (trees.sh) then renames into the destination whatever differs.
+#
+# The holding directory of the group contains:
+#   archive   a link to the archive, because unzip would expand wildcards in its name
+#   tree/     the extracted paths
+#   index     the names that the archive lists
+#   receipt/  the names of the extracted paths, and a fingerprint of their state in the destination
+# The receipt moves to $rb_root/archives, where a later plan finds out that the archive is in place without reading the
+# archive. A receipt is checked against the destination before each use, so a rollback need not remove it.
+
+rb_extract_archive() { # number path mode uid gid source creates receipt seconds tar-arguments zip-arguments
+    rb_begin_path_change "$1"
+    if [ -n "$7" ] && [ -e "$7" ]; then rb_exit_already_done; fi
+    rb_locate_upload "$6"
+    if [ ! -f "$rb_upload" ] || [ ! -r "$rb_upload" ]; then rb_refuse "the archive $6 is not a readable file"; fi
+    cd -P -- "$2" 2>/dev/null || rb_refuse "$2 is not a directory that user $(id -un) can enter"
+    rb_tree_target=/${PWD#"${PWD%%[!/]*}"}
+    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5
+    rb_compute_large_sha256 "$rb_upload"
+    rb_archive_sum=$rb_sum
+    [ "$(rb_print_extracted_archive "$2" "$8")" != "$rb_archive_sum" ] || rb_exit_already_done
+
+    rb_create_extraction_directory
+    rb_unpack_archive "$9" "${10}" "${11}"
+    rb_set_extracted_attributes
+    rb_check_extracted_paths
+    mkdir receipt
+    (cd tree && find . -mindepth 1 -print0 >../receipt/paths && find . -type f -print0 >../receipt/files)
+    rb_listed_directories=$(sed -n 's|^\(\.\{0,1\}/\)*\(.*\)/$|//\2//|p' index)
+    command sync -f tree
+
+    rb_begin_group "$1" "${rb_tree_target%/}/."
+    rb_merge_extracted_directory "$rb_holding/tree" "${rb_tree_target%/}"
+    rb_store_receipt "$8"
+    cd /
+    rm -rf --one-file-system -- "$rb_holding" "$rb_record.holding"
+    rb_finish_group
+}
+
+# Creates "tree" and enters the holding directory. Like a staged file, the tree inherits from the destination.
+rb_create_extraction_directory() {
+    rb_path="the extracted files"
+    rb_require_removable_names "$rb_tree_target"
+    rb_create_holding "$rb_tree_target"
+    rb_staged=$(mktemp -d -- "$rb_staging_prefix.XXXXXX")
+    rb_rename "$rb_staged" "$rb_holding/tree"
+    cd -- "$rb_holding"
+    # shellcheck disable=SC3067 # -O is in dash, bash and busybox
+    if [ -L tree ] || [ ! -O tree ] || [ -n "$(ls -A tree)" ]; then
+        rb_fail "another process replaced the temporary directory $rb_staged"
+    fi
+    ln -s -- "$rb_upload" archive
+}
+
+# Both programs fail at a name with "..", and create a link that could lead outside only after all files.
+rb_unpack_archive() { # seconds tar-arguments zip-arguments
+    rb_seconds=$1
+    unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
+    case $(od -A n -N 4 -t x1 archive) in *'50 4b 0'[357]' 0'[468]) rb_unpacker=unzip ;; *) rb_unpacker=tar ;; esac
+    rb_has_command "$rb_unpacker" || rb_fail "$rb_unpacker is not installed on this host. Install it in an earlier step"
+    umask "$rb_umask"
+    if [ "$rb_unpacker" = tar ]; then
+        case $(tar --version 2>&1) in *'GNU tar'*) ;; *) rb_fail "tar on this host is not GNU tar. Install GNU tar in an earlier step" ;; esac
+        [ "$2" != unsupported ] || rb_fail "\`extra_opts\` has an option of unzip, but the archive is not a zip file"
+        eval "set -- $2"
+        rb_try_with_timeout "$rb_seconds" tar -x -v -f archive -C tree --show-transformed-names --quoting-style=literal "$@" >index
+    else
+        [ "$3" != unsupported ] || rb_fail "\`extra_opts\` has an option of tar, but the archive is a zip file"
+        eval "set -- $3"
+        # In the C locale, unzip would escape every name that is not ASCII. The empty password prevents a prompt.
+        # With -q, unzip would drop ".." from a name and report success.
+        rb_try_with_timeout "$rb_seconds" env LC_ALL=C.UTF-8 unzip -o -P '' -d tree "$@" >/dev/null
+        [ "$rb_code" != 1 ] || printf '%s\n' 'unzip gave a warning, as it does for a name that is absolute or contains ".."' >&2
+        [ "$rb_code" != 0 ] || LC_ALL=C.UTF-8 unzip -Z1 archive >index
+    fi
+    umask 077
+    chmod u+rwx tree
+    [ "$rb_code" = 0 ] || rb_make_tree_removable
+    rb_check_exit_status "$rb_code" "$rb_seconds" "$rb_unpacker"
+}
+
+rb_make_tree_removable() {
+    [ "$rb_uid" = 0 ] || chmod -R u+rwX tree
+}
+
+rb_set_extracted_attributes() {
+    # chown clears the setuid bit even if the owner stays the same.
+    [ -z "$rb_tree_uid" ] || find tree -mindepth 1 ! -uid "$rb_tree_uid" -exec chown -h "+$rb_tree_uid" {} +
+    [ -z "$rb_tree_gid" ] || find tree -mindepth 1 ! -gid "$rb_tree_gid" -exec chown -h ":+$rb_tree_gid" {} +
+    [ -n "$rb_tree_mode" ] || return 0
+    # The result of a symbolic mode depends on the type and mode of a path. All paths are classified before any changes.
+    rb_classes=$(find tree -mindepth 1 \( -type f -o -type d \) -printf '%y%m\n')
+    rb_classes=$(printf '%s' "$rb_classes" | sort -ru)
+    for rb_each in $rb_classes; do
+        find tree -depth -mindepth 1 -type "${rb_each%%[0-7]*}" -perm "${rb_each#?}" -print0 >"class-$rb_each"
+    done
+    for rb_each in $rb_classes; do
+        case $rb_each in d*) rb_item=tree ;; *) rb_item=index ;; esac
+        rb_evaluate_mode "$rb_tree_mode" "${rb_each#?}" "$rb_item"
+        xargs -0 chmod "00$rb_mode" <"class-$rb_each" || rb_reject_extracted_paths "cannot set the mode of the extracted paths"
+    done
+}
+
+rb_check_extracted_paths() {
+    [ -n "$(ls -A tree)" ] || rb_fail "nothing was extracted. Check the archive, \`exclude\` and \`extra_opts\`"
+    if [ "$rb_uid" != 0 ]; then
+        rb_item=$(find tree -type d ! -perm -700 -print -quit)
+        [ -z "$rb_item" ] || rb_reject_extracted_paths "only root could remove the read-only directory ${rb_item#tree/}" \
+            "in a rollback. Set \`mode: u+rwX\`"
+    fi
+    rb_item=$(find tree ! -type f ! -type d ! -type l -print -quit)
+    [ -z "$rb_item" ] || rb_fail "${rb_item#tree/} in the archive is a device or a pipe. Add it to \`exclude\`"
+}
+
+rb_reject_extracted_paths() { # message...
+    rb_make_tree_removable
+    rb_fail "$@"
+}
+
+rb_merge_extracted_directory() { # extracted resolved-destination
+    set +f
+    for rb_child in "$1"/* "$1"/.[!.]* "$1"/..?*; do
+        set -f
+        if rb_exists "$rb_child"; then rb_merge_extracted_path "$rb_child" "$2/${rb_child##*/}"; fi
+    done
+}
+
+rb_merge_extracted_path() { # extracted destination
+    if rb_must_stop; then rb_fail "$rb_stop_reason"; fi
+    if [ -d "$1" ] && [ ! -L "$1" ]; then
+        if [ -d "$2" ]; then
+            rb_merge_into_existing_directory "$1" "$2"
+            return 0
+        fi
+        if rb_exists "$2"; then rb_change_member rb_remove_path "$2"; fi
+    elif [ -d "$2" ] && [ ! -L "$2" ]; then
+        rb_text=$(ls -A -- "$2")
+        [ -z "$rb_text" ] || rb_fail "the archive has a file or link in place of directory $2, which is not empty"
+        rb_change_member rb_remove_path "$2"
+    elif rb_exists "$2" && rb_is_equal_path "$1" "$2"; then
+        return 0
+    fi
+    rb_change_member rb_install_extracted_path "$2" "$1"
+}
+
+rb_merge_into_existing_directory() { # extracted destination
+    rb_follow_links "$2"
+    case $rb_path/ in "${rb_tree_target%/}"/*) ;; *)
+        rb_fail "the archive would write through the symbolic link $2 to $rb_path, which is outside the destination." \
+            "Remove the link in an earlier step, or add its name to \`exclude\`"
+        ;;
+    esac
+    rb_directory=$rb_path
+    while [ "$rb_directory" != / ]; do
+        # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+        if [ "$rb_directory" -ef "$rb_root" ] || [ "${rb_directory#*/.runbook-"$rb_run_id".}" != "$rb_directory" ]; then
+            rb_fail "the archive would write to $rb_directory, which holds the files of this run"
+        fi
+        rb_find_parent "$rb_directory"
+    done
+    [ -L "$2" ] || rb_update_existing_directory "$1" "$rb_path"
+    rb_merge_extracted_directory "$1" "$rb_path"
+}
+
+# As in Ansible, only tar changes an existing directory, and only if the archive lists it. The attributes of the step
+# also apply to the directories at the top.
+rb_update_existing_directory() { # extracted destination
+    rb_name=${1#"$rb_holding/tree/"}
+    case $rb_unpacker$rb_listed_directories in
+        tar*"//$rb_name//"*)
+            rb_read_attributes "$1"
+            [ "$rb_uid" = 0 ] || rb_old_uid=$rb_tree_uid rb_old_gid=$rb_tree_gid
+            rb_change_member rb_set_path_attributes "$2" "$rb_old_mode" "$rb_old_uid" "$rb_old_gid" any
+            return 0
+            ;;
+        *"//$rb_name//"*) ;;
+        *) [ "$rb_name" = "${rb_name#*/}" ] || return 0 ;;
+    esac
+    rb_change_member rb_set_path_attributes "$2" "$rb_tree_mode" "$rb_tree_uid" "$rb_tree_gid" any
+}
+
+# Succeeds if two files or links have the same content, owner and mode.
+rb_is_equal_path() { # first second
+    rb_text=$(stat --printf '%f %u %g %s,' -- "$1" "$2") && [ "${rb_text%%,*}," = "${rb_text#*,}" ] || return 1
+    if [ -L "$1" ]; then
+        [ "$(readlink -- "$1")" = "$(readlink -- "$2")" ]
+    else
+        [ -r "$1" ] && rb_text=$(sha256sum <"$1") && [ "$rb_text" = "$(sha256sum <"$2")" ]
+    fi
+}
+
+# Installs a file, a link or a whole new directory with one rename.
+rb_install_extracted_path() { # number path extracted
+    rb_begin_path_change "$1"
+    rb_require_parent "$2"
+    [ "$rb_path" = "$2" ] || rb_fail "another process replaced a directory above $2 with a symbolic link"
+    rb_require_removable_names "$rb_parent"
+    rb_create_holding "$rb_parent"
+    # mv copies the path if another file system is mounted below the destination.
+    mv -T -- "$3" "$rb_holding/new"
+    if [ -L "$rb_holding/new" ] || [ ! -d "$rb_holding/new" ]; then
+        rb_install_staged_path public
+        return 0
+    fi
+    rb_is_same_mount "${3%/*}" "$rb_holding" || command sync -f "$rb_holding"
+    rb_compute_tree_version "$rb_holding/new"
+    rb_write_path_record "tree $rb_version" - "$rb_holding"
+    rb_rename "$rb_holding/new" "$rb_path"
+    rb_finish_path_change "$rb_parent"
+}
+
+# Sets rb_version to a value that changes if a path is added to a tree, or a file is written.
+rb_compute_tree_version() { # directory
+    rb_version=$(find "$1" -type d -printf '%P\n' -o -printf '%P %s %T@\n') || return 1
+    rb_version=$(printf '%s' "$rb_version" | sort | sha256sum)
+    rb_version=${rb_version%% *}
+}
+
+rb_undo_tree() { # version
+    if rb_exists "$rb_holding/new" || ! rb_exists "$rb_path"; then return 0; fi
+    if [ -d "$rb_holding" ] && ! rb_contains_mount "$rb_path" && rb_compute_tree_version "$rb_path" && [ "$rb_version" = "$1" ]; then
+        rb_rename "$rb_path" "$rb_holding/new"
+    else
+        rb_retain_foreign_data move
+    fi
+    sync "$rb_parent"
+}
+
+# The messages about missing paths are part of the fingerprint.
+rb_print_fingerprint() ( # destination receipt paths|files
+    cd -- "$1"
+    case $3 in
+        paths) xargs -0 stat -c '%N %f %u %g' ;;
+        files) xargs -0 -r sha256sum ;;
+    esac <"$2/$3" 2>&1 | sha256sum
+)
+
+rb_store_receipt() { # name
+    printf '%s\n' "$rb_archive_sum" >"$rb_holding/receipt/state"
+    for rb_each in paths files; do
+        rb_print_fingerprint "$rb_tree_target" "$rb_holding/receipt" "$rb_each" >>"$rb_holding/receipt/state"
+    done
+    mkdir -p -- "$rb_root/archives"
+    rm -rf -- "$rb_root/archives/$1"
+    mv -T -- "$rb_holding/receipt" "$rb_root/archives/$1"
+}
+
+# Prints the SHA-256 of the archive in a receipt, if all its paths are still as the extraction left them.
+rb_print_extracted_archive() { # destination receipt-name
+    set -- "$1" "$rb_root/archives/$2"
+    [ -d "$1" ] && [ -f "$2/state" ] || return 0
+    { read -r rb_sum && read -r rb_paths_state && read -r rb_files_state; } <"$2/state" || return 0
+    # The types are compared first, so that only regular files are read.
+    [ "$(rb_print_fingerprint "$1" "$2" paths)" = "$rb_paths_state" ] || return 0
+    [ "$(rb_print_fingerprint "$1" "$2" files)" = "$rb_files_state" ] || return 0
+    printf '%s' "$rb_sum"
+}
