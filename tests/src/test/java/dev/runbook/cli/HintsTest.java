@@ -47,7 +47,13 @@ class HintsTest {
 
     /** The options of other tools, such as etcd, Kubernetes, kubectl, k3s, crictl, sops and shell commands. */
     private static final Set<String> THIRD_PARTY_OPTIONS = Set.of(
-"--strip-components", "--no-same-owner", "--no-same-permissions", "--numeric-owner", "--wildcards", "--no-anchored", "-j",
+            "--strip-components",
+            "--no-same-owner",
+            "--no-same-permissions",
+            "--numeric-owner",
+            "--wildcards",
+            "--no-anchored",
+            "-j",
             "--prefix",
             "--scope",
             "--add-age",

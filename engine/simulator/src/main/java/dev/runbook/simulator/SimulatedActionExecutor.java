@@ -1,6 +1,5 @@
 package dev.runbook.simulator;
 
-import dev.runbook.api.facts.FileFacts;
 import static dev.runbook.simulator.SimulatedActionResults.createFailedResult;
 import static dev.runbook.simulator.SimulatedActionResults.createPreconditionFailedResult;
 import static dev.runbook.simulator.SimulatedActionResults.createSuccessResult;
@@ -17,6 +16,7 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
+import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.runtime.execute.ActionSequenceNumbers;
@@ -53,8 +53,9 @@ final class SimulatedActionExecutor {
         return switch (action) {
             case FileAction file -> applyFileAction(file, partial);
             case TransferAction.SendFile send -> tree.uploadFile(send, partial);
-case TransferAction.DownloadUrl download -> downloadUrl(download);
-case TransferAction.RelayFile relay -> relayFile(relay);
+            case TransferAction.DownloadUrl download ->
+                tree.exists(download.path()) ? createSuccessResult() : downloadUrl(download);
+            case TransferAction.RelayFile relay -> tree.exists(relay.path()) ? createSuccessResult() : relayFile(relay);
             case TransferAction.FetchFile fetch -> fetchFile(fetch);
             case SystemdUnitAction service -> units.apply(service, number);
             case RunCommandAction program ->
@@ -200,7 +201,9 @@ case TransferAction.RelayFile relay -> relayFile(relay);
 
     private ActionResult downloadUrl(TransferAction.DownloadUrl download) {
         node.commands.recordAssumption("assuming that the host can " + download.describe());
-        var sha256 = download.checksum().findSha256().orElseGet(() -> FileFacts.sha256(download.checksum().toString()));
+        var sha256 = download.checksum()
+                .findSha256()
+                .orElseGet(() -> FileFacts.sha256(download.checksum().toString()));
         tree.putHashedFile(download.path(), sha256, PathAttributes.PRIVATE_FILE);
         return createSuccessResult();
     }
@@ -208,12 +211,18 @@ case TransferAction.RelayFile relay -> relayFile(relay);
     /** The planner has refused a source that is certain to be missing, so a missing file is one that a command creates. */
     private ActionResult relayFile(TransferAction.RelayFile relay) {
         var name = relay.source() + " on " + relay.sourceHost();
-        var content = node.simulation().findFileSystem(relay.sourceHost()).flatMap(source -> source.findContent(relay.source()));
+        var content = node.simulation()
+                .findFileSystem(relay.sourceHost())
+                .flatMap(source -> source.findContent(relay.source()));
         if (content.isEmpty()) {
             node.commands.recordAssumption("assuming that an earlier step creates " + name);
         }
         // Two files with unknown content must not look equal.
-        tree.createEntry(relay.path(), content.filter(text -> !text.equals(InspectedPathLoader.UNKNOWN_CONTENT)).orElse(name), PathAttributes.PRIVATE_FILE);
+        tree.createEntry(
+                relay.path(),
+                content.filter(text -> !text.equals(InspectedPathLoader.UNKNOWN_CONTENT))
+                        .orElse(name),
+                PathAttributes.PRIVATE_FILE);
         return createSuccessResult();
     }
 

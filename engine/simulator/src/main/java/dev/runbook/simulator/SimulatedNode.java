@@ -82,7 +82,7 @@ public final class SimulatedNode implements Node, SimulatedHost {
         this.faults = new FaultInjector(this);
         this.probes = new SimulatedProbeEvaluator(this);
         this.lock = new SimulatedNodeLock(name);
-simulation.registerFileSystem(name, tree);
+        simulation.registerFileSystem(name, tree);
     }
 
     public Simulation simulation() {

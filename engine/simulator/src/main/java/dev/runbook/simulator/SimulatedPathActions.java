@@ -85,7 +85,7 @@ final class SimulatedPathActions {
             case PathAction.EnsureLink link -> ensureLink(link);
             case PathAction.TouchPath touch -> touch(touch);
             case PathAction.SetPathAttributes set -> setAttributes(set);
-case PathAction.ExtractArchive extract -> extract(extract);
+            case PathAction.ExtractArchive extract -> extract(extract);
             case PathAction.RemovePath remove -> remove(remove);
         };
     }
@@ -299,8 +299,11 @@ case PathAction.ExtractArchive extract -> extract(extract);
         }
         var archive = tree.computeSha256(tree.findEntry(extract.source()).orElseThrow());
         var path = tree.resolveParents(PathAction.ExtractArchive.toSimulatedPath(extract.path(), extract.receipt()));
-        var result = tree.findContent(path).equals(Optional.of(archive)) ? createUnchangedResult() : replace(extract, path, archive);
-        node.commands.assumeUnknownEffects("assuming that the archive for " + extract.path() + " is valid, and contains the paths that later steps use");
+        var result = tree.findContent(path).equals(Optional.of(archive))
+                ? createUnchangedResult()
+                : replace(extract, path, archive);
+        node.commands.assumeUnknownEffects("assuming that the archive for " + extract.path()
+                + " is valid, and contains the paths that later steps use");
         return result;
     }
 

@@ -158,7 +158,8 @@ final class ContractCheck {
                             .actionsOn(ended.host())
                             .get(ended.index());
                     require(
-                            !action.changesHostState() || action.isTransfer()
+                            !action.changesHostState()
+                                    || action.isTransfer()
                                     || action.rollbackStrategy() instanceof RollbackStrategy.NoOpRollback,
                             subject + " must report that \"" + action.describe() + "\" is already done");
                 }

@@ -1,10 +1,10 @@
 package dev.runbook.system;
 
-import dev.runbook.api.model.SecretText;
-import java.util.Map;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.model.RunTimeExpression;
+import dev.runbook.api.model.SecretText;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 
 /** Validates and converts the parameters that the {@code command}, {@code uri} and {@code get-url} steps share. */
@@ -27,13 +27,13 @@ final class CommandSettings {
 
     private CommandSettings() {}
 
-static void validateHeaders(Map<String, SecretText> headers) {
-for (var name : headers.keySet()) {
-                if (!name.matches("[A-Za-z0-9_-]+")) {
-                    throw new IllegalArgumentException("\"" + name + "\" is not a valid header name");
-                }
+    static void validateHeaders(Map<String, SecretText> headers) {
+        for (var name : headers.keySet()) {
+            if (!name.matches("[A-Za-z0-9_-]+")) {
+                throw new IllegalArgumentException("\"" + name + "\" is not a valid header name");
             }
-}
+        }
+    }
 
     static void validateRetries(Optional<Integer> retries) {
         if (retries.orElse(0) < 0) {

@@ -58,7 +58,10 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
             @Default("false")
             boolean remoteSrc,
 
-@Doc("Host of the inventory on which `src` is the absolute path of a file. An earlier step may create that file. The file is treated as a secret, and `mode` defaults to 0600. See [Downloads, archives and files of other hosts](downloads-and-archives.md).") Optional<String> srcHost,
+            @Doc("Host of the inventory on which `src` is the absolute path of a file. An earlier step may create"
+                    + " that file. The file is treated as a secret, and `mode` defaults to 0600. See [Downloads,"
+                    + " archives and files of other hosts](downloads-and-archives.md).")
+            Optional<String> srcHost,
 
             @Doc("Mode of the directories that are uploaded, and of a `dest` directory that the step creates.")
             Optional<String> directoryMode) {
@@ -73,13 +76,14 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
             if (content.isPresent() && (remoteSrc || mode.equals(Optional.of(PRESERVE)))) {
                 throw new IllegalArgumentException("`remote_src` and `mode: preserve` require `src`");
             }
-if (srcHost.isPresent()) {
- if (src.isEmpty() || PathSteps.namesDirectory(src.get().text()) || mode.equals(Optional.of(PRESERVE))) {
-  throw new IllegalArgumentException("`src_host` requires a file as `src`, and does not support `mode: preserve`");
- }
- remoteSrc = true;
- mode = mode.or(() -> Optional.of(PathAttributes.PRIVATE_FILE.mode()));
-}
+            if (srcHost.isPresent()) {
+                if (src.isEmpty() || PathSteps.namesDirectory(src.get().text()) || mode.equals(Optional.of(PRESERVE))) {
+                    throw new IllegalArgumentException(
+                            "`src_host` requires a file as `src`, and does not support `mode: preserve`");
+                }
+                remoteSrc = true;
+                mode = mode.or(() -> Optional.of(PathAttributes.PRIVATE_FILE.mode()));
+            }
             if (remoteSrc) {
                 PathSteps.validatePath("src", src.orElseThrow().text());
             }
@@ -90,9 +94,10 @@ if (srcHost.isPresent()) {
             content.ifPresent(text -> FileWritePlanner.requirePrivateModeForSecrets(text, attributes));
         }
 
-Optional<HostToHostCopy> findHostToHostCopy() {
- return srcHost.map(host -> new HostToHostCopy(host, hostSource().orElseThrow(), dest, sourceName().orElseThrow()));
-}
+        Optional<HostToHostCopy> findHostToHostCopy() {
+            return srcHost.map(host -> new HostToHostCopy(
+                    host, hostSource().orElseThrow(), dest, sourceName().orElseThrow()));
+        }
 
         boolean preservesMode() {
             return mode.equals(Optional.of(PRESERVE));
@@ -139,15 +144,17 @@ Optional<HostToHostCopy> findHostToHostCopy() {
     }
 
     @Override
-public boolean readsOtherHosts(RawStepParameter parameters) {
- return !(parameters.field("src_host") instanceof RawStepParameter.AbsentValue);
-}
+    public boolean readsOtherHosts(RawStepParameter parameters) {
+        return !(parameters.field("src_host") instanceof RawStepParameter.AbsentValue);
+    }
 
-@Override
+    @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
-if (parameters.srcHost().isPresent()) {
- return PathSteps.listFactRequests(parameters.attributes(), parameters.findHostToHostCopy().orElseThrow().listFactRequests());
-}
+        if (parameters.srcHost().isPresent()) {
+            return PathSteps.listFactRequests(
+                    parameters.attributes(),
+                    parameters.findHostToHostCopy().orElseThrow().listFactRequests());
+        }
         var paths = new ArrayList<>(
                 FileWritePlanner.listFactRequests(parameters.dest(), parameters.sourceName(), parameters.content()));
         parameters.hostSource().ifPresent(source -> paths.add(new FactRequest.PathRequest(source, true)));
@@ -201,9 +208,9 @@ if (parameters.srcHost().isPresent()) {
         if (parameters.content().isPresent()) {
             return planner.planTextWrite(Optional.empty(), parameters.content().get());
         }
-if (parameters.srcHost().isPresent()) {
- return parameters.findHostToHostCopy().orElseThrow().plan(planner);
-}
+        if (parameters.srcHost().isPresent()) {
+            return parameters.findHostToHostCopy().orElseThrow().plan(planner);
+        }
         if (parameters.remoteSrc()) {
             return planner.planHostCopy(
                     parameters.hostSource().orElseThrow(),

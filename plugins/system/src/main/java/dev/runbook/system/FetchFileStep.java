@@ -2,8 +2,6 @@ package dev.runbook.system;
 
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.PathResolution;
-import dev.runbook.api.model.PathState;
-import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Doc;
@@ -17,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Copies a file from each host to the machine that runs runbook. */
 public final class FetchFileStep extends AbstractStepType<FetchFileStep.Parameters> {
@@ -60,7 +57,6 @@ public final class FetchFileStep extends AbstractStepType<FetchFileStep.Paramete
     public List<FactRequest> listFactRequests(Parameters parameters) {
         return List.of(new FactRequest.PathRequest(PathSteps.tidy(parameters.src()), false));
     }
-
 
     @Override
     public StepPlan plan(Parameters parameters, StepContext context) {

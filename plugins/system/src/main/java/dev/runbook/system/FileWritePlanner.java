@@ -152,10 +152,20 @@ record FileWritePlanner(
      * @param transfer returns the action that puts the content at the given path
      * @param sha256 the hash of the content, if the plan knows it
      */
-    StepPlan planTransfer(Function<String, Action> transfer, String fileName, Optional<String> sha256, boolean isSecret) {
+    StepPlan planTransfer(
+            Function<String, Action> transfer, String fileName, Optional<String> sha256, boolean isSecret) {
         var plan = startPlan(PathSteps.namesDirectory(dest));
         var staged = PathAction.toStagingPath(context.run().id(), plan.nextNumber());
-        var write = new PathAction.CopyHostPath(plan.nextNumber(), toPathOnHost(dest, Optional.of(fileName)), attributes, staged, fileName, /* preservesMode= */ false, sha256, isSecret, options);
+        var write = new PathAction.CopyHostPath(
+                plan.nextNumber(),
+                toPathOnHost(dest, Optional.of(fileName)),
+                attributes,
+                staged,
+                fileName,
+                /* preservesMode= */ false,
+                sha256,
+                isSecret,
+                options);
         addWrite(plan, List.of(transfer.apply(staged)), write, _ -> Optional.empty());
         return plan.build();
     }

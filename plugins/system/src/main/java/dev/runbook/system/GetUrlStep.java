@@ -1,53 +1,86 @@
 package dev.runbook.system;
 
-import java.util.TreeMap;
-import dev.runbook.api.action.TransferAction;
-import java.util.Locale;
-import dev.runbook.api.model.HostQueryResult;
-import java.util.ArrayList;
 import dev.runbook.api.action.Action;
-import java.util.function.Function;
 import dev.runbook.api.action.CommandOptions;
-import dev.runbook.api.step.StepPlan;
-import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.step.StepConditions;
-import dev.runbook.api.step.RawStepParameter;
-import dev.runbook.api.step.AbstractStepType;
-import java.util.Map;
-import java.time.Duration;
-import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.model.Checksum;
-import dev.runbook.api.step.Default;
-import java.util.Optional;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
-import java.util.List;
-import dev.runbook.api.step.StepContext;
-import java.util.regex.Pattern;
+import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.RawStepParameter;
+import dev.runbook.api.step.StepConditions;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
 /** Downloads a file on a host with curl. */
 public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
     private static final Pattern URL = Pattern.compile("(?:https?|ftp|file)://\\S.*");
 
     /** A transfer that makes no progress for a minute fails. A redirect must not lead to a file of the host. */
-    private static final List<String> CURL_OPTIONS = List.of("-q", "--silent", "--show-error", "--fail", "--globoff", "--location",
-            "--proto", "=http,https,ftp,file", "--proto-redir", "=http,https", "--connect-timeout", "30", "--speed-limit", "1", "--speed-time", "60");
+    private static final List<String> CURL_OPTIONS = List.of(
+            "-q",
+            "--silent",
+            "--show-error",
+            "--fail",
+            "--globoff",
+            "--location",
+            "--proto",
+            "=http,https,ftp,file",
+            "--proto-redir",
+            "=http,https",
+            "--connect-timeout",
+            "30",
+            "--speed-limit",
+            "1",
+            "--speed-time",
+            "60");
 
     /** The parameters of the get-url step, which are named as in Ansible. */
     public record Parameters(
-            @Doc("The http, https, ftp or file URL, which may contain secrets. Redirects are followed.") SecretText url,
-            @Doc("Absolute destination path on the host. In a directory, the file gets the last name in `url`.") String dest,
-            @Doc("The checksum as ALGORITHM:DIGEST, or as ALGORITHM:URL of a list of checksums. The algorithm is md5, sha1, sha224, sha256, sha384 or sha512.") String checksum,
+            @Doc("The http, https, ftp or file URL, which may contain secrets. Redirects are followed.")
+            SecretText url,
+
+            @Doc("Absolute destination path on the host. In a directory, the file gets the last name in `url`.")
+            String dest,
+
+            @Doc("The checksum as ALGORITHM:DIGEST, or as ALGORITHM:URL of a list of checksums. The algorithm is"
+                    + " md5, sha1, sha224, sha256, sha384 or sha512.")
+            String checksum,
+
             @Doc(PathSteps.FILE_MODE_DOC) Optional<String> mode,
             @Doc(PathSteps.OWNER_DOC) Optional<String> owner,
             @Doc(PathSteps.GROUP_DOC) Optional<String> group,
-            @Doc("The request headers, whose values may contain secrets.") Map<String, SecretText> headers,
-            @Doc("Whether the server must have a certificate that the host trusts.") @Default("true") boolean validateCerts,
+
+            @Doc("The request headers, whose values may contain secrets.")
+            Map<String, SecretText> headers,
+
+            @Doc("Whether the server must have a certificate that the host trusts.") @Default("true")
+            boolean validateCerts,
+
             @Doc(CommandSettings.ENVIRONMENT_DOC) Map<String, SecretText> environment,
-            @Doc("Maximum number of retries after a timeout, a refused connection or a temporary error of the server. Set this key at the step level, next to the step type.") Optional<Integer> retries,
+
+            @Doc("Maximum number of retries after a timeout, a refused connection or a temporary error of the"
+                    + " server. Set this key at the step level, next to the step type.")
+            Optional<Integer> retries,
+
             @Doc(CommandSettings.DELAY_DOC) @Default("5s") Duration delay) {
         public Parameters {
-            if (url.parts().stream().limit(1).noneMatch(SecretText.SecretTextPart::secret) && !URL.matcher(url.toString().strip()).matches()) {
+            if (url.parts().stream().limit(1).noneMatch(SecretText.SecretTextPart::secret)
+                    && !URL.matcher(url.toString().strip()).matches()) {
                 throw new IllegalArgumentException("`url` must start with http://, https://, ftp:// or file://");
             }
             PathSteps.validatePath("dest", dest);
@@ -62,7 +95,9 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
             CommandOptions.validate(environment, List.of(0));
         }
 
-        RequestedFileAttributes attributes() { return RequestedFileAttributes.parse(mode, owner, group); }
+        RequestedFileAttributes attributes() {
+            return RequestedFileAttributes.parse(mode, owner, group);
+        }
 
         String fileName() {
             var path = url.toString().strip().replaceFirst("[?#].*", "").replaceFirst("^\\w+://[^/]*", "");
@@ -72,7 +107,13 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
     }
 
     public GetUrlStep() {
-        super("get-url", Parameters.class, "Downloads a file on the host, which needs curl, and installs the file if it has the expected checksum. A file that already has the checksum is not downloaded. A rollback restores the replaced file. The step timeout limits the download (default 30m). See [Downloads, archives and files of other hosts](downloads-and-archives.md).");
+        super(
+                "get-url",
+                Parameters.class,
+                "Downloads a file on the host, which needs curl, and installs the file if it has the expected"
+                        + " checksum. A file that already has the checksum is not downloaded. A rollback restores the"
+                        + " replaced file. The step timeout limits the download (default 30m). See [Downloads, archives"
+                        + " and files of other hosts](downloads-and-archives.md).");
     }
 
     private static String toAlgorithm(String checksum) {
@@ -83,48 +124,69 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         return checksum.substring(checksum.indexOf(':') + 1).strip();
     }
 
-    @Override public StepConditions declarePreAndPostconditions(RawStepParameter parameters) { return FileWritePlanner.buildStepConditions(parameters); }
+    @Override
+    public StepConditions declarePreAndPostconditions(RawStepParameter parameters) {
+        return FileWritePlanner.buildStepConditions(parameters);
+    }
 
-    @Override public List<FactRequest> listFactRequests(Parameters parameters) {
-        var requests = new ArrayList<>(FileWritePlanner.listFactRequests(parameters.dest(), Optional.of(parameters.fileName()), /* hasSecrets= */ false));
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters) {
+        var requests = new ArrayList<>(FileWritePlanner.listFactRequests(
+                parameters.dest(), Optional.of(parameters.fileName()), /* hasSecrets= */ false));
         findListQuery(parameters).map(FactRequest.QueryRequest::new).ifPresent(requests::add);
         findDigestQuery(parameters).map(FactRequest.QueryRequest::new).ifPresent(requests::add);
         return PathSteps.listFactRequests(parameters.attributes(), requests);
     }
 
-    @Override public StepPlan plan(Parameters parameters, StepContext context) {
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
         var algorithm = toAlgorithm(parameters.checksum());
         var value = toValue(parameters.checksum());
         var query = findListQuery(parameters);
         if (query.isEmpty()) {
             return planDownload(parameters, new Checksum(algorithm, value), context);
         }
-        Function<String, StepPlan> refuse = reason -> context.createPlanningFailure("no-checksum",
-                "cannot get the checksum of " + parameters.fileName() + " from " + value + ": " + reason, "correct the URL, or write the digest itself in `checksum`");
+        Function<String, StepPlan> refuse = reason -> context.createPlanningFailure(
+                "no-checksum",
+                "cannot get the checksum of " + parameters.fileName() + " from " + value + ": " + reason,
+                "correct the URL, or write the digest itself in `checksum`");
         return switch (context.findResult(query.get()).orElse(new HostQueryResult.NotFoundResult())) {
-            case HostQueryResult.TextResult(var list) -> ChecksumListQuery.findChecksum(list, algorithm, parameters.fileName())
-                    .map(checksum -> planDownload(parameters, checksum, context))
-                    .orElseGet(() -> refuse.apply("the list has no " + algorithm + " checksum for that name"));
+            case HostQueryResult.TextResult(var list) ->
+                ChecksumListQuery.findChecksum(list, algorithm, parameters.fileName())
+                        .map(checksum -> planDownload(parameters, checksum, context))
+                        .orElseGet(() -> refuse.apply("the list has no " + algorithm + " checksum for that name"));
             case HostQueryResult.QueryFailure(var reason) -> refuse.apply(reason);
-            case HostQueryResult _ -> refuse.apply("the list was not read, because the step depends on an earlier step or on recorded facts");
+            case HostQueryResult _ ->
+                refuse.apply("the list was not read, because the step depends on an earlier step or on recorded facts");
         };
     }
 
     private static StepPlan planDownload(Parameters parameters, Checksum checksum, StepContext context) {
         // The plan compares files by SHA-256, which an existing file with the checksum reveals.
-        var sha256 = checksum.findSha256().or(() -> findDigestQuery(parameters)
-                .flatMap(query -> query.findDigests(context, context.host()))
-                .filter(digests -> digests.requested().equals(checksum.digest()))
-                .map(FileDigestQuery.Digests::sha256));
+        var sha256 = checksum.findSha256()
+                .or(() -> findDigestQuery(parameters)
+                        .flatMap(query -> query.findDigests(context, context.host()))
+                        .filter(digests -> digests.requested().equals(checksum.digest()))
+                        .map(FileDigestQuery.Digests::sha256));
         Function<String, Action> download = staged -> new TransferAction.DownloadUrl(
-                new CommandOptions.HttpRequest(parameters.url(), parameters.headers(), Optional.empty()), staged, checksum,
-                PathSteps.tidy(parameters.dest()), parameters.fileName(), listCurlOptions(parameters), parameters.environment(), context.timeoutOrDefault(DEFAULT_TIMEOUT));
-        return PathSteps.planWithAttributes(context, parameters.attributes(), attributes ->
-                new FileWritePlanner(context, parameters.dest(), attributes).planTransfer(download, parameters.fileName(), sha256, /* isSecret= */ false));
+                new CommandOptions.HttpRequest(parameters.url(), parameters.headers(), Optional.empty()),
+                staged,
+                checksum,
+                PathSteps.tidy(parameters.dest()),
+                parameters.fileName(),
+                listCurlOptions(parameters),
+                parameters.environment(),
+                context.timeoutOrDefault(DEFAULT_TIMEOUT));
+        return PathSteps.planWithAttributes(
+                context,
+                parameters.attributes(),
+                attributes -> new FileWritePlanner(context, parameters.dest(), attributes)
+                        .planTransfer(download, parameters.fileName(), sha256, /* isSecret= */ false));
     }
 
     private static Optional<FileDigestQuery> findDigestQuery(Parameters parameters) {
-        return Optional.of(toAlgorithm(parameters.checksum())).filter(algorithm -> !algorithm.equals("sha256"))
+        return Optional.of(toAlgorithm(parameters.checksum()))
+                .filter(algorithm -> !algorithm.equals("sha256"))
                 .map(algorithm -> new FileDigestQuery(parameters.dest(), parameters.fileName(), algorithm));
     }
 
@@ -135,8 +197,10 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
             return Optional.empty();
         }
         var command = new ArrayList<String>();
-        new TreeMap<>(parameters.environment()).forEach((name, value) -> value.findPlainText()
-                .filter(_ -> name.matches("(?i)(https?|ftp|all|no)_proxy")).ifPresent(text -> command.add(name + "=" + text)));
+        new TreeMap<>(parameters.environment())
+                .forEach((name, value) -> value.findPlainText()
+                        .filter(_ -> name.matches("(?i)(https?|ftp|all|no)_proxy"))
+                        .ifPresent(text -> command.add(name + "=" + text)));
         command.add("curl");
         command.addAll(listCurlOptions(parameters));
         command.add(url);
@@ -148,7 +212,14 @@ public final class GetUrlStep extends AbstractStepType<GetUrlStep.Parameters> {
         if (!parameters.validateCerts()) {
             options.add("--insecure");
         }
-        parameters.retries().ifPresent(count -> options.addAll(List.of("--retry", count.toString(), "--retry-connrefused", "--retry-delay", Long.toString(Math.max(1, parameters.delay().toSeconds())))));
+        parameters
+                .retries()
+                .ifPresent(count -> options.addAll(List.of(
+                        "--retry",
+                        count.toString(),
+                        "--retry-connrefused",
+                        "--retry-delay",
+                        Long.toString(Math.max(1, parameters.delay().toSeconds())))));
         return options;
     }
 }

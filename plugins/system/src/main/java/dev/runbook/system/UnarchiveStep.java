@@ -1,54 +1,81 @@
 package dev.runbook.system;
 
-import dev.runbook.api.facts.FileFacts;
-import dev.runbook.api.model.PathAttributes;
-import dev.runbook.api.action.TransferAction;
-import java.util.ArrayList;
-import dev.runbook.api.step.LocalFileChecks;
-import dev.runbook.api.model.PathResolution;
-import java.util.stream.Stream;
-import dev.runbook.api.action.PathAction;
-import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.api.step.ControllerFileAccess;
-import dev.runbook.api.step.RelativeToRunbook;
-import java.time.Duration;
-import dev.runbook.api.step.FactRequest;
-import dev.runbook.api.step.OneOrMany;
-import dev.runbook.api.step.Default;
-import dev.runbook.api.step.AbstractStepType;
-import dev.runbook.api.action.SimulatedHost;
-import java.util.Optional;
-import dev.runbook.api.action.ShellCall;
-import java.util.List;
-import dev.runbook.api.step.StepContext;
-import dev.runbook.api.step.Doc;
 import dev.runbook.api.action.Action;
-import dev.runbook.api.model.SourcePath;
-import dev.runbook.api.model.RequestedFileAttributes;
-import dev.runbook.api.step.StepPlan;
-import dev.runbook.api.model.Problem;
 import dev.runbook.api.action.ExtractionOptions;
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginQuery;
+import dev.runbook.api.action.ShellCall;
+import dev.runbook.api.action.SimulatedHost;
+import dev.runbook.api.action.TransferAction;
+import dev.runbook.api.facts.FileFacts;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.PathResolution;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.SourcePath;
+import dev.runbook.api.step.AbstractStepType;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.api.step.Default;
+import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
+import dev.runbook.api.step.LocalFileChecks;
+import dev.runbook.api.step.OneOrMany;
+import dev.runbook.api.step.RelativeToRunbook;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Extracts an archive on a host. */
 public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Parameters> {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
-    private static final String MISSING_SOURCE_HINT = "correct `src`, or set `remote_src: true` if the archive is on the host";
+    private static final String MISSING_SOURCE_HINT =
+            "correct `src`, or set `remote_src: true` if the archive is on the host";
 
     /** The parameters of the unarchive step, which are named as in Ansible. */
     public record Parameters(
-            @Doc("The zip or tar archive on the controller. A relative path starts in the directory of the runbook.") @RelativeToRunbook SourcePath src,
-            @Doc("Absolute path of an existing directory on the host. Its own owner and mode never change.") String dest,
-            @Doc("Whether `src` is an absolute path on the host. An earlier step may create that path.") @Default("false") boolean remoteSrc,
-            @Doc("Absolute path on the host. If that path exists, the step does nothing.") Optional<String> creates,
-            @Doc("The members to extract, as the archive names them. By default, all members are extracted.") @OneOrMany List<String> include,
-            @Doc("Patterns of the members to leave out.") @OneOrMany List<String> exclude,
-            @Doc("Options of tar, such as `--strip-components=1` or `--no-same-owner`, or `-j` for unzip.") @OneOrMany List<String> extraOpts,
-            @Doc("Mode of every extracted file and directory, in octal or symbolic as in `u=rwX,go=rX`. Defaults to the modes in the archive.") Optional<String> mode,
-            @Doc("Name or ID of the owner of the extracted paths. By default, root gets the owners that a tar archive records.") Optional<String> owner,
-            @Doc("Name or ID of the group of the extracted paths.") Optional<String> group) {
+            @Doc("The zip or tar archive on the controller. A relative path starts in the directory of the runbook.")
+            @RelativeToRunbook
+            SourcePath src,
+
+            @Doc("Absolute path of an existing directory on the host. Its own owner and mode never change.")
+            String dest,
+
+            @Doc("Whether `src` is an absolute path on the host. An earlier step may create that path.")
+            @Default("false")
+            boolean remoteSrc,
+
+            @Doc("Absolute path on the host. If that path exists, the step does nothing.")
+            Optional<String> creates,
+
+            @Doc("The members to extract, as the archive names them. By default, all members are extracted.") @OneOrMany
+            List<String> include,
+
+            @Doc("Patterns of the members to leave out.") @OneOrMany
+            List<String> exclude,
+
+            @Doc("Options of tar, such as `--strip-components=1` or `--no-same-owner`, or `-j` for unzip.") @OneOrMany
+            List<String> extraOpts,
+
+            @Doc("Mode of every extracted file and directory, in octal or symbolic as in `u=rwX,go=rX`. Defaults to"
+                    + " the modes in the archive.")
+            Optional<String> mode,
+
+            @Doc("Name or ID of the owner of the extracted paths. By default, root gets the owners that a tar"
+                    + " archive records.")
+            Optional<String> owner,
+
+            @Doc("Name or ID of the group of the extracted paths.")
+            Optional<String> group) {
         public Parameters {
             if (src.text().contains("://")) {
-                throw new IllegalArgumentException("`src` cannot be a URL. Download the archive in an earlier `get-url` step, which verifies its checksum");
+                throw new IllegalArgumentException(
+                        "`src` cannot be a URL. Download the archive in an earlier `get-url` step, which verifies its"
+                                + " checksum");
             }
             if (remoteSrc) {
                 PathSteps.validatePath("src", src.text());
@@ -59,78 +86,123 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
             dest = PathSteps.tidy(dest);
             creates.ifPresent(path -> PathSteps.validatePath("creates", path));
             // Playbooks also write the number of components as a separate word or item.
-            extraOpts = Stream.of(String.join(" ", extraOpts).replaceAll("(--strip(-components)?) +", "$1=").split(" ")).filter(word -> !word.isEmpty()).toList();
+            extraOpts = Stream.of(String.join(" ", extraOpts)
+                            .replaceAll("(--strip(-components)?) +", "$1=")
+                            .split(" "))
+                    .filter(word -> !word.isEmpty())
+                    .toList();
             new ExtractionOptions(include, exclude, extraOpts).validate();
             var _ = RequestedFileAttributes.parse(mode, owner, group);
         }
 
-        RequestedFileAttributes attributes() { return RequestedFileAttributes.parse(mode, owner, group); }
+        RequestedFileAttributes attributes() {
+            return RequestedFileAttributes.parse(mode, owner, group);
+        }
 
-        ExtractionOptions options() { return new ExtractionOptions(include, exclude, extraOpts); }
+        ExtractionOptions options() {
+            return new ExtractionOptions(include, exclude, extraOpts);
+        }
     }
 
     /** Asks for the SHA-256 of the archive that the same step has extracted before, if its paths are unchanged. */
     private record ReceiptQuery(String directory, String receipt) implements PluginQuery {
         static ReceiptQuery of(Parameters parameters) {
-            var identity = parameters.dest() + "//" + parameters.src().local().getFileName() + "//" + parameters.attributes().describe() + parameters.options().describe();
-            return new ReceiptQuery(parameters.dest(), FileFacts.sha256(identity).substring(0, 32));
+            var identity = parameters.dest() + "//" + parameters.src().local().getFileName() + "//"
+                    + parameters.attributes().describe() + parameters.options().describe();
+            return new ReceiptQuery(
+                    parameters.dest(), FileFacts.sha256(identity).substring(0, 32));
         }
 
-        @Override public ShellCall call() { return FileDigestQuery.SCRIPT.call("system_print_extracted_archive", directory, receipt); }
+        @Override
+        public ShellCall call() {
+            return FileDigestQuery.SCRIPT.call("system_print_extracted_archive", directory, receipt);
+        }
 
-        @Override public HostQueryResult simulate(SimulatedHost host) {
-            return new HostQueryResult.TextResult(host.readFile(PathAction.ExtractArchive.toSimulatedPath(directory, receipt)).orElse(""));
+        @Override
+        public HostQueryResult simulate(SimulatedHost host) {
+            return new HostQueryResult.TextResult(
+                    host.readFile(PathAction.ExtractArchive.toSimulatedPath(directory, receipt))
+                            .orElse(""));
         }
     }
 
     public UnarchiveStep() {
-        super("unarchive", Parameters.class, "Extracts a tar or zip archive into a directory, and never writes outside that directory. The host needs GNU tar or unzip. A rollback restores every replaced path. The default timeout is 30m. See [Downloads, archives and files of other hosts](downloads-and-archives.md).");
+        super(
+                "unarchive",
+                Parameters.class,
+                "Extracts a tar or zip archive into a directory, and never writes outside that directory. The host"
+                    + " needs GNU tar or unzip. A rollback restores every replaced path. The default timeout is 30m."
+                    + " See [Downloads, archives and files of other hosts](downloads-and-archives.md).");
     }
 
-    @Override public List<Problem> checkLocalFiles(Parameters parameters, ControllerFileAccess files) {
-        return parameters.remoteSrc() ? List.of() : LocalFileChecks.checkReadable(files, Optional.of(parameters.src().local()), MISSING_SOURCE_HINT);
+    @Override
+    public List<Problem> checkLocalFiles(Parameters parameters, ControllerFileAccess files) {
+        return parameters.remoteSrc()
+                ? List.of()
+                : LocalFileChecks.checkReadable(
+                        files, Optional.of(parameters.src().local()), MISSING_SOURCE_HINT);
     }
 
-    @Override public List<FactRequest> listFactRequests(Parameters parameters) {
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters) {
         var requests = new ArrayList<FactRequest>();
         requests.add(new FactRequest.QueryRequest(ReceiptQuery.of(parameters)));
         if (!parameters.dest().equals("/")) {
             requests.add(new FactRequest.PathRequest(parameters.dest(), false));
         }
         if (parameters.remoteSrc()) {
-            requests.add(new FactRequest.PathRequest(PathSteps.tidy(parameters.src().text()), true));
+            requests.add(
+                    new FactRequest.PathRequest(PathSteps.tidy(parameters.src().text()), true));
         }
         parameters.creates().ifPresent(path -> requests.add(new FactRequest.PathRequest(PathSteps.tidy(path), false)));
         return PathSteps.listFactRequests(parameters.attributes(), requests);
     }
 
-    @Override public StepPlan plan(Parameters parameters, StepContext context) {
+    @Override
+    public StepPlan plan(Parameters parameters, StepContext context) {
         var host = context.predictedHostState();
         if (parameters.remoteSrc()) {
             var source = PathSteps.tidy(parameters.src().text());
-            var sha256 = PathResolution.resolve(host, source, true) instanceof PathResolution.Resolved file ? file.state().findContentHash() : Optional.<String>empty();
+            var sha256 = PathResolution.resolve(host, source, true) instanceof PathResolution.Resolved file
+                    ? file.state().findContentHash()
+                    : Optional.<String>empty();
             return planExtraction(parameters, context, List.of(), source, sha256);
         }
         var local = parameters.src().local();
         var staged = PathAction.toStagingPath(context.run().id(), PathSteps.nextNumber(host));
-        return context.files().read(local)
-                .map(file -> new TransferAction.SendFile(local, staged, file.size(), file.sha256(), PathAttributes.PRIVATE_FILE))
+        return context.files()
+                .read(local)
+                .map(file -> new TransferAction.SendFile(
+                        local, staged, file.size(), file.sha256(), PathAttributes.PRIVATE_FILE))
                 .map(send -> planExtraction(parameters, context, List.of(send), staged, Optional.of(send.sha256())))
-                .orElseGet(() -> StepPlan.PlanningFailure.createFailure(LocalFileChecks.createUnreadableFileProblem(context.files(), local, MISSING_SOURCE_HINT)));
+                .orElseGet(() -> StepPlan.PlanningFailure.createFailure(
+                        LocalFileChecks.createUnreadableFileProblem(context.files(), local, MISSING_SOURCE_HINT)));
     }
 
-    private static StepPlan planExtraction(Parameters parameters, StepContext context, List<Action> upload, String source, Optional<String> sha256) {
+    private static StepPlan planExtraction(
+            Parameters parameters, StepContext context, List<Action> upload, String source, Optional<String> sha256) {
         var query = ReceiptQuery.of(parameters);
-        boolean isInPlace = context.findResult(query).orElse(null) instanceof HostQueryResult.TextResult(var extracted) && sha256.equals(Optional.of(extracted));
+        boolean isInPlace = context.findResult(query).orElse(null) instanceof HostQueryResult.TextResult(var extracted)
+                && sha256.equals(Optional.of(extracted));
         if (isInPlace && PathSteps.hasInitialFiles(context.predictedHostState())) {
             return StepPlan.PlannedActions.noOp(parameters.dest() + " already has the contents of the archive");
         }
         return PathSteps.planWithAttributes(context, parameters.attributes(), attributes -> {
             var plan = new PathPlanBuilder(context);
-            var extract = new PathAction.ExtractArchive(plan.nextNumber(), parameters.dest(), attributes, source, parameters.options(), parameters.creates(), query.receipt(), context.timeoutOrDefault(DEFAULT_TIMEOUT));
+            var extract = new PathAction.ExtractArchive(
+                    plan.nextNumber(),
+                    parameters.dest(),
+                    attributes,
+                    source,
+                    parameters.options(),
+                    parameters.creates(),
+                    query.receipt(),
+                    context.timeoutOrDefault(DEFAULT_TIMEOUT));
             plan.add(upload, extract, _ -> {
                 if (isInPlace) {
-                    plan.addNote("the extracted paths are up to date now, and are written only if an earlier step changes them");
+                    plan.addNote(
+                            "the extracted paths are up to date now, and are written only if an earlier step changes"
+                                    + " them");
                 }
             });
             return plan.build();

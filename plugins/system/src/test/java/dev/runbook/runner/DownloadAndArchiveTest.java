@@ -1,25 +1,26 @@
 package dev.runbook.runner;
 
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.io.IOException;
-import java.util.stream.Collectors;
-import java.net.InetSocketAddress;
-import dev.runbook.testkit.StepContract;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import java.util.stream.Stream;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.runbook.runtime.execute.RunOutcome;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.net.InetAddress;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Tag;
+
 import com.sun.net.httpserver.HttpServer;
+import dev.runbook.runtime.execute.RunOutcome;
+import dev.runbook.testkit.StepContract;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what a comparison with Ansible cannot show about {@code get-url} and {@code unarchive}. */
 @Tag("slow")
@@ -33,7 +34,8 @@ class DownloadAndArchiveTest extends LocalShellsTestBase {
 
     @BeforeEach
     void serveArchive() throws IOException {
-        shell("mkdir -p dest outside tree/app/bin; echo new >tree/app/conf; echo tool >tree/app/bin/tool; tar -czf archive -C tree app");
+        shell("mkdir -p dest outside tree/app/bin; echo new >tree/app/conf; echo tool >tree/app/bin/tool; tar -czf"
+                + " archive -C tree app");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0, "/", exchange -> {
             var name = exchange.getRequestURI().getPath().substring(1);
             requests.add(name + " " + exchange.getRequestHeaders().getOrDefault("Token", List.of()));
@@ -59,23 +61,37 @@ class DownloadAndArchiveTest extends LocalShellsTestBase {
 
     @Test
     void downloadMeetsContract() throws Exception {
-        StepContract.forSteps("- get-url: {url: '%s/latest', dest: $DIR/file, checksum: 'sha256:%s', headers: {Token: '${{ inputs.token }}'}}".formatted(url, shell("sha256sum archive | head -c 64")))
-                .withFile("file", "old").withSecret("token", "tiger-lily").withoutComparingSimulation().verify();
+        StepContract.forSteps(
+                        "- get-url: {url: '%s/latest', dest: $DIR/file, checksum: 'sha256:%s', headers: {Token: '${{ inputs.token }}'}}"
+                                .formatted(url, shell("sha256sum archive | head -c 64")))
+                .withFile("file", "old")
+                .withSecret("token", "tiger-lily")
+                .withoutComparingSimulation()
+                .verify();
 
         assertThat(requests).contains("archive [tiger-lily]");
     }
 
     @Test
     void extractionMeetsContract() throws Exception {
-        StepContract.forSteps("- unarchive: {src: %s/archive, dest: $DIR, extra_opts: [--strip-components, '1']}".formatted(directory))
-                .withFile("conf", "old").withoutComparingSimulation().verify();
+        StepContract.forSteps("- unarchive: {src: %s/archive, dest: $DIR, extra_opts: [--strip-components, '1']}"
+                        .formatted(directory))
+                .withFile("conf", "old")
+                .withoutComparingSimulation()
+                .verify();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sha512sum tree/app/conf ./archive", "sha512sum --tag tree/app/conf archive", "sha512sum archive | cut -c -128"})
+    @ValueSource(
+            strings = {
+                "sha512sum tree/app/conf ./archive",
+                "sha512sum --tag tree/app/conf archive",
+                "sha512sum archive | cut -c -128"
+            })
     void extractsDownloadAndPlansOnlyRealChanges(String list) throws Exception {
         shell(list + " >sums");
-        var steps = toRunbook("get-url: {url: '%s/archive?v=1', dest: DIR/outside, checksum: 'sha512:%1$s/sums'}".formatted(url),
+        var steps = toRunbook(
+                "get-url: {url: '%s/archive?v=1', dest: DIR/outside, checksum: 'sha512:%1$s/sums'}".formatted(url),
                 "unarchive: {src: DIR/outside/archive, remote_src: true, dest: DIR/dest}",
                 "copy: {src: DIR/dest/app/conf, remote_src: true, dest: DIR/dest/conf}");
 
@@ -95,7 +111,10 @@ class DownloadAndArchiveTest extends LocalShellsTestBase {
     void keepsFileAfterBadDownload(String name, String message) throws Exception {
         shell("echo old >dest/file");
 
-        assertFailsWithoutChange(message, "get-url: {url: '%s/%s', dest: DIR/dest/file, checksum: 'md5:%s'}".formatted(url, name, "0".repeat(32)));
+        assertFailsWithoutChange(
+                message,
+                "get-url: {url: '%s/%s', dest: DIR/dest/file, checksum: 'md5:%s'}"
+                        .formatted(url, name, "0".repeat(32)));
     }
 
     @ParameterizedTest
@@ -128,7 +147,10 @@ class DownloadAndArchiveTest extends LocalShellsTestBase {
 
     @Test
     void retainsDataThatWasWrittenToExtractedDirectory() throws Exception {
-        assertFailsWithoutChange("sh exited", EXTRACT, "command: {argv: [sh, -c, 'echo precious >DIR/dest/app/data; false'], read_only: true}");
+        assertFailsWithoutChange(
+                "sh exited",
+                EXTRACT,
+                "command: {argv: [sh, -c, 'echo precious >DIR/dest/app/data; false'], read_only: true}");
 
         assertThat(shell("cat host-a/runs/*/*.displaced-1.files/original/data")).isEqualTo("precious\n");
     }
@@ -145,11 +167,16 @@ class DownloadAndArchiveTest extends LocalShellsTestBase {
     }
 
     private static String toRunbook(String... steps) {
-        return Stream.of(steps).map(step -> "  - {hosts: a, " + step + "}\n").collect(Collectors.joining("", "steps:\n", ""));
+        return Stream.of(steps)
+                .map(step -> "  - {hosts: a, " + step + "}\n")
+                .collect(Collectors.joining("", "steps:\n", ""));
     }
 
     private String shell(String script) throws IOException {
-        var process = new ProcessBuilder("sh", "-ec", script).directory(directory.toFile()).redirectErrorStream(true).start();
+        var process = new ProcessBuilder("sh", "-ec", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.onExit().join().exitValue()).as(output).isZero();
         return output;

@@ -1,21 +1,22 @@
 package dev.runbook.runner;
 
-import java.util.SplittableRandom;
-import java.nio.file.attribute.PosixFilePermissions;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.runbook.api.facts.FileFacts;
-import java.util.List;
-import dev.runbook.runtime.execute.RunOutcome;
-import java.util.zip.GZIPOutputStream;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import dev.runbook.api.model.Problem;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.api.facts.FileFacts;
+import dev.runbook.api.model.Problem;
+import dev.runbook.runtime.execute.RunOutcome;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code copy} with {@code src_host}. The two hosts share a file system, but not a shell or a run directory. */
 @Tag("slow")
@@ -35,7 +36,8 @@ class HostToHostCopyTest extends LocalShellsTestBase {
         var secret = Files.readString(directory.resolve("issued"));
         assertThat(findFilesContaining(secret.strip())).containsExactlyInAnyOrder("issued", "key");
         assertThat(findFilesContaining(FileFacts.sha256(secret))).isEmpty();
-        assertThat(Files.getPosixFilePermissions(directory.resolve("key"))).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(Files.getPosixFilePermissions(directory.resolve("key")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     /** A compressed file must not be mistaken for the compression of the transfer. */
@@ -55,7 +57,8 @@ class HostToHostCopyTest extends LocalShellsTestBase {
 
         assertThat(Files.mismatch(directory.resolve("key"), source)).isEqualTo(-1);
         assertThat(hasChanges(COPY)).isFalse();
-        assertThat(hasChanges("  - {hosts: a, copy: {dest: DIR/issued, content: renewed}}\n" + COPY)).isTrue();
+        assertThat(hasChanges("  - {hosts: a, copy: {dest: DIR/issued, content: renewed}}\n" + COPY))
+                .isTrue();
         Files.writeString(source, "renewed");
         assertThat(hasChanges(COPY)).isTrue();
     }
@@ -75,7 +78,8 @@ class HostToHostCopyTest extends LocalShellsTestBase {
     @Test
     void reportsMissingSource() throws Exception {
         assertThat(plan("steps:\n" + COPY)).isNotInstanceOf(PlanResult.PreparedPlan.class);
-        assertThat(plan("steps:\n" + COPY.replace("src_host: a", "src_host: c"))).isNotInstanceOf(PlanResult.PreparedPlan.class);
+        assertThat(plan("steps:\n" + COPY.replace("src_host: a", "src_host: c")))
+                .isNotInstanceOf(PlanResult.PreparedPlan.class);
         assertThat(problems).extracting(Problem::code).contains("no-such-path", "no-source-host");
 
         var result = apply("steps:\n  - command: {argv: ['true'], undo: ['true']}\n" + COPY);

@@ -21,7 +21,6 @@ class SystemStepContractTest {
                 "- copy: {dest: $DIR/app.conf, content: new, mode: '0600'}",
                 "- template: {src: $DIR/app.tmpl, dest: $DIR/rendered}",
                 "- file: {path: $DIR/a/b, state: directory}",
-"- copy: {src_host: host, src: $DIR/app.tmpl, dest: $DIR/app.conf}",
                 "- file: {path: $DIR/link, src: app.conf, state: link}",
                 "- file: {path: $DIR/app.conf, state: absent}",
                 "- confirm: {question: Really?}\n- copy: {dest: $DIR/new, content: new}\n- checkpoint: {}",
@@ -75,6 +74,12 @@ class SystemStepContractTest {
             })
     void derivesFileFromFileOfHost(String steps) throws Exception {
         createContract(steps).withSecret("token", "tiger-lily").verify();
+    }
+
+    @Test
+    void copiesFileFromNamedHost() throws Exception {
+        createContract("- copy: {src_host: host, src: $DIR/app.tmpl, dest: $DIR/app.conf}")
+                .verify();
     }
 
     @Test

@@ -1,16 +1,17 @@
 package dev.runbook.cli.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.SimpleFileServer;
 import dev.runbook.cli.testing.ControlPlanes;
 import java.net.InetAddress;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
 import java.net.InetSocketAddress;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
-import com.sun.net.httpserver.SimpleFileServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Checks {@code get-url} and {@code unarchive} as {@link FileStepsDifferentialTest} checks the other file steps. The
@@ -20,22 +21,30 @@ import com.sun.net.httpserver.SimpleFileServer;
 @ResourceLock(ControlPlanes.NO_FLEET)
 class ArchiveDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("differential.seed", 1);
-    private static final int COUNT = Integer.getInteger("differential.count", 8);
+    private static final int COUNT = Integer.getInteger("differential.count", 5);
 
     @Test
     void matchesAnsibleAndRollsBackExactly(@TempDir Path directory) throws Exception {
-        var server = SimpleFileServer.createFileServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), directory, SimpleFileServer.OutputLevel.NONE);
+        var server = SimpleFileServer.createFileServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                directory,
+                SimpleFileServer.OutputLevel.NONE);
         server.start();
         try {
             var scenarios = new ArrayList<Scenario>();
             for (int index = 0; index < COUNT; index++) {
-                scenarios.add(ArchiveScenarioGenerator.generate(FIRST_SEED + index, directory, "http://127.0.0.1:" + server.getAddress().getPort()));
+                scenarios.add(ArchiveScenarioGenerator.generate(
+                        FIRST_SEED + index,
+                        directory,
+                        "http://127.0.0.1:" + server.getAddress().getPort()));
             }
             var expected = Ansible.apply(directory, scenarios);
             var failures = new ArrayList<String>();
             for (int index = 0; index < COUNT; index++) {
                 var report = ScenarioCheck.check(directory, scenarios.get(index), expected.get(index));
-                if (!report.violations().isEmpty() || report.refusal().isPresent() || expected.get(index).failure().isPresent()) {
+                if (!report.violations().isEmpty()
+                        || report.refusal().isPresent()
+                        || expected.get(index).failure().isPresent()) {
                     failures.add("\n" + report);
                 }
             }

@@ -1,15 +1,15 @@
 package dev.runbook.cli.differential;
 
-import java.util.List;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.SplittableRandom;
-import java.util.Optional;
 import dev.runbook.cli.differential.Scenario.InitialPath;
 import dev.runbook.cli.differential.Scenario.Kind;
 import dev.runbook.cli.differential.Scenario.Step;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 
 /**
  * Generates scenarios that download an archive and extract it over an existing tree. Real tar and zip create the archives.
@@ -29,7 +29,8 @@ final class ArchiveScenarioGenerator {
 
     /** Generates a scenario, whose archive is created below the directory that the URL serves. */
     static Scenario generate(long seed, Path served, String url) throws IOException {
-        return new ArchiveScenarioGenerator(seed, Files.createDirectory(served.resolve("seed" + seed))).generate(seed, url + "/seed" + seed);
+        return new ArchiveScenarioGenerator(seed, Files.createDirectory(served.resolve("seed" + seed)))
+                .generate(seed, url + "/seed" + seed);
     }
 
     private Scenario generate(long seed, String url) throws IOException {
@@ -43,12 +44,18 @@ final class ArchiveScenarioGenerator {
         if (random.nextBoolean()) {
             members.add(createPath(Kind.HARD_LINK, directory + "/app/alias", directory + "/app/new"));
         }
-        Site.run("sh", "-ec", new Scenario(seed, members, List.of()).toSetupScript() + "cd " + directory + "\n" + (isZip ? "zip -qry " : "tar -caf ") + archive + " app");
+        Site.run(
+                "sh",
+                "-ec",
+                new Scenario(seed, members, List.of()).toSetupScript() + "cd " + directory + "\n"
+                        + (isZip ? "zip -qry " : "tar -caf ") + archive + " app");
 
         var root = pick(List.of(Scenario.DISK, Scenario.MEMORY));
         var tree = strips || random.nextInt(4) > 0 ? generateTree(root + "/app") : new ArrayList<InitialPath>();
         var steps = new ArrayList<Step>();
-        var extract = Step.of("unarchive", "src", archive.toString()).with("dest", strips ? root + "/app" : root).with("remote_src", random.nextBoolean());
+        var extract = Step.of("unarchive", "src", archive.toString())
+                .with("dest", strips ? root + "/app" : root)
+                .with("remote_src", random.nextBoolean());
         if (random.nextBoolean()) {
             var cache = pick(List.of(Scenario.DISK, Scenario.MEMORY));
             var file = cache + "/" + archive.getFileName();
@@ -56,18 +63,29 @@ final class ArchiveScenarioGenerator {
                 tree.add(createPath(Kind.FILE, file, "outdated"));
             }
             var algorithm = pick(List.of("sha1", "sha256", "sha512"));
-            var digest = Site.run("sh", "-ec", "cd %s; %ssum release.* | tee sums | cut -d' ' -f1".formatted(directory, algorithm)).strip();
-            steps.add(addAttributes(Step.of("get-url", "url", url + "/" + archive.getFileName()).with("dest", pick(List.of(cache, file)))
+            var digest = Site.run(
+                            "sh",
+                            "-ec",
+                            "cd %s; %ssum release.* | tee sums | cut -d' ' -f1".formatted(directory, algorithm))
+                    .strip();
+            steps.add(addAttributes(Step.of("get-url", "url", url + "/" + archive.getFileName())
+                    .with("dest", pick(List.of(cache, file)))
                     .with("checksum", algorithm + ":" + pick(List.of(digest, url + "/sums")))));
             extract = extract.with("src", file).with("remote_src", true);
         }
         extract = strips ? extract.with("extra_opts", List.of("--strip-components=1")) : addAttributes(extract);
-        steps.add(switch (random.nextInt(8)) {
-            case 0 -> extract.with("exclude", List.of(pick(List.of("app/bin/*", "*/a"))));
-            case 1 -> extract.with("creates", root + "/app/bin");
-            case 2 -> extract.with("include", members.getLast().kind() == Kind.HARD_LINK ? List.of("app/new", "app/alias") : List.of("app/new"));
-            default -> extract;
-        });
+        steps.add(
+                switch (random.nextInt(8)) {
+                    case 0 -> extract.with("exclude", List.of(pick(List.of("app/bin/*", "*/a"))));
+                    case 1 -> extract.with("creates", root + "/app/bin");
+                    case 2 ->
+                        extract.with(
+                                "include",
+                                members.getLast().kind() == Kind.HARD_LINK
+                                        ? List.of("app/new", "app/alias")
+                                        : List.of("app/new"));
+                    default -> extract;
+                });
         return new Scenario(seed, tree, steps);
     }
 
@@ -80,7 +98,8 @@ final class ArchiveScenarioGenerator {
                 if (choice < 4) {
                     paths.add(createPath(Kind.FILE, top + name + file, pick(List.of("", "one", "two"))));
                 } else if (choice == 4) {
-                    paths.add(createPath(Kind.LINK, top + name + file, "../".repeat(name.split("/", -1).length - 1) + "new"));
+                    paths.add(createPath(
+                            Kind.LINK, top + name + file, "../".repeat(name.split("/", -1).length - 1) + "new"));
                 }
             }
         }
@@ -88,8 +107,11 @@ final class ArchiveScenarioGenerator {
     }
 
     private InitialPath createPath(Kind kind, String path, String data) {
-        var modes = kind == Kind.DIRECTORY ? List.of("0755", "0750", "0555", "1777") : List.of("0644", "0644", "0600", "0777", "4755");
-        return new InitialPath(kind, path, data, pick(modes), pick(List.of(0, 0, 1234)), pick(List.of(0, 0, 4321)), Optional.empty());
+        var modes = kind == Kind.DIRECTORY
+                ? List.of("0755", "0750", "0555", "1777")
+                : List.of("0644", "0644", "0600", "0777", "4755");
+        return new InitialPath(
+                kind, path, data, pick(modes), pick(List.of(0, 0, 1234)), pick(List.of(0, 0, 4321)), Optional.empty());
     }
 
     private Step addAttributes(Step plain) {

@@ -111,8 +111,9 @@ record Scenario(long seed, List<InitialPath> tree, List<Step> steps) {
     Optional<List<Step>> toSimulatedSteps() {
         if (tree.stream().anyMatch(path -> path.toStep().isEmpty())
                 || steps.stream()
-                        .anyMatch(step -> List.of("command", "fetch", "unarchive").contains(step.type())
-                                || step.parameters().containsValue(ACCOUNT))) {
+                        .anyMatch(
+                                step -> List.of("command", "fetch", "unarchive").contains(step.type())
+                                        || step.parameters().containsValue(ACCOUNT))) {
             return Optional.empty();
         }
         return Optional.of(Stream.of(

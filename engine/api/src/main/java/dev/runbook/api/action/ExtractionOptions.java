@@ -1,11 +1,12 @@
 package dev.runbook.api.action;
 
 import dev.runbook.api.model.CommandText;
-import java.util.Optional;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.ArrayList;
+
 /**
  * Selects and renames the members of an archive. Patterns have the meaning that tar or unzip gives them.
  *
@@ -27,11 +28,16 @@ public record ExtractionOptions(List<String> include, List<String> exclude, List
     public void validate() {
         for (var flag : flags) {
             if (!flag.equals(ZIP_FLAG) && !TAR_FLAG.matcher(flag).matches()) {
-                throw new IllegalArgumentException("`extra_opts` cannot contain " + flag + ". For tar, use --strip-components=N, --no-same-owner, --no-same-permissions, --numeric-owner, --wildcards or --no-anchored. For unzip, use -j. To select files, use `include` or `exclude`");
+                throw new IllegalArgumentException("`extra_opts` cannot contain " + flag
+                        + ". For tar, use --strip-components=N, --no-same-owner, --no-same-permissions,"
+                        + " --numeric-owner, --wildcards or --no-anchored. For unzip, use -j. To select files,"
+                        + " use `include` or `exclude`");
             }
         }
-        if (Stream.concat(include.stream(), exclude.stream()).anyMatch(name -> name.isEmpty() || name.startsWith("-"))) {
-            throw new IllegalArgumentException("a name in `include` or `exclude` must not be empty or start with a hyphen");
+        if (Stream.concat(include.stream(), exclude.stream())
+                .anyMatch(name -> name.isEmpty() || name.startsWith("-"))) {
+            throw new IllegalArgumentException(
+                    "a name in `include` or `exclude` must not be empty or start with a hyphen");
         }
     }
 

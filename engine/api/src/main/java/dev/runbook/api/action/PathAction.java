@@ -440,20 +440,35 @@ public sealed interface PathAction extends FileAction {
      * @param deadline the time limit for unpacking and installing all paths
      */
     @StoredName("path.extract-archive")
-    record ExtractArchive(int number, String path, RequestedFileAttributes attributes, String source, ExtractionOptions options,
-            Optional<String> creates, String receipt, Duration deadline) implements PathAction {
-        public boolean hasStagedSource() { return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX); }
+    record ExtractArchive(
+            int number,
+            String path,
+            RequestedFileAttributes attributes,
+            String source,
+            ExtractionOptions options,
+            Optional<String> creates,
+            String receipt,
+            Duration deadline)
+            implements PathAction {
+        public boolean hasStagedSource() {
+            return source.startsWith(TransferAction.RUN_DIRECTORY_PREFIX);
+        }
 
         /** Returns the file that stands for the extracted paths on a simulated host. It contains the archive's SHA-256. */
         public static String toSimulatedPath(String directory, String receipt) {
             return (directory.equals("/") ? "" : directory) + "/extracted-" + receipt;
         }
 
-        @Override public String describe() {
-            return "extract " + (hasStagedSource() ? "the archive" : source) + " into " + path + attributes.describe() + options.describe()
+        @Override
+        public String describe() {
+            return "extract " + (hasStagedSource() ? "the archive" : source) + " into " + path + attributes.describe()
+                    + options.describe()
                     + creates.map(other -> ", unless " + other + " exists").orElse("");
         }
 
-        @Override public PathPrediction predict(PredictedHostState before) { return new PathPredictor(before, path).predictExtraction(this); }
+        @Override
+        public PathPrediction predict(PredictedHostState before) {
+            return new PathPredictor(before, path).predictExtraction(this);
+        }
     }
 }

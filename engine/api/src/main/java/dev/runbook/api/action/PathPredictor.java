@@ -133,7 +133,7 @@ record PathPredictor(PredictedHostState host, String path) {
         }
         var change =
                 prediction instanceof Change created ? created : new Change(((NoChange) prediction).path(), true, host);
-var after = new PathPredictor(change.after(), path).forgetContentsBelow(change.path());
+        var after = new PathPredictor(change.after(), path).forgetContentsBelow(change.path());
         return change.path().startsWith(source + "/")
                 ? new Refusal(
                         "wrong-file-type",
@@ -206,35 +206,44 @@ var after = new PathPredictor(change.after(), path).forgetContentsBelow(change.p
 
     /** Only the host reads the archive, so any path in the destination may change, including unit files. */
     PathPrediction predictExtraction(PathAction.ExtractArchive extract) {
-        if (extract.creates().filter(other -> PathResolution.resolve(host, other, true) instanceof Resolved found && found.state().findAttributes().isPresent()).isPresent()) {
+        if (extract.creates()
+                .filter(other -> PathResolution.resolve(host, other, true) instanceof Resolved found
+                        && found.state().findAttributes().isPresent())
+                .isPresent()) {
             return new NoChange(path, extract.creates().get() + " already exists");
         }
         var destination = PathResolution.resolve(host, path, true);
         if (host.hasReliableFiles() && !path.equals("/") && !isDirectory() && !(destination instanceof NotInspected)) {
-            return new Refusal("no-such-directory", "cannot extract an archive into " + path + ", because there is no such directory",
+            return new Refusal(
+                    "no-such-directory",
+                    "cannot extract an archive into " + path + ", because there is no such directory",
                     "create the directory in an earlier step, such as `file: {path: " + path + ", state: directory}`");
         }
-        var problem = PathResolution.findReasonWhyNotFile(host, extract.source()).filter(_ -> !extract.hasStagedSource());
+        var problem =
+                PathResolution.findReasonWhyNotFile(host, extract.source()).filter(_ -> !extract.hasStagedSource());
         if (problem.isPresent()) {
-            return new Refusal("no-such-path", "cannot extract " + extract.source() + ", because " + problem.get(),
+            return new Refusal(
+                    "no-such-path",
+                    "cannot extract " + extract.source() + ", because " + problem.get(),
                     "correct `src`, or remove `remote_src` to upload an archive from the controller");
         }
         var directory = destination instanceof Resolved found ? found.path() : path.replaceFirst("/$", "");
-        return new Change(directory + "/*", false, forgetContentsBelow(directory).withUnpredictableChanges());
+        return new Change(
+                directory + "/*", false, forgetContentsBelow(directory).withUnpredictableChanges());
     }
 
     private PredictedHostState forgetContentsBelow(String directory) {
-var after = host;
-            for (var name : listKnownPathsBelow(directory)) {
-                var state = host.findPathState(name).orElseThrow();
-                if (state.findContentHash().isPresent()) {
-                    after = after.withPath(
-                            name,
-                            new PathState.FileWithUnknownContent(
-                                    state.findAttributes().orElseThrow()));
-                }
+        var after = host;
+        for (var name : listKnownPathsBelow(directory)) {
+            var state = host.findPathState(name).orElseThrow();
+            if (state.findContentHash().isPresent()) {
+                after = after.withPath(
+                        name,
+                        new PathState.FileWithUnknownContent(
+                                state.findAttributes().orElseThrow()));
             }
-            return after;
+        }
+        return after;
     }
 
     private List<String> listKnownPathsBelow(String directory) {

@@ -1,23 +1,23 @@
 package dev.runbook.api.action;
 
-import java.util.stream.Stream;
-import dev.runbook.api.model.Checksum;
-import java.util.TreeMap;
-import dev.runbook.api.model.SecretText;
-import dev.runbook.api.model.SecretMasker;
-import java.util.Collections;
-import java.util.Collection;
 import dev.runbook.api.model.BackupStoreFile;
+import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A data transfer to or from a host. */
 public sealed interface TransferAction extends Action {
@@ -147,26 +147,49 @@ public sealed interface TransferAction extends Action {
      * @param curlArguments the options of curl, which must not contain secrets
      */
     @StoredName("transfer.download-url")
-    record DownloadUrl(CommandOptions.HttpRequest request, String path, Checksum checksum, String destination, String fileName,
-            List<String> curlArguments, Map<String, SecretText> environment, Duration timeout) implements TransferAction {
+    record DownloadUrl(
+            CommandOptions.HttpRequest request,
+            String path,
+            Checksum checksum,
+            String destination,
+            String fileName,
+            List<String> curlArguments,
+            Map<String, SecretText> environment,
+            Duration timeout)
+            implements TransferAction {
         public DownloadUrl {
             curlArguments = List.copyOf(curlArguments);
             environment = Collections.unmodifiableSortedMap(new TreeMap<>(environment));
         }
 
-        @Override public String describe() { return "download " + SecretMasker.maskSecrets(request.url().toString()) + " (" + checksum + ")"; }
-
-        /** Adds time for the checksums to the timeout of curl. */
-        @Override public Duration deadline() { return timeout.plusMinutes(2); }
-
-        @Override public Stream<String> streamSecretNames() {
-            return Stream.of(List.of(request.url()), request.headers().values(), environment.values()).flatMap(Collection::stream).flatMap(SecretText::streamSecretNames);
+        @Override
+        public String describe() {
+            return "download " + SecretMasker.maskSecrets(request.url().toString()) + " (" + checksum + ")";
         }
 
-@Override public boolean requiresFreeDiskSpace() { return true; }
+        /** Adds time for the checksums to the timeout of curl. */
+        @Override
+        public Duration deadline() {
+            return timeout.plusMinutes(2);
+        }
 
-@Override public RollbackStrategy rollbackStrategy() { return RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path)); }
-}
+        @Override
+        public Stream<String> streamSecretNames() {
+            return Stream.of(List.of(request.url()), request.headers().values(), environment.values())
+                    .flatMap(Collection::stream)
+                    .flatMap(SecretText::streamSecretNames);
+        }
+
+        @Override
+        public boolean requiresFreeDiskSpace() {
+            return true;
+        }
+
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
+        }
+    }
 
     /**
      * Transfers a file from another host of the run, as that file is when the action runs. The content passes through
@@ -176,10 +199,19 @@ public sealed interface TransferAction extends Action {
      */
     @StoredName("transfer.relay")
     record RelayFile(String sourceHost, String source, String path, Duration deadline) implements TransferAction {
-        @Override public String describe() { return "transfer " + source + " from " + sourceHost + " as a secret"; }
+        @Override
+        public String describe() {
+            return "transfer " + source + " from " + sourceHost + " as a secret";
+        }
 
-@Override public boolean requiresFreeDiskSpace() { return true; }
+        @Override
+        public boolean requiresFreeDiskSpace() {
+            return true;
+        }
 
-@Override public RollbackStrategy rollbackStrategy() { return RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path)); }
-}
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return RollbackStrategy.ofActions(new FileAction.RemoveUploadedFile(path));
+        }
+    }
 }

@@ -1,10 +1,10 @@
 package dev.runbook.api.model;
 
-import java.util.Optional;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /** The result of resolving a path in the predicted state of a host, as the kernel would resolve it. */
 public sealed interface PathResolution {
@@ -114,5 +114,4 @@ public sealed interface PathResolution {
             case Resolved _, NotInspected _ -> Optional.empty();
         };
     }
-
 }

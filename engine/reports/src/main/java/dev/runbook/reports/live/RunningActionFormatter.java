@@ -37,8 +37,8 @@ final class RunningActionFormatter {
             case SystemdUnitAction.RestoreUnitState restore -> "restoring the state of " + restore.unit();
             case SystemdUnitAction.ReloadUnits _ -> "reloading systemd unit files";
             case TransferAction.SendFile send -> "sending " + send.source().getFileName();
-case TransferAction.DownloadUrl download -> "downloading " + download.fileName();
-case TransferAction.RelayFile relay -> "receiving " + relay.source() + " from " + relay.sourceHost();
+            case TransferAction.DownloadUrl download -> "downloading " + download.fileName();
+            case TransferAction.RelayFile relay -> "receiving " + relay.source() + " from " + relay.sourceHost();
             case TransferAction.FetchFile fetch -> "fetching " + fetch.path();
             case DeferredRestartAction deferred -> "in progress: " + deferred.describe();
             case RebootHost _ -> "rebooting";

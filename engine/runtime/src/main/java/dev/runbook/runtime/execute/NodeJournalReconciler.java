@@ -108,7 +108,8 @@ final class NodeJournalReconciler {
 
     /** Returns whether a file may have been partially uploaded. A host only records completed uploads. */
     private static boolean isPossiblyPartialUpload(Action action, ActionStatus status) {
-        return (action instanceof TransferAction.SendFile || action instanceof TransferAction.RelayFile) && status == ActionStatus.NOT_STARTED;
+        return (action instanceof TransferAction.SendFile || action instanceof TransferAction.RelayFile)
+                && status == ActionStatus.NOT_STARTED;
     }
 
     /**

@@ -99,7 +99,8 @@ public final class FactCollector {
                 case FactRequest.QueryRequest(var query) ->
                     queries.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(query);
                 case FactRequest.PluginRequest _ -> {}
-case FactRequest.OtherHostRequest _ -> throw new IllegalArgumentException("requests for other hosts cannot be nested");
+                case FactRequest.OtherHostRequest _ ->
+                    throw new IllegalArgumentException("requests for other hosts cannot be nested");
             }
         }
         var facts = PathFactCollector.addPathFacts(gathered, sources.fleet(), paths);

@@ -196,7 +196,8 @@ public final class Planner {
                 && step.onFailure() != Step.FailurePolicy.CONTINUE
                 && planned.actionsByHost().values().stream()
                         .flatMap(List::stream)
-                        .noneMatch(action -> CommandOutputRegistrar.readsCommandResults(action) || action instanceof TransferAction.RelayFile)
+                        .noneMatch(action -> CommandOutputRegistrar.readsCommandResults(action)
+                                || action instanceof TransferAction.RelayFile)
                 && step.handler().isEmpty()
                 && !step.runOnce();
     }

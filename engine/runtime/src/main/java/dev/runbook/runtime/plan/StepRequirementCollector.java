@@ -1,7 +1,5 @@
 package dev.runbook.runtime.plan;
 
-import java.util.Set;
-import java.util.stream.Collectors;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -15,7 +13,9 @@ import dev.runbook.runtime.facts.FactProvider;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Collects the files and other inputs that the steps of a runbook require, before the plan is built. */
@@ -44,7 +44,9 @@ public final class StepRequirementCollector {
             }
         });
         return requests.stream()
-                .map(each -> each.request() instanceof FactRequest.OtherHostRequest(var host, var request) ? new FactProvider.HostFactRequest(host, request) : each)
+                .map(each -> each.request() instanceof FactRequest.OtherHostRequest(var host, var request)
+                        ? new FactProvider.HostFactRequest(host, request)
+                        : each)
                 .filter(each -> facts.hosts().containsKey(each.host()))
                 .distinct()
                 .toList();
@@ -54,7 +56,8 @@ public final class StepRequirementCollector {
     public static Set<String> findOtherHosts(RunbookLoadResult.LoadedRunbook loaded) {
         var hosts = new LinkedHashSet<String>();
         var readers = loaded.selectedSteps().stream()
-                .filter(step -> step.call().type().readsOtherHosts(step.call().resolveStaticParameters(loaded.inputs())))
+                .filter(step ->
+                        step.call().type().readsOtherHosts(step.call().resolveStaticParameters(loaded.inputs())))
                 .map(Step::call)
                 .collect(Collectors.toSet());
         if (!readers.isEmpty()) {
@@ -67,7 +70,8 @@ public final class StepRequirementCollector {
         return hosts;
     }
 
-    private static <P extends Record> void addOtherHosts(StepInvocation<P> call, ExpressionScope scope, Set<String> hosts) {
+    private static <P extends Record> void addOtherHosts(
+            StepInvocation<P> call, ExpressionScope scope, Set<String> hosts) {
         if (call.bindParameters(scope) instanceof ParameterBindingResult.BoundValue<P>(P parameters)) {
             for (var request : call.type().listFactRequests(parameters)) {
                 if (request instanceof FactRequest.OtherHostRequest other) {

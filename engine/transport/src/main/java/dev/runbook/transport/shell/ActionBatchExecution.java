@@ -1,6 +1,5 @@
 package dev.runbook.transport.shell;
 
-import java.io.IOException;
 import com.google.common.collect.Maps;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.Execution;
@@ -33,6 +32,7 @@ import dev.runbook.transport.shell.wire.ScriptResult;
 import dev.runbook.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.transport.shell.wire.ShellOutputDelimiter;
 import dev.runbook.transport.shell.wire.Stopwatch;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,7 +110,7 @@ final class ActionBatchExecution {
                         recordResult(sent);
                     }
                     case ActionExecution.FileEditExecution(var edit) -> recordResult(editFile(index, edit));
-case ActionExecution.FileRelayExecution(var relay) -> recordResult(relayFile(index, relay));
+                    case ActionExecution.FileRelayExecution(var relay) -> recordResult(relayFile(index, relay));
                     case ActionExecution.RebootExecution(var reboot) -> reboot(index, reboot);
                     case ActionExecution.FileDownloadExecution(var fetch) -> recordResult(downloadFile(index, fetch));
                     case ActionExecution.PluginTaskExecution(var task) -> {
@@ -268,7 +268,8 @@ case ActionExecution.FileRelayExecution(var relay) -> recordResult(relayFile(ind
         }
     }
 
-    private ActionResult relayFile(int index, TransferAction.RelayFile relay) throws ShellDisconnectedException, PreviousBatchStillRunningException {
+    private ActionResult relayFile(int index, TransferAction.RelayFile relay)
+            throws ShellDisconnectedException, PreviousBatchStillRunningException {
         script.append(calls.get(index));
         sendBufferedScript();
         var begun = awaitScriptResult(index);
@@ -277,12 +278,14 @@ case ActionExecution.FileRelayExecution(var relay) -> recordResult(relayFile(ind
         }
         String sha256;
         try {
-            sha256 = new FileRelay(relay, controllerActions.node(), controllerActions.cancelled()).execute(this::createTransferProgressListener);
+            sha256 = new FileRelay(relay, controllerActions.node(), controllerActions.cancelled())
+                    .execute(this::createTransferProgressListener);
         } catch (IOException | NodeUnreachableException | ShellDisconnectedException e) {
             // The broken connection may be that of the source. The destination file is untouched in any case.
             return ActionResultParser.createFailedResult(e.getMessage(), watch);
         }
-        script.append(BatchScriptRenderer.renderAction(batch, index, List.of("rb_finish_relay", relay.path(), sha256), true));
+        script.append(
+                BatchScriptRenderer.renderAction(batch, index, List.of("rb_finish_relay", relay.path(), sha256), true));
         sendBufferedScript();
         return ActionResultParser.parseActionResult(relay, awaitScriptResult(index), watch);
     }

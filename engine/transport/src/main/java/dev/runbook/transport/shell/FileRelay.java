@@ -1,20 +1,21 @@
 package dev.runbook.transport.shell;
 
-import dev.runbook.formats.crypto.DecodingStreams;
-import dev.runbook.transport.shell.script.BatchScriptRenderer;
-import dev.runbook.transport.shell.result.FileChecksum;
-import dev.runbook.transport.shell.wire.ProgressOutputStream;
-import java.util.List;
-import dev.runbook.transport.shell.wire.Deadline;
-import dev.runbook.api.action.TransferAction;
-import java.util.function.LongConsumer;
 import dev.runbook.api.action.NodeUnreachableException;
-import java.util.function.BooleanSupplier;
-import dev.runbook.transport.shell.wire.ShellDisconnectedException;
+import dev.runbook.api.action.TransferAction;
+import dev.runbook.formats.crypto.DecodingStreams;
+import dev.runbook.transport.shell.result.FileChecksum;
+import dev.runbook.transport.shell.script.BatchScriptRenderer;
+import dev.runbook.transport.shell.wire.Deadline;
+import dev.runbook.transport.shell.wire.ProgressOutputStream;
 import dev.runbook.transport.shell.wire.RemoteShellSession;
-import java.io.IOException;
-import java.util.function.LongFunction;
 import dev.runbook.transport.shell.wire.ScriptResult;
+import dev.runbook.transport.shell.wire.ShellDisconnectedException;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+
 /**
  * Streams a file from one host through the controller to a {@code .part} file on another host. Unlike {@link
  * HostToHostFileTransfer}, a relay needs no route between the hosts and opens no port.
@@ -25,10 +26,13 @@ record FileRelay(TransferAction.RelayFile relay, RemoteShellNode target, Boolean
      *
      * @param progress returns the listener for the transferred bytes of a file of the given size
      */
-    String execute(LongFunction<LongConsumer> progress) throws IOException, NodeUnreachableException, ShellDisconnectedException {
-        var source = target.findPeer(relay.sourceHost()).orElseThrow(() -> new IOException(relay.sourceHost() + " is not part of the run"));
+    String execute(LongFunction<LongConsumer> progress)
+            throws IOException, NodeUnreachableException, ShellDisconnectedException {
+        var source = target.findPeer(relay.sourceHost())
+                .orElseThrow(() -> new IOException(relay.sourceHost() + " is not part of the run"));
         source.relayPermits().acquireUninterruptibly();
-        try (var reader = source.openAdditionalShell(); var writer = target.openBulkShell()) {
+        try (var reader = source.openAdditionalShell();
+                var writer = target.openBulkShell()) {
             if (cancelled.getAsBoolean()) {
                 throw new IOException("cancelled");
             }
@@ -38,24 +42,29 @@ record FileRelay(TransferAction.RelayFile relay, RemoteShellNode target, Boolean
         }
     }
 
-    private String transfer(RemoteShellSession reader, RemoteShellSession writer, LongFunction<LongConsumer> progress) throws IOException, ShellDisconnectedException {
+    private String transfer(RemoteShellSession reader, RemoteShellSession writer, LongFunction<LongConsumer> progress)
+            throws IOException, ShellDisconnectedException {
         var deadline = Deadline.after(relay.deadline());
         reader.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_measure_file", relay.source())));
         var checksum = FileChecksum.of(awaitSuccess(reader, relay.sourceHost(), deadline));
         var onProgress = progress.apply(checksum.size());
-        try (var content = DecodingStreams.limitSize(NodeFileReader.openInShell(reader, relay.source()), checksum.size(),
+        try (var content = DecodingStreams.limitSize(
+                NodeFileReader.openInShell(reader, relay.source()),
+                checksum.size(),
                 () -> new IOException("the source file changed during the transfer"))) {
-            writer.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_receive", relay.path(), "none", "0", "false")));
+            writer.sendScript(
+                    BatchScriptRenderer.renderQuery(0, List.of("rb_receive", relay.path(), "none", "0", "false")));
             writer.writeAndCloseInput(out -> {
-content.transferTo(new ProgressOutputStream(out, onProgress));
-out.close();
-});
+                content.transferTo(new ProgressOutputStream(out, onProgress));
+                out.close();
+            });
             awaitSuccess(writer, target.name(), deadline);
         }
         return checksum.sha256();
     }
 
-    private static ScriptResult awaitSuccess(RemoteShellSession shell, String host, Deadline deadline) throws IOException, ShellDisconnectedException {
+    private static ScriptResult awaitSuccess(RemoteShellSession shell, String host, Deadline deadline)
+            throws IOException, ShellDisconnectedException {
         var result = shell.awaitResult(0, deadline);
         if (result.status() != 0) {
             throw new IOException(host + ": " + result.describeFailure());

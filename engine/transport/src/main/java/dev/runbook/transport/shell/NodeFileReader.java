@@ -61,7 +61,8 @@ public final class NodeFileReader extends InputStream {
     }
 
     /** Streams a file through a shell that has no other use afterwards. The caller closes the shell. */
-    static InputStream openInShell(RemoteShellSession shell, String path) throws IOException, ShellDisconnectedException {
+    static InputStream openInShell(RemoteShellSession shell, String path)
+            throws IOException, ShellDisconnectedException {
         return startStream(shell, path, List.of("rb_stream_file", path)).content();
     }
 
@@ -106,7 +107,8 @@ public final class NodeFileReader extends InputStream {
     private void switchToGzip() throws IOException {
         stream.close();
         try {
-            stream = startStream(node.openBulkShell(), path, List.of("rb_stream_with_gzip", path, Long.toString(position)));
+            stream = startStream(
+                    node.openBulkShell(), path, List.of("rb_stream_with_gzip", path, Long.toString(position)));
         } catch (NodeUnreachableException | ShellDisconnectedException e) {
             throw new IOException("failed to read " + path + ": " + e.getMessage(), e);
         }

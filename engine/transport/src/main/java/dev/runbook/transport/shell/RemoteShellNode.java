@@ -1,6 +1,5 @@
 package dev.runbook.transport.shell;
 
-import java.util.concurrent.Semaphore;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginProbe;
@@ -41,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -59,7 +59,6 @@ public final class RemoteShellNode implements Node {
 
     /** Each reader needs a session, and sshd allows ten on a connection by default (MaxSessions). */
     private final Semaphore relayPermits = new Semaphore(4, true);
-
 
     private volatile @Nullable NodeConnection link;
     private volatile @Nullable RunningBatch running;

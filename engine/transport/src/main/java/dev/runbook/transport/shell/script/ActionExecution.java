@@ -51,7 +51,7 @@ public sealed interface ActionExecution {
             case TransferAction.SendFile send -> new FileUploadExecution(send);
             case TransferAction.FetchFile fetch -> new FileDownloadExecution(fetch);
             case PathAction.EditFile edit -> new FileEditExecution(edit);
-case TransferAction.RelayFile relay -> new FileRelayExecution(relay);
+            case TransferAction.RelayFile relay -> new FileRelayExecution(relay);
             case DeferredRestartAction deferred -> of(deferred.undo(), id);
             case RebootHost reboot -> new RebootExecution(reboot);
             case ControllerEvaluatedAction result -> new ExpressionEvaluation(result);

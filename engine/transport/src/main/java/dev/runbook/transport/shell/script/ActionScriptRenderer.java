@@ -72,14 +72,23 @@ public record ActionScriptRenderer(String run, long number, Secrets secrets) {
     private List<String> renderTransferAction(TransferAction action) {
         return switch (action) {
             case TransferAction.SendFile send -> List.of("rb_begin_upload", normalizePath(send.path()), send.sha256());
-case TransferAction.RelayFile relay -> List.of("rb_require_run_path", normalizePath(relay.path()));
-case TransferAction.DownloadUrl download -> {
-// The algorithm names a program, and the action may come from a journal on a host.
-download.checksum().validate();
-yield concatArguments(List.of("rb_download_url", normalizePath(download.path()),
- download.checksum().algorithm(), download.checksum().digest(), normalizePath(download.destination()), download.fileName(), formatSeconds(download.timeout()),
- CommandScriptRenderer.renderEnvironment(download.environment(), secrets), CommandScriptRenderer.renderCurlConfig(download.request(), secrets)), download.curlArguments());
-}
+            case TransferAction.RelayFile relay -> List.of("rb_require_run_path", normalizePath(relay.path()));
+            case TransferAction.DownloadUrl download -> {
+                // The algorithm names a program, and the action may come from a journal on a host.
+                download.checksum().validate();
+                yield concatArguments(
+                        List.of(
+                                "rb_download_url",
+                                normalizePath(download.path()),
+                                download.checksum().algorithm(),
+                                download.checksum().digest(),
+                                normalizePath(download.destination()),
+                                download.fileName(),
+                                formatSeconds(download.timeout()),
+                                CommandScriptRenderer.renderEnvironment(download.environment(), secrets),
+                                CommandScriptRenderer.renderCurlConfig(download.request(), secrets)),
+                        download.curlArguments());
+            }
             case TransferAction.FetchFile fetch -> List.of("rb_measure_file", normalizePath(fetch.path()));
         };
     }

@@ -98,7 +98,9 @@ public final class BatchScriptRenderer {
                             renderAction(batch, index, script.render(action), action.changesHostState());
                         // An upload is recorded in the host's journal only after all data has arrived. Until then, the
                         // host has only a .part file.
-                        case ActionExecution.FileUploadExecution _, ActionExecution.FileRelayExecution _, ActionExecution.FileDownloadExecution _ ->
+                        case ActionExecution.FileUploadExecution _,
+                                ActionExecution.FileRelayExecution _,
+                                ActionExecution.FileDownloadExecution _ ->
                             renderAction(batch, index, script.render(action), false);
                         case ActionExecution.FileEditExecution _ -> renderQuery(index, script.render(action));
                         case ActionExecution.PluginTaskExecution _,

@@ -1,11 +1,11 @@
 package dev.runbook.transport.shell.script;
 
-import java.util.Map;
-import dev.runbook.api.model.SecretText;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.RunCommandAction;
+import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Secrets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -47,12 +47,12 @@ final class CommandScriptRenderer {
                 .collect(Collectors.joining("\n"));
     }
 
-static String renderEnvironment(Map<String, SecretText> environment, Secrets secrets) {
-return environment.entrySet().stream()
-                        .map(variable -> ShellQuoter.quote(
-                                variable.getKey() + "=" + secrets.substituteSecretValues(variable.getValue())))
-                        .collect(Collectors.joining(" "));
-}
+    static String renderEnvironment(Map<String, SecretText> environment, Secrets secrets) {
+        return environment.entrySet().stream()
+                .map(variable -> ShellQuoter.quote(
+                        variable.getKey() + "=" + secrets.substituteSecretValues(variable.getValue())))
+                .collect(Collectors.joining(" "));
+    }
 
     static String renderCurlConfig(CommandOptions.HttpRequest request, Secrets secrets) {
         var config = new StringBuilder(renderCurlOption(

@@ -87,13 +87,25 @@ public final class PathScriptRenderer {
                         "rb_ensure_link",
                         action,
                         link.replacesFile().orElse(false) ? List.of(link.target(), "replace") : List.of(link.target()));
-case PathAction.ExtractArchive extract -> {
- extract.options().validate();
- yield renderCallWithAttributes("rb_extract_archive", action, extract.attributes(), normalizePath(extract.source()), extract.creates().orElse(""),
-  ScriptArguments.validateName(extract.receipt()), ScriptArguments.formatSeconds(extract.deadline()),
-  extract.options().toTarArguments().map(ShellQuoter::quoteAll).orElse("unsupported"),
-  extract.options().toZipArguments("archive").map(ShellQuoter::quoteAll).orElse("unsupported"));
-}
+            case PathAction.ExtractArchive extract -> {
+                extract.options().validate();
+                yield renderCallWithAttributes(
+                        "rb_extract_archive",
+                        action,
+                        extract.attributes(),
+                        normalizePath(extract.source()),
+                        extract.creates().orElse(""),
+                        ScriptArguments.validateName(extract.receipt()),
+                        ScriptArguments.formatSeconds(extract.deadline()),
+                        extract.options()
+                                .toTarArguments()
+                                .map(ShellQuoter::quoteAll)
+                                .orElse("unsupported"),
+                        extract.options()
+                                .toZipArguments("archive")
+                                .map(ShellQuoter::quoteAll)
+                                .orElse("unsupported"));
+            }
             case PathAction.RemovePath _ -> renderCall("rb_remove_path", action, List.of());
         };
     }

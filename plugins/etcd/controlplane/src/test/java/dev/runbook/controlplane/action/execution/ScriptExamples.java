@@ -6,6 +6,7 @@ import dev.runbook.api.action.BlockEdit;
 import dev.runbook.api.action.CommandOptions;
 import dev.runbook.api.action.ControllerEvaluatedAction;
 import dev.runbook.api.action.DeferredRestartAction;
+import dev.runbook.api.action.ExtractionOptions;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.PathAction;
@@ -20,6 +21,7 @@ import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.action.WriteOptions;
+import dev.runbook.api.model.Checksum;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.RemoteTemporaryDirectory;
 import dev.runbook.api.model.RequestedFileAttributes;
@@ -260,9 +262,26 @@ final class ScriptExamples {
                         WriteOptions.NONE),
                 new FileAction.RestorePath(7, "/run/flag"),
                 new FileAction.ArchiveRetainedPaths(List.of(1, 2, 3)),
-new TransferAction.RelayFile("ca", "/srv/key", PathAction.toStagingPath("r1", 23), MINUTE),
-new TransferAction.DownloadUrl(new CommandOptions.HttpRequest(SecretText.of("https://example.com/a"), Map.of("Token", TOKEN), Optional.empty()), PathAction.toStagingPath("r1", 24), new Checksum("sha256", "2".repeat(64)), "/opt", "a", List.of("-q"), Map.of(), MINUTE),
-new PathAction.ExtractArchive(25, "/opt", PRIVATE, "/opt/a", new ExtractionOptions(List.of(), List.of("*.md"), List.of("--strip=1")), Optional.empty(), "abc", MINUTE));
+                new TransferAction.RelayFile("ca", "/srv/key", PathAction.toStagingPath("r1", 23), MINUTE),
+                new TransferAction.DownloadUrl(
+                        new CommandOptions.HttpRequest(
+                                SecretText.of("https://example.com/a"), Map.of("Token", TOKEN), Optional.empty()),
+                        PathAction.toStagingPath("r1", 24),
+                        new Checksum("sha256", "2".repeat(64)),
+                        "/opt",
+                        "a",
+                        List.of("-q"),
+                        Map.of(),
+                        MINUTE),
+                new PathAction.ExtractArchive(
+                        25,
+                        "/opt",
+                        PRIVATE,
+                        "/opt/a",
+                        new ExtractionOptions(List.of(), List.of("*.md"), List.of("--strip=1")),
+                        Optional.empty(),
+                        "abc",
+                        MINUTE));
     }
 
     private static MembershipAction.EtcdctlConnection clusterAccess(EtcdTool.EtcdBinary etcdctl) {
