@@ -27,10 +27,10 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     }
 
     public record Parameters(
-            @Doc("The packages, each as NAME, as NAME=VERSION, or as the absolute path of a package file on the"
+            @Doc("Required. The packages, each as NAME, as NAME=VERSION, or as the absolute path of a package file on the"
                     + " host. A version may contain `*`.")
             @OneOrMany
-            List<String> name,
+            Optional<List<String>> name,
 
             @Doc("Desired state: present, latest or absent.") @Default("present")
             State state,
@@ -62,10 +62,10 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
         public Parameters {
             if (name.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "`name` must list at least one package. To update the package lists, set `update_cache: true`"
+                        "`name` is required. To update the package lists, set `update_cache: true`"
                                 + " on the steps that install packages");
             }
-            for (var each : name) {
+            for (var each : name.get()) {
                 if (!PACKAGE.matcher(each).matches()) {
                     throw new IllegalArgumentException("\"" + each
                             + "\" is not a package; write NAME, NAME=VERSION or the absolute path of a .deb or"
@@ -82,6 +82,11 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
                                 + " when it is purged");
             }
         }
+
+/** Returns the packages. The list may be empty, as the variables of roles often are. */
+List<String> packages() {
+return name.orElseThrow();
+}
     }
 
     public PackageStep() {
@@ -93,6 +98,11 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     }
 
     @Override
+ public StepPlan plan(Parameters parameters, StepContext context) {
+return parameters.packages().isEmpty() ? StepPlan.PlannedActions.noOp("the list of packages is empty") : super.plan(parameters, context);
+}
+
+    @Override
     SystemChange toChange(Parameters parameters, String host, Facts facts) {
         var verb = switch (parameters.state()) {
             case PRESENT -> "install ";
@@ -101,8 +111,8 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
         };
         return SystemChange.of(
                         SystemChange.Kind.PACKAGE,
-                        verb + String.join(", ", parameters.name()),
-                        String.join(" ", parameters.name()),
+                        verb + String.join(", ", parameters.packages()),
+                        String.join(" ", parameters.packages()),
                         parameters.state())
                 .with("use", SystemChange.toWord(parameters.use()))
                 .with("critical_units", String.join(" ", facts.listCriticalUnits(host)))
@@ -117,6 +127,6 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     /** Any file may belong to a repository, or be the package to install. */
     @Override
     boolean isAffectedBy(Parameters parameters, String path) {
-        return parameters.state() == State.LATEST || parameters.name().stream().anyMatch(name -> name.startsWith("/"));
+        return parameters.state() == State.LATEST || parameters.packages().stream().anyMatch(name -> name.startsWith("/"));
     }
 }

@@ -38,7 +38,7 @@ class ExampleProofTest {
         var result = new CliRunner(directory).run(arguments).expect(ExitCode.DONE);
 
         assertThat(result.stderr().lines().filter(line -> line.contains("no problems found")))
-                .hasSize(5);
+                .hasSize(6);
     }
 
     @Test

@@ -55,7 +55,6 @@ class SystemStepsTest {
         dnf    | {'name': 'demo', 'state': 'latest'} | yum demo-1; echo edited >/etc/demo.conf
         sysctl | {'name': 'net.ipv4.ip_forward', 'value': 'yes', 'sysctl_file': '/etc/sysctl.d/a.conf'} | sysctl net.ipv4.conf.all.accept_redirects=0 net.ipv4.conf.lo.forwarding=1
         user   | {'name': 'app', 'groups': 'adm,mail', 'comment': 'An app', 'shell': '/bin/bash'} | :
-        group  | {'name': 'app', 'state': 'absent'} | groupadd -U ops,sre app; groupadd later
         """)
     void matchesAnsible(String module, String parameters, String setup) throws Exception {
         var json = parameters.replace('\'', '"');
@@ -93,6 +92,7 @@ class SystemStepsTest {
         user   | {'name': 'app', 'uid': 2000, 'group': 'adm', 'groups': []} | useradd -m -G mail app
         user   | {'name': 'app', 'groups': ['4'], 'append': true} | useradd -G mail app
         user   | {'name': 'app', 'state': 'absent'} | useradd -m -p hash -G mail app; useradd -G mail later
+        group  | {'name': 'app', 'state': 'absent'} | groupadd -U ops,sre app; groupadd later
         group  | {'name': 'app', 'gid': 2000} | useradd app
         group  | {'name': 'app', 'system': true} | :
         """)
@@ -110,6 +110,7 @@ class SystemStepsTest {
                 """);
     }
 
+    @Tag("thorough")
     @Test
     void keepsHoldAndProcessDuringUpgrade() throws Exception {
         var step = "- package: {name: 'demo=1:2', allow_change_held_packages: true}\n";
@@ -153,6 +154,18 @@ class SystemStepsTest {
         """)
     void failsWithoutChanges(String step, String setup, Ending ending, String message) throws Exception {
         assertHostUnchanged(setup, "- " + step + "\n", ending, message);
+    }
+
+    @Tag("thorough")
+    @Test
+    void waitsForPackageManagerAfterInterruption() throws Exception {
+        assertHostUnchanged(":", "- package: {name: demo-cancel}\n", Ending.ROLLED_BACK, "143");
+        assertThat(run("cat /var/log/dpkg.log")).contains("status installed demo-cancel");
+    }
+
+    @Test
+    void plansNothingForEmptyList() throws Exception {
+        assertThat(apply("- package: {name: []}\n", Ending.SUCCEEDED).plannedActions()).isZero();
     }
 
     @Test

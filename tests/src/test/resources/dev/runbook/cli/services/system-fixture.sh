@@ -18,6 +18,8 @@ build() { # name version [deb-field rpm-field]
             install=$after_install purge=$after_purge
             ;;
         demo-broken) install='useradd -r broken; exit 1' ;;
+        # Terminates the recorded process of the action, as a cancellation does.
+        demo-cancel) install='kill $(head -qn 1 /var/lib/runbook/runs/*/running | cut -d " " -f 2 | grep "^[0-9]"); sleep 3; useradd -r late' ;;
     esac
     printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: test' 'License: MIT' 'BuildArch: noarch' 'AutoReqProv: no' "${4-}" \
         %description %install "cp -a $root/etc $root/usr %{buildroot}" %post "$install" %postun "if [ \$1 = 0 ]; then $purge; fi" \
@@ -40,6 +42,7 @@ prepare() {
     build demo-lib 1
     build demo-broken 1 'Depends: demo-lib'
     build demo-next 1 'Conflicts: demo' 'Obsoletes: demo < 3'
+    build demo-cancel 1
     build shell 1 '' 'Provides: /bin/sh'
     # No repository has version 0.
     mv /srv/apt/demo-lib_0.deb /root/old.deb
@@ -77,7 +80,7 @@ describe() {
     apt-mark showauto
     rpm -qa | sort
     sysctl net 2>/dev/null | grep -v conntrack_count
-    find / -xdev -regextype posix-extended \( -name __pycache__ -o -path /usr/lib/python3 -o -path /opt/ansible -o -path /root \
+    find / -xdev -regextype posix-extended \( -name __pycache__ -o -path /usr/lib/python3 -o -path /usr/share/locale -o -path /opt/ansible -o -path /root \
         -o -regex '/var/(lib|cache|log)/(runbook|apt|dpkg.*|rpm|dnf.*|hawkey.log|journal|ldconfig|systemd/timers|wtmp.*|alternatives.log)' \) -prune \
         -o -printf '%p %y %m %U:%G %l\n' | sort
     find /etc /home /usr/bin/demo* /var/lib/demo /var/lib/etcd -type f ! -name '*-' -exec md5sum {} + 2>/dev/null | sort -k 2
