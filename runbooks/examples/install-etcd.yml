@@ -29,6 +29,8 @@ steps:
   - meta: flush_handlers
   - name: Start etcd now and at boot
     service: {name: etcd, state: started, enabled: true}
+    allow:
+      - {rule: RB120, reason: The verify step needs a cluster that exists at planning time. The next step checks health.}
   - name: Check that every member is healthy
     wait-for:
       command: [etcdctl, --endpoints=https://127.0.0.1:2379, --cacert=/etc/etcd/pki/ca.crt,

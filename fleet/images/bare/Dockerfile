@@ -11,7 +11,7 @@ RUN apt-get update -q \
  && apt-get download -q ansible ansible-core \
  && dpkg-deb --fsys-tarfile ansible-core_*.deb | tar -x --strip-components=5 ./usr/lib/python3/dist-packages/ansible \
  && dpkg-deb --fsys-tarfile ansible_*.deb \
-    | tar -x --occurrence --strip-components=5 ./usr/lib/python3/dist-packages/ansible_collections/ansible/posix \
+    | tar -x --occurrence --strip-components=5 ./usr/lib/python3/dist-packages/ansible_collections/ansible/posix/plugins/modules/sysctl.py \
  && cd /srv/apt \
  && rm -rf partial lock /opt/ansible/*.deb /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /etc/apt/sources.list.d/* \
  && apt-ftparchive packages . >Packages \

@@ -4,6 +4,8 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import dev.runbook.api.step.OneOrMany;
+import dev.runbook.api.step.StepContext;
+import dev.runbook.api.step.StepPlan;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -27,8 +29,8 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
     }
 
     public record Parameters(
-            @Doc("Required. The packages, each as NAME, as NAME=VERSION, or as the absolute path of a package file on the"
-                    + " host. A version may contain `*`.")
+            @Doc("Required. The packages, each as NAME, as NAME=VERSION, or as the absolute path of a package file"
+                    + " on the host. A version may contain `*`.")
             @OneOrMany
             Optional<List<String>> name,
 
@@ -83,10 +85,10 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
             }
         }
 
-/** Returns the packages. The list may be empty, as the variables of roles often are. */
-List<String> packages() {
-return name.orElseThrow();
-}
+        /** Returns the packages. The list may be empty, as the variables of roles often are. */
+        List<String> packages() {
+            return name.orElseThrow();
+        }
     }
 
     public PackageStep() {
@@ -98,9 +100,11 @@ return name.orElseThrow();
     }
 
     @Override
- public StepPlan plan(Parameters parameters, StepContext context) {
-return parameters.packages().isEmpty() ? StepPlan.PlannedActions.noOp("the list of packages is empty") : super.plan(parameters, context);
-}
+    public StepPlan plan(Parameters parameters, StepContext context) {
+        return parameters.packages().isEmpty()
+                ? StepPlan.PlannedActions.noOp("the list of packages is empty")
+                : super.plan(parameters, context);
+    }
 
     @Override
     SystemChange toChange(Parameters parameters, String host, Facts facts) {
@@ -127,6 +131,7 @@ return parameters.packages().isEmpty() ? StepPlan.PlannedActions.noOp("the list 
     /** Any file may belong to a repository, or be the package to install. */
     @Override
     boolean isAffectedBy(Parameters parameters, String path) {
-        return parameters.state() == State.LATEST || parameters.packages().stream().anyMatch(name -> name.startsWith("/"));
+        return parameters.state() == State.LATEST
+                || parameters.packages().stream().anyMatch(name -> name.startsWith("/"));
     }
 }

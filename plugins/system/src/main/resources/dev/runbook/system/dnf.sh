@@ -39,7 +39,8 @@ system_dnf_refuse() {
     system_refuse "dnf: $(printf '%s\n' "$system_output" | sed -E '/^(Last metadata|$)/d; s/^Error: *//' | tail -n 4 | paste -s -d ' ')"
 }
 
-# dnf has no machine-readable form of a transaction. Its table wraps a row after a long name.
+# dnf has no machine-readable form of a transaction. Its table wraps a row after a long name, and a size may have no
+# unit. A rollback would miss a row that is not understood, so the number of rows must match the summary.
 system_dnf_resolve() {
     if system_output=$(system_dnf_request command --assumeno 2>&1); then return 0; fi
     case $system_output in *'Transaction Summary'*) ;; *) system_dnf_refuse ;; esac
@@ -54,17 +55,20 @@ system_dnf_resolve() {
         function plain(version) { sub(/^0:/, "", version); return version }
         /^installed / { installed[$2] = plain($3); next }
         /^Transaction Summary/ { ended = 1 }
+        ended && $1 ~ /^(Install|Upgrad|Downgrad|Remov)/ && $3 ~ /^[Pp]ackage/ { total += $2 }
         /^[^ ]/ { section = $1; next }
         ended || section !~ /^(Installing|Upgrading|Downgrading|Removing)/ { next }
         $1 == "replacing" { if (NF == 3) replaced[$2] = plain($3); else replaced[$2 "." $3] = plain($4); next }
         { $0 = wrapped " " $0; wrapped = "" }
-        NF < 6 { wrapped = $0; next }
-        { name = $1 "." $2; listed[name] }
+        NF < 5 { wrapped = $0; next }
+        { name = $1 "." $2; listed[name]; rows++ }
         section ~ /^Removing/ { print name, plain($3), "-"; next }
         { print name, (section ~ /^Installing/ || !(name in installed) ? "-" : installed[name]), plain($3) }
-        END { for (name in replaced) if (!(name in listed)) print name, replaced[name], "-" }' | sort)
-    [ -n "$system_rows" ] || system_refuse "cannot read the transaction that this version of dnf prints"
-    printf '%s\n' "$system_rows"
+        END {
+            for (name in replaced) if (!(name in listed)) print name, replaced[name], "-"
+            exit (!rows || rows != total)
+        }') || system_refuse "cannot read the transaction that this version of dnf prints"
+    printf '%s\n' "$system_rows" | sort
 }
 
 # rpm has no half-configured packages, waits for its own lock, and keeps version locks in a configuration file.

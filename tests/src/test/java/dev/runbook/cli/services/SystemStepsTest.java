@@ -165,7 +165,8 @@ class SystemStepsTest {
 
     @Test
     void plansNothingForEmptyList() throws Exception {
-        assertThat(apply("- package: {name: []}\n", Ending.SUCCEEDED).plannedActions()).isZero();
+        assertThat(apply("- package: {name: []}\n", Ending.SUCCEEDED).plannedActions())
+                .isZero();
     }
 
     @Test
