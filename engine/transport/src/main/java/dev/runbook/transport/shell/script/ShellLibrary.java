@@ -57,12 +57,12 @@ public final class ShellLibrary {
                 .collect(Collectors.joining("\n")));
     }
 
-    /** Reads a script without its comment lines, which are a quarter of its size. */
+    /** Reads a script without its comment lines, which are a quarter of its size. Directives for ShellCheck stay. */
     private static String loadScript(String name) {
         return ShellScript.of(ShellLibrary.class, name + ".sh")
                 .readText()
                 .lines()
-                .filter(line -> !line.stripLeading().startsWith("#"))
+                .filter(line -> !line.stripLeading().startsWith("#") || line.contains("# shellcheck "))
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 }
