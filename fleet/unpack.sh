@@ -25,8 +25,8 @@ unpack() {
         dpkg-deb -x "$package" "$root"
     done
     rm -r "$directory/state" "$directory/cache"
-    loader=$(find "$root/usr" -name 'ld-linux*' | head -n 1)
-    libraries=$(dirname "$(find "$root/usr" -name libc.so.6 | head -n 1)")
+    loader=$(find "$root" -type f -name 'ld-linux*' | head -n 1)
+    libraries=$(dirname "$(find "$root" -name libc.so.6 | head -n 1)")
 }
 
 # write_wrapper FILE COMMAND: writes a script that runs the command with the unpacked C library. Child processes are not

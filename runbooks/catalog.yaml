@@ -4,6 +4,7 @@ Data or quorum is lost:
   restore: The data is lost or wrong, and you have a snapshot.
   restore-lost-quorum: Quorum is lost, but a member still has its data.
   salvage: Quorum is lost, and you only want to save the data.
+  replay: You want a snapshot of an earlier point in time.
   restore-pki: Reinstalled hosts lack their certificates and keys.
   restore-elsewhere: All hosts are lost, and you have an off-site backup.
   install-etcdutl: A restore is rejected because a host lacks etcdutl.

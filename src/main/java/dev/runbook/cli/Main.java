@@ -15,6 +15,7 @@ import dev.runbook.cli.catalog.ShowRunbookCommand;
 import dev.runbook.cli.demo.DemoCommand;
 import dev.runbook.cli.discovery.InventoryCommand;
 import dev.runbook.cli.doctor.DoctorCommand;
+import dev.runbook.cli.history.HistoryCommand;
 import dev.runbook.cli.inventory.FactsCommand;
 import dev.runbook.cli.manual.CompletionCommand;
 import dev.runbook.cli.manual.ManPageCommand;
@@ -90,6 +91,7 @@ public final class Main implements Runnable {
             SnapshotCommand.class,
             BackupsCommand.class,
             BrowseBackupsCommand.class,
+            HistoryCommand.class,
             UndeleteCommand.class,
             ScheduleCommand.class,
             DemoCommand.class,

@@ -11,6 +11,11 @@ sealed interface DemoScenario permits KeyWriteDemoScenario, NamespaceDeletionDem
     /** Changes the cluster's data after the backup, so that the restore has something to undo. */
     void changeDataAfterBackup(Terminal terminal, TestCluster fleet);
 
-    /** Prints the restored data and returns whether it matches the data at the time of the backup. */
+    /** Returns whether the demo restores the moment before the last deletion, instead of the backup itself. */
+    default boolean restoresPointInTime() {
+        return false;
+    }
+
+    /** Prints the restored data and returns whether it is the expected data. */
     boolean verifyRestoredData(Terminal terminal, TestCluster fleet);
 }

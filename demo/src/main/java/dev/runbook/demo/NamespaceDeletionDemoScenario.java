@@ -3,30 +3,36 @@ package dev.runbook.demo;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.fleet.TestCluster;
 
-/** A demo that deletes a namespace after the backup and restores its objects with their original UIDs. */
+/** A demo that deletes a namespace and restores the moment before, including an object that no backup has. */
 final class NamespaceDeletionDemoScenario implements DemoScenario {
     private static final String COLUMNS = "--output=custom-columns=KIND:.kind,NAME:.metadata.name,UID:.metadata.uid";
 
-    private String objectsAtBackup = "";
+    private String objectsBeforeDeletion = "";
 
     @Override
     public void createInitialData(Terminal terminal, TestCluster fleet) {
         runKubectl(terminal, fleet, "create", "namespace", "shop");
         runKubectl(terminal, fleet, "--namespace=shop", "create", "configmap", "prices", "--from-literal=apple=3");
         runKubectl(terminal, fleet, "--namespace=shop", "create", "service", "clusterip", "checkout", "--tcp=80");
-        objectsAtBackup = listObjects(terminal, fleet);
     }
 
     @Override
     public void changeDataAfterBackup(Terminal terminal, TestCluster fleet) {
+        runKubectl(terminal, fleet, "--namespace=shop", "create", "configmap", "newer-than-backup");
+        objectsBeforeDeletion = listObjects(terminal, fleet);
         runKubectl(terminal, fleet, "delete", "namespace", "shop");
         runKubectl(terminal, fleet, "get", "namespaces");
     }
 
     @Override
+    public boolean restoresPointInTime() {
+        return true;
+    }
+
+    @Override
     public boolean verifyRestoredData(Terminal terminal, TestCluster fleet) {
         runKubectl(terminal, fleet, "get", "namespaces");
-        return listObjects(terminal, fleet).equals(objectsAtBackup);
+        return listObjects(terminal, fleet).equals(objectsBeforeDeletion);
     }
 
     private static String listObjects(Terminal terminal, TestCluster fleet) {
@@ -38,6 +44,7 @@ final class NamespaceDeletionDemoScenario implements DemoScenario {
                 "namespace/shop",
                 "configmap/prices",
                 "service/checkout",
+                "configmap/newer-than-backup",
                 "--ignore-not-found",
                 COLUMNS);
     }

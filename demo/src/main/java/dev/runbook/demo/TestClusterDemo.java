@@ -3,19 +3,32 @@ package dev.runbook.demo;
 import dev.runbook.cli.apply.ApplyWorkflow;
 import dev.runbook.cli.demo.ContainerDemo;
 import dev.runbook.cli.demo.DemoCommand;
+import dev.runbook.cli.history.HistoryPrinter;
+import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.inventory.ClusterSession;
+import dev.runbook.cli.options.BackupKeyOptions;
 import dev.runbook.cli.options.ConnectionOptions;
 import dev.runbook.cli.options.ShippedFileLocator;
+import dev.runbook.cli.snapshot.BackupDownloadCache;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.ReportCollector;
+import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.facts.ClusterLogs;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.history.ChangeSummarizer;
+import dev.runbook.etcd.history.UnreachablePointException;
 import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterException;
+import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -86,14 +99,29 @@ public final class TestClusterDemo implements ContainerDemo {
         scenario.changeDataAfterBackup(terminal, fleet);
 
         terminal.println("");
-        printHeading(terminal, "4. Restore the backup", ": runbook apply restore -i INVENTORY -e snapshot=snapshot.db");
-        var restore = run.apply(
-                DemoCommand.buildRequest(
-                        ShippedFileLocator.installationDirectory(), "restore.yml", inventories, "snapshot=" + snapshot),
-                connections,
-                new ApplyWorkflow.ApplySettings(true, true, true));
-        if (restore != ExitCode.DONE) {
-            return restore;
+        var until = scenario.restoresPointInTime()
+                ? Long.toString(findRevisionBeforeDeletion(terminal, inventories, connections))
+                : "";
+        printHeading(
+                terminal,
+                until.isEmpty() ? "4. Restore the backup" : "4. Restore the moment before the deletion",
+                ": runbook apply restore -i INVENTORY -e snapshot=snapshot.db"
+                        + (until.isEmpty() ? "" : " -e until=" + until));
+        try (var scratch = TemporaryDirectory.create()) {
+            var restore = run.apply(
+                    DemoCommand.buildRequest(
+                                    ShippedFileLocator.installationDirectory(),
+                                    "restore.yml",
+                                    inventories,
+                                    "snapshot=" + snapshot)
+                            .with(new RunbookLoadRequest.InputArgument("until=" + until, "-e"))
+                            .with(new BackupDownloadCache(
+                                    terminal, new BackupStoreConnector(new BackupKeyOptions(), connections), scratch)),
+                    connections,
+                    new ApplyWorkflow.ApplySettings(true, true, true));
+            if (restore != ExitCode.DONE) {
+                return restore;
+            }
         }
 
         terminal.println("");
@@ -105,6 +133,24 @@ public final class TestClusterDemo implements ContainerDemo {
                         ? terminal.style().green("The restored cluster matches the plan.") + " Removing the containers."
                         : terminal.style().red("The restored cluster does not match the plan."));
         return restored ? ExitCode.DONE : ExitCode.STUCK;
+    }
+
+    private static long findRevisionBeforeDeletion(
+            Terminal terminal, List<Path> inventories, ConnectionOptions connections)
+            throws UsageException, IOException {
+        terminal.println("$ runbook history -i INVENTORY --last 5");
+        try (var session =
+                ClusterSession.open(terminal, inventories, connections).orElseThrow()) {
+            var history = new ClusterLogs(session.fleet(), session.facts()).readHistory();
+            var summary = new ChangeSummarizer(history.clock(), ChangeSummarizer.Detail.OVERVIEW, 5, Long.MAX_VALUE);
+            history.forEachChange(summary);
+            var deletion = new HistoryPrinter(terminal, history, Optional.empty(), List.of("-i", "INVENTORY"))
+                    .print(summary, true);
+            terminal.println("");
+            return deletion.orElseThrow().first().revision() - 1;
+        } catch (UnreachablePointException | InvalidSnapshotException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private static void printHeading(Terminal terminal, String title, String details) {

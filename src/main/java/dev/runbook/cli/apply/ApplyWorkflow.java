@@ -102,8 +102,14 @@ public final class ApplyWorkflow {
         if (!(planned instanceof PlanResult.MissingInput(var first, var file, var _))) {
             return executeTryingOtherSurvivors(engine, planned, withPasswords, connections, settings);
         }
-        terminal.println("Input \"" + first.input().name() + "\" was not specified. Applying "
-                + first.request().runbook() + " first to create it, then " + request.runbook() + ".");
+        terminal.println(first.input()
+                        .fromIf()
+                        .map(name -> "Input \"" + name + "\" is set. Applying "
+                                + first.request().runbook() + " first to create a new "
+                                + first.input().name())
+                        .orElse("Input \"" + first.input().name() + "\" was not specified. Applying "
+                                + first.request().runbook() + " first to create it")
+                + ", then " + request.runbook() + ".");
         var firstRequest = first.createLoadRequestWithOutputPath(file);
         var code = executeTryingOtherSurvivors(
                 engine,
@@ -119,10 +125,12 @@ public final class ApplyWorkflow {
         terminal.println("");
         terminal.println(
                 "Applying " + request.runbook() + " with " + first.input().name() + "=" + file);
-        var value = new RunbookLoadRequest.InputArgument(first.input().name() + "=" + file, "from");
+
         var second = RunIdentityGenerator.createRunIdentity(store, clock);
         return confirmAndExecute(
-                engine, engine.plan(withPasswords.with(value), second, settings.strict(), planning), settings);
+                engine,
+                engine.plan(first.completeRequest(withPasswords, file), second, settings.strict(), planning),
+                settings);
     }
 
     /**

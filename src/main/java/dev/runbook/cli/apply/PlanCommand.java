@@ -180,6 +180,13 @@ public final class PlanCommand implements Callable<Integer> {
             ReportCollector reporting, Clock clock, RunStore store, PrerequisiteRunbook source, Path target)
             throws UsageException, IOException {
         var name = source.input().name();
+        var condition = source.input().fromIf();
+        if (file != null && condition.isPresent()) {
+            throw new UsageException("cannot save a plan with the input \"" + condition.get()
+                    + "\"; run `runbook apply " + source.request().runbook()
+                    + " -i INVENTORY -e to=FILE` with the same " + name + " and " + condition.get()
+                    + ", then repeat this command with -e " + name + "=FILE and without " + condition.get());
+        }
         if (file != null) {
             throw new UsageException("cannot save a plan without the input \"" + name + "\"; run `runbook apply "
                     + source.request().runbook() + " -i INVENTORY -e to=FILE`, then repeat this command with -e " + name

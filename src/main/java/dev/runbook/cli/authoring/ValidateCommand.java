@@ -131,6 +131,7 @@ public final class ValidateCommand implements Callable<Integer> {
         return checked.missingInputs().stream()
                 .map(input -> input.formatExampleOption()
                         + input.from()
+                                .filter(_ -> !input.mustBeProvided())
                                 .map(name -> " (if this input is omitted, the runbook " + name + " creates the file)")
                                 .orElse(""))
                 .toList();

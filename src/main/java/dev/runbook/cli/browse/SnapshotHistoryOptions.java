@@ -146,7 +146,7 @@ final class SnapshotHistoryOptions {
                         .filter(Backup::hasCompleteSnapshot)
                         .forEach(backup -> snapshots.add(TimestampedSnapshot.of(backup, fetcher)));
             }
-            if (snapshots.isEmpty()) {
+            if (snapshots.isEmpty() && !sources.isEmpty()) {
                 throw new UsageException(
                         "the backup has no complete snapshot; run `runbook backups list STORE` to see why");
             }

@@ -1,13 +1,19 @@
 package dev.runbook.cli.browse;
 
+import dev.runbook.cli.inventory.ClusterSession;
 import dev.runbook.cli.options.ConfirmOptions;
+import dev.runbook.cli.options.InventoryOptions;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.terminal.HostChangeTracker;
 import dev.runbook.cli.terminal.Terminal;
+import dev.runbook.cluster.facts.ClusterLogs;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.history.InferredHistory;
+import dev.runbook.etcd.history.UnreachablePointException;
 import dev.runbook.etcd.objects.ObjectPathArgument;
 import dev.runbook.objects.undelete.LabelSelector;
 import dev.runbook.objects.undelete.ObjectPattern;
+import dev.runbook.objects.undelete.ObjectResult;
 import dev.runbook.objects.undelete.ObjectSelection;
 import dev.runbook.objects.undelete.UndeleteException;
 import dev.runbook.objects.undelete.UndeleteExecutor;
@@ -15,6 +21,7 @@ import dev.runbook.objects.undelete.UndeletePlanner;
 import dev.runbook.reporting.json.BackupJsonOutput;
 import dev.runbook.runner.UsageException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +36,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "undelete",
         description = {
-            "Restores deleted objects or namespaces from the newest backup that contains the missing objects.",
+            "Restores deleted objects or namespaces. With -i, takes their last values from etcd's history and"
+                    + " write-ahead log, which needs no backup. With only --from, uses the newest backup that contains"
+                    + " them.",
             "Lists the objects to restore, including related objects, and asks for confirmation. Existing objects keep"
                     + " their content unless you pass --overwrite."
         })
@@ -44,7 +53,6 @@ public final class UndeleteCommand implements Callable<Integer> {
 
     @Option(
             names = "--from",
-            required = true,
             paramLabel = "BACKUPS",
             description = "A store, a single backup in a store, or a snapshot file. Can be repeated.")
     List<String> locations = new ArrayList<>();
@@ -97,20 +105,34 @@ public final class UndeleteCommand implements Callable<Integer> {
     boolean dryRun;
 
     @Mixin
+    InventoryOptions inventory = new InventoryOptions();
+
+    @Mixin
     ConfirmOptions confirm = new ConfirmOptions();
 
     @Mixin
     SnapshotHistoryOptions options = new SnapshotHistoryOptions();
 
     @Override
-    public Integer call() throws IOException, InvalidSnapshotException, UsageException, InterruptedException {
+    public Integer call()
+            throws IOException, InvalidSnapshotException, UsageException, InterruptedException,
+                    UnreachablePointException {
         var terminal = Terminal.forCurrentProcess(options.output);
         var readyTimeout = options.parseReadyTimeout();
         var selection = parseSelection();
+        if (locations.isEmpty() && inventory.inventories().isEmpty()) {
+            throw new UsageException(
+                    "no source of the objects specified; pass -i FILE to read the history of the etcd members, --from"
+                            + " BACKUPS, or both");
+        }
+        var recent = readRecentHistory(terminal);
         return options.withSnapshotHistory(locations, terminal, history -> {
             var client = options.getOrCreateApiClient();
             var undeleteOptions = options.toUndeleteOptions(overwrite, Optional.ofNullable(targetNamespace));
-            var plan = new UndeletePlanner(history, client, selection, undeleteOptions).planFromNewestUsableBackup();
+            var planner = new UndeletePlanner(history, client, selection, undeleteOptions);
+            var plan = recent.isPresent()
+                    ? planner.planFromHistory(recent.get(), Instant.now())
+                    : planner.planFromNewestUsableBackup();
             terminal.printLines(UndeleteOutputFormatter.formatPlan(plan));
             var changes = plan.objectsToChange().stream()
                     .map(planned -> planned.object().toString())
@@ -129,7 +151,10 @@ public final class UndeleteCommand implements Callable<Integer> {
                 return ExitCode.BAD_INPUT;
             }
             HostChangeTracker.markHostsChanged();
-            var results = UndeleteExecutor.execute(plan, client, readyTimeout, terminal::printNote);
+            var results = new ArrayList<>(UndeleteExecutor.execute(plan, client, readyTimeout, terminal::printNote));
+            plan.unrecoverable()
+                    .forEach(object -> results.add(new ObjectResult(
+                            object, ObjectResult.Outcome.FAILED, "its last value is older than the log")));
             terminal.printLines(UndeleteOutputFormatter.formatResults(results));
             boolean isComplete = UndeleteOutputFormatter.areAllSuccessful(results);
             terminal.emitJson(new BackupJsonOutput.UndeleteResult(
@@ -143,6 +168,25 @@ public final class UndeleteCommand implements Callable<Integer> {
                             .toList()));
             return isComplete ? ExitCode.DONE : ExitCode.STUCK;
         });
+    }
+
+    private Optional<InferredHistory> readRecentHistory(Terminal terminal)
+            throws UsageException, UnreachablePointException, InvalidSnapshotException {
+        if (inventory.inventories().isEmpty()) {
+            return Optional.empty();
+        }
+        if (overwrite) {
+            throw new UsageException(
+                    "--overwrite reverts objects to their state in a backup; use it with --from and without -i");
+        }
+        try (var session = ClusterSession.open(terminal, inventory.inventories(), options.connections)
+                .orElseThrow(() -> new UsageException("the inventory is invalid"))) {
+            terminal.printNote("Reading the database and the write-ahead log");
+            var logs = new ClusterLogs(session.fleet(), session.facts());
+            var history = logs.readHistory();
+            logs.failures().forEach(failure -> terminal.printNote("warning: " + failure));
+            return Optional.of(history);
+        }
     }
 
     private ObjectSelection parseSelection() throws UndeleteException {

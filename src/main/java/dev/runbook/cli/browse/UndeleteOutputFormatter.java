@@ -5,7 +5,6 @@ import dev.runbook.objects.undelete.ObjectResult;
 import dev.runbook.objects.undelete.PlannedObject;
 import dev.runbook.objects.undelete.UndeletePlan;
 import dev.runbook.runtime.plan.UnifiedDiff;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -25,8 +24,7 @@ final class UndeleteOutputFormatter {
 
     static List<String> formatPlan(UndeletePlan plan) {
         var lines = new ArrayList<String>();
-        lines.add("Restoring from " + plan.backup().name() + " (taken at "
-                + plan.backup().taken().truncatedTo(ChronoUnit.SECONDS) + ") to " + plan.cluster() + ":");
+        lines.add("Restoring from " + plan.source() + " to " + plan.cluster() + ":");
         var omitted = new TreeMap<String, Map<String, Integer>>();
         for (var planned : plan.objects()) {
             var symbol = switch (planned.action()) {
@@ -51,6 +49,13 @@ final class UndeleteOutputFormatter {
                                     // Skip the two file header lines of the diff.
                                     .skip(2)
                                     .forEach(line -> lines.add(DETAIL_INDENT + line)));
+        }
+        plan.unrecoverable()
+                .forEach(
+                        object -> lines.add("  ! " + object + "  (deleted, but its last value is older than the log)"));
+        if (!plan.unrecoverable().isEmpty()) {
+            lines.add("hint: Pass --from with a backup that has the objects whose values are missing, or skip them with"
+                    + " --exclude.");
         }
         plan.unreadable().forEach(object -> lines.add("  - " + object + " cannot be decoded"));
         omitted.forEach((reason, kinds) ->

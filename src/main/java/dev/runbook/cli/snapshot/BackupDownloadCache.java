@@ -14,11 +14,13 @@ import dev.runbook.backup.catalog.BackupFinder;
 import dev.runbook.backup.catalog.BackupLocation;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.cli.inventory.BackupStoreConnector;
+import dev.runbook.cli.terminal.CommandError;
 import dev.runbook.cli.terminal.TemporaryDirectory;
 import dev.runbook.cli.terminal.Terminal;
 import dev.runbook.controlplane.step.BackupResolver;
 import dev.runbook.controlplane.step.SignatureStatus;
 import dev.runbook.controlplane.step.SnapshotFacts;
+import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.formats.crypto.DecodingStreams;
 import dev.runbook.runner.UsageException;
@@ -169,6 +171,31 @@ public final class BackupDownloadCache implements RemoteFileResolver, BackupReso
                     .toList();
         } catch (UsageException e) {
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public synchronized boolean isStore(Path local) {
+        var url = backupUrls.get(local);
+        return url == null ? Files.isDirectory(local) : !BackupLocation.hasSelector(url);
+    }
+
+    @Override
+    public List<StoredSnapshot> listSnapshots(Path local) throws IOException {
+        var url = describeOrigin(local.toAbsolutePath());
+        try (var store = access.openStore(url)) {
+            return BackupFinder.listRestorableBackups(
+                            store, access.readAllowedSigners(), Instant.now(), terminal::printNote)
+                    .stream()
+                    .map(backup -> LatestBackup.of(url, backup, List.of()))
+                    .map(backup -> new StoredSnapshot(
+                            resolveLocalPath(backup.location()).orElseThrow(),
+                            backup.taken(),
+                            backup.revision(),
+                            backup.clusterId()))
+                    .toList();
+        } catch (IOException | UsageException e) {
+            throw new IOException(CommandError.of(e).map(CommandError::text).orElse(e.getMessage()), e);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.runbook.backup.catalog.BackupException;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.controlplane.action.execution.NoSuitableMemberException;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.history.UnreachablePointException;
 import dev.runbook.formats.crypto.BackupCryptoException;
 import dev.runbook.objects.undelete.ApiException;
 import dev.runbook.objects.undelete.UndeleteException;
@@ -30,6 +31,7 @@ public record CommandError(String text, ExitCode code) {
                         store.kind() == BackupStoreException.FailureKind.UNREACHABLE
                                 ? ExitCode.PREFLIGHT
                                 : ExitCode.BAD_INPUT);
+            case UnreachablePointException point -> withHint(point, point.hint(), ExitCode.PREFLIGHT);
             case BackupCryptoException crypto -> withHint(crypto, crypto.hint(), ExitCode.BAD_INPUT);
             case BackupException backup -> withHint(backup, backup.hint(), ExitCode.BAD_INPUT);
             case NoSuitableMemberException members -> withHint(members, members.advice(), ExitCode.PREFLIGHT);

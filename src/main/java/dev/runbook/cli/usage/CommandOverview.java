@@ -8,6 +8,7 @@ public final class CommandOverview {
     private static final String COMMANDS = """
         Find out what to do:
           doctor      Diagnose a cluster and print the command that fixes it
+          history     Show recent changes and the commands that undo them
           list        List the shipped runbooks by situation
           show        Show what a runbook does, its inputs and examples
         Run a runbook:
@@ -25,7 +26,7 @@ public final class CommandOverview {
           backups     Create, list, verify, copy and prune the backups in a store
           snapshot    Inspect and compare snapshot files without etcd
           browse      Search backups for Kubernetes objects in a web browser
-          undelete    Restore deleted Kubernetes objects from a backup
+          undelete    Restore deleted Kubernetes objects, even without a backup
         Write a runbook:
           validate    Check runbooks and inventories without connecting to a host
           prove       Test a runbook on simulated hosts with injected failures

@@ -48,8 +48,27 @@ record IncludeArguments(
         }
         return inputs.declareInputs(input -> Optional.ofNullable(arguments.get(input.name()))
                 .or(() -> createReferenceToCallerInput(input))
-                .map(value -> bindArgument(input, value))
+                .map(value -> rejectDerivedFile(input, bindArgument(input, value), inputs))
                 .orElseGet(() -> useDefaultValue(input)));
+    }
+
+    /** An included file cannot start a separate run, so it would silently use the file that it was given. */
+    private VariableDefinition rejectDerivedFile(
+            InputDeclaration input, VariableDefinition value, DeclaredInputs inputs) {
+        if (inputs.declarations().stream().anyMatch(other -> other.fromIf().equals(Optional.of(input.name())))
+                && !resolver.hasUnknownReference(value.references())
+                && (!resolver.isSameOnAllHosts(value.references())
+                        || !value.evaluate(resolver.createScope(), reference.position())
+                                .equals(new EvaluationResult.EvaluatedValue("")))) {
+            problems.accept(Problem.at(
+                    reference.position(),
+                    RunbookInputBinder.MISSING_INPUT_CODE,
+                    "input " + input.name() + " of " + reference.text()
+                            + " needs a separate run, which an included file cannot start",
+                    "replace your declarations of its inputs with `inputs_from: " + reference.text() + "`, and set "
+                            + input.name() + " with -e"));
+        }
+        return value;
     }
 
     private Optional<YamlValue> createReferenceToCallerInput(InputDeclaration input) {

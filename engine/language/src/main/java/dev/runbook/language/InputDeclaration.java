@@ -7,12 +7,15 @@ import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.language.expression.ExpressionType;
 import dev.runbook.language.expression.ScalarFormatter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * An input that a runbook declares.
  *
  * @param from the name of another runbook in the same directory that produces the input's file if no value is provided
+ * @param fromIf the name of a string input. If present, the runbook {@code from} runs exactly if that input is not
+ *     empty, and derives a new file from the file that the user provided.
  * @param choices the permitted values as text, or an empty list to permit any value
  */
 public record InputDeclaration(
@@ -21,6 +24,7 @@ public record InputDeclaration(
         boolean required,
         Optional<Object> defaultValue,
         Optional<String> from,
+        Optional<String> fromIf,
         String description,
         List<String> choices,
         SourcePosition position) {
@@ -45,7 +49,12 @@ public record InputDeclaration(
 
     /** Returns whether the user must set this input, because it has no default and no other runbook produces it. */
     public boolean mustBeProvided() {
-        return required && from.isEmpty();
+        return required && (from.isEmpty() || fromIf.isPresent());
+    }
+
+    /** Returns whether the values of the inputs request a file that is derived from this input's file. */
+    boolean needsDerivedFile(Map<String, ?> values) {
+        return fromIf.filter(name -> values.containsKey(name) && !"".equals(values.get(name))).isPresent();
     }
 
     /** Returns the type as it is written in a runbook, such as {@code list}. */

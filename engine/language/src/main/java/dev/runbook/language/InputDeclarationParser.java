@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 /** Parses the input declarations under a runbook's {@code inputs} key. */
 record InputDeclarationParser(StepParameterBinder binder, Consumer<Problem> problems) {
 
-    static final List<String> KEYS = List.of("type", "required", "default", "description", "choices", "from");
+    static final List<String> KEYS =
+            List.of("type", "required", "default", "description", "choices", "from", "from_if");
 
     List<InputDeclaration> read(YamlValue inputs) {
         List<InputDeclaration> declarations = new ArrayList<>();
@@ -33,7 +34,25 @@ record InputDeclarationParser(StepParameterBinder binder, Consumer<Problem> prob
                         "\"inputs\" must be a mapping of input names to declarations, not " + inputs.describe(),
                         "declare each input by name, for example `archive: {type: path}`"));
         }
+        declarations.forEach(input -> checkCondition(input, declarations));
         return declarations;
+    }
+
+    private void checkCondition(InputDeclaration input, List<InputDeclaration> all) {
+        boolean namesCondition = all.stream()
+                .anyMatch(other -> input.fromIf().equals(Optional.of(other.name()))
+                        && other.type() == ValueType.STRING
+                        && other.defaultValue().equals(Optional.of("")));
+        if (input.fromIf().isPresent() && (input.from().isEmpty() || !namesCondition)) {
+            problems.accept(Problem.at(
+                    input.position(),
+                    "input-declaration",
+                    "input " + input.name()
+                            + " uses \"from_if\", which needs \"from\" and must name a string input with an empty"
+                            + " default",
+                    "set \"from\", and declare `" + input.fromIf().get()
+                            + ": {type: string, default: ''}` in the same file"));
+        }
     }
 
     private Optional<InputDeclaration> read(MappingEntry entry) {
@@ -49,6 +68,7 @@ record InputDeclarationParser(StepParameterBinder binder, Consumer<Problem> prob
                                 entry.name(),
                                 found,
                                 true,
+                                Optional.empty(),
                                 Optional.empty(),
                                 Optional.empty(),
                                 "",
@@ -112,7 +132,15 @@ record InputDeclarationParser(StepParameterBinder binder, Consumer<Problem> prob
         }
         var required = isRequired.orElse(!keys.has("default"));
         return Optional.of(new InputDeclaration(
-                entry.name(), type.get(), required, defaultValue, from, description, choices, position));
+                entry.name(),
+                type.get(),
+                required,
+                defaultValue,
+                from,
+                keys.readString("from_if").map(Scalar::text),
+                description,
+                choices,
+                position));
     }
 
     private Optional<ValueType> parseType(Scalar scalar) {

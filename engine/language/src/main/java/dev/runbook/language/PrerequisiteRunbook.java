@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A runbook that creates an input file for another runbook if the user does not provide the file. The input declaration
+ * A runbook that creates an input file for another runbook if the user does not provide the file, or sets the input
+ * that {@code from_if} names. The input declaration
  * names this runbook in its {@code from} field. This runbook receives the output path in its input {@code to}, along
  * with the values of the inputs that both runbooks declare.
  *
@@ -38,13 +39,31 @@ public record PrerequisiteRunbook(InputDeclaration input, RunbookLoadRequest req
     /** Returns the runbook that can create a missing input file, or empty if loading failed for another reason. */
     public static Optional<PrerequisiteRunbook> findRunbookThatCreatesMissingInput(
             RunbookLoadRequest request, RunbookLoadResult.LoadFailure failed) {
-        var missingInputs =
-                failed.partialResult().map(RunbookLoader::findMissingInputs).orElse(List.of());
+        var missingInputs = failed.partialResult()
+                .map(PrerequisiteRunbook::findInputsToCreate)
+                .orElse(List.of());
         var errors = failed.problems().stream().filter(Problem::isError).toList();
         return missingInputs.size() == 1
                         && errors.stream().allMatch(each -> each.code().equals(RunbookInputBinder.MISSING_INPUT_CODE))
                 ? of(request, missingInputs.getFirst())
                 : Optional.empty();
+    }
+
+    private static List<InputDeclaration> findInputsToCreate(RunbookLoadResult.LoadedRunbook loaded) {
+        var missing = RunbookLoader.findMissingInputs(loaded);
+        return missing.stream().anyMatch(InputDeclaration::mustBeProvided)
+                ? List.of()
+                : loaded.runbook().inputs().stream()
+                        .filter(input -> missing.contains(input) || input.needsDerivedFile(loaded.inputs()))
+                        .toList();
+    }
+
+    /** Returns the request for the calling runbook, after this runbook has created the file. */
+    public RunbookLoadRequest completeRequest(RunbookLoadRequest caller, Path file) {
+        var complete = caller.with(new RunbookLoadRequest.InputArgument(input.name() + "=" + file, "from"));
+        return input.fromIf()
+                .map(name -> complete.with(new RunbookLoadRequest.InputArgument(name + "=", "from")))
+                .orElse(complete);
     }
 
     /**

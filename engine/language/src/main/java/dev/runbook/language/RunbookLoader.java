@@ -146,7 +146,18 @@ public final class RunbookLoader {
         var problems = new ArrayList<>(attempt.problems());
         attempt.loaded().map(RunbookLoadResult.LoadedRunbook::runbook).ifPresent(runbook -> {
             for (var input : runbook.inputs()) {
+                var values = attempt.loaded().orElseThrow().inputs();
+                if (input.needsDerivedFile(values) && values.containsKey(input.name())) {
+                    problems.add(Problem.at(
+                            input.position(),
+                            RunbookInputBinder.MISSING_INPUT_CODE,
+                            "input " + input.fromIf().orElseThrow()
+                                    + " needs a separate run that creates the file for input " + input.name()
+                                    + ", which this command cannot start",
+                            "omit the input " + input.fromIf().orElseThrow()));
+                }
                 PrerequisiteRunbook.of(request, input)
+                        .filter(_ -> input.fromIf().isEmpty() || input.needsDerivedFile(values))
                         .flatMap(source -> source.findProblem(
                                 runbook, toValidationResult(tryLoadWithoutPrerequisiteRunbooks(source.request()))))
                         .ifPresent(problems::add);

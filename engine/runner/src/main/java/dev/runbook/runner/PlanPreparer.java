@@ -74,9 +74,13 @@ final class PlanPreparer {
         providers.forEach(provider -> provider.listPrefetchTasks(request, files).forEach(this::prefetch));
         return switch (new RunbookLoader(engine.catalog()).load(request)) {
             case RunbookLoadResult.LoadFailure failed -> {
-                var inputFileProblems =
-                        failed.partialResult().map(this::checkInputFiles).orElse(List.of());
                 var source = PrerequisiteRunbook.findRunbookThatCreatesMissingInput(request, failed);
+                // A file from which another file is derived is checked by the runbook that reads it.
+                var inputFileProblems = failed.partialResult()
+                        .filter(_ ->
+                                source.flatMap(first -> first.input().fromIf()).isEmpty())
+                        .map(this::checkInputFiles)
+                        .orElse(List.of());
                 if (inputFileProblems.isEmpty() && source.isPresent()) {
                     yield handleMissingInput(source.get(), failed, run);
                 }

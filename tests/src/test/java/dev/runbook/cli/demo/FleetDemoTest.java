@@ -38,7 +38,14 @@ class FleetDemoTest {
     @ResourceLock(ControlPlanes.STACKED_FLEET)
     void restoresTheDeletedNamespace(@TempDir Path directory) throws Exception {
         assertThat(runDemo(directory, "--kubernetes"))
-                .containsSubsequence("namespace \"shop\" deleted", "5. Check the result", "shop", "prices", "checkout");
+                .containsSubsequence(
+                        "namespace \"shop\" deleted",
+                        "namespace shop deleted",
+                        "5. Check the result",
+                        "shop",
+                        "prices",
+                        "checkout",
+                        "newer-than-backup");
     }
 
     private static String runDemo(Path directory, String... options) throws IOException, InterruptedException {

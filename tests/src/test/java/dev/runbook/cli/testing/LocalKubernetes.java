@@ -27,7 +27,7 @@ public final class LocalKubernetes implements AutoCloseable {
         }
     }
 
-    public void start() throws IOException {
+    public void start(String... apiServerFlags) throws IOException {
         int port = freePort();
         runShell("""
             openssl ecparam -name prime256v1 -genkey -noout -out accounts.key
@@ -47,7 +47,7 @@ public final class LocalKubernetes implements AutoCloseable {
                 + " --service-account-signing-key-file accounts.key"
                 // Use loopback addresses for Services, so that calls to a webhook without a server fail immediately.
                 + " --service-cluster-ip-range 127.77.0.0/16 --endpoint-reconciler-type none"
-                + " --authorization-mode RBAC");
+                + " --authorization-mode RBAC " + String.join(" ", apiServerFlags));
         runShell("until kubectl get --raw /readyz; do sleep 1; done");
         startServer("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0"
                 + " --pvclaimbinder-sync-period 1s --service-account-private-key-file accounts.key --root-ca-file"

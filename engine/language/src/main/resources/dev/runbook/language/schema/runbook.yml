@@ -136,6 +136,9 @@ $defs:
           from:
             description: 'For a path input, a runbook in the same directory that creates the file if no path is provided on the command line. The apply command runs that runbook first and passes the file as its `to` input.'
             type: [string, 'null']
+          from_if:
+            description: 'The name of a string input with an empty default. The runbook in `from` then runs only if that input is set, and derives a new file from the provided file.'
+            type: [string, 'null']
           choices: {description: 'The allowed values of the input.', type: [array, 'null'], items: {type: [string, number]}}
         allOf:
           - if: {properties: {required: {const: true}}, required: [required]}

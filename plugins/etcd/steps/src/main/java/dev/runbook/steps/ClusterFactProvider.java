@@ -9,6 +9,7 @@ import dev.runbook.cluster.facts.ClusterFactCollector;
 import dev.runbook.cluster.facts.DirectoryFactCollector;
 import dev.runbook.cluster.facts.MemberDataFactCollector;
 import dev.runbook.cluster.facts.NewControlPlaneFactCollector;
+import dev.runbook.cluster.facts.ReplayFactCollector;
 import dev.runbook.cluster.facts.UnreachableMemberCheck;
 import dev.runbook.cluster.facts.VersionFactCollector;
 import dev.runbook.controlplane.facts.ClusterFacts;
@@ -110,6 +111,7 @@ public final class ClusterFactProvider implements FactProvider {
         var probes = new HashMap<String, List<Probe>>();
         var newHosts = new LinkedHashMap<String, ClusterFactRequest.NewHostConfigRequest>();
         var renewal = Optional.<ClusterFactRequest.CertificateRenewalRequest>empty();
+        var replays = new LinkedHashSet<ClusterFactRequest.ReplayRequest>();
         boolean withKubelets = false;
         for (var each : requests) {
             if (!(each.request() instanceof ClusterFactRequest own)) {
@@ -121,6 +123,7 @@ public final class ClusterFactProvider implements FactProvider {
                     facts = DirectoryFactCollector.addDirectoryFacts(facts, fleet, each.host(), path);
                 case ClusterFactRequest.ProbeRequest(var probe) ->
                     probes.computeIfAbsent(each.host(), _ -> new ArrayList<>()).add(probe);
+                case ClusterFactRequest.ReplayRequest replay -> replays.add(replay);
                 case ClusterFactRequest.KubeletVersionsRequest _ -> withKubelets = true;
                 case ClusterFactRequest.CertificateRenewalRequest request ->
                     renewal = Optional.of(renewal.orElse(request));
@@ -148,6 +151,7 @@ public final class ClusterFactProvider implements FactProvider {
                 .collectFactsForNewHosts(newHosts);
         var sans =
                 renewal.map(ClusterFactRequest.CertificateRenewalRequest::sans).orElse(List.of());
-        return gathered.with(facts).with(site).with(new KubeadmConfigRule.AddedSans(sans));
+        var all = gathered.with(facts).with(site).with(new KubeadmConfigRule.AddedSans(sans));
+        return replays.isEmpty() ? all : all.with(ReplayFactCollector.collect(replays, fleet, facts, sources.files()));
     }
 }

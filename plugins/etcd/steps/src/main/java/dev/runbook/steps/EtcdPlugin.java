@@ -39,6 +39,7 @@ import dev.runbook.steps.newsite.PrepareControlPlaneStep;
 import dev.runbook.steps.newsite.RestorePkiStep;
 import dev.runbook.steps.newsite.UpdateKubernetesObjectsStep;
 import dev.runbook.steps.restore.RecoverMemberDataStep;
+import dev.runbook.steps.restore.ReplayStep;
 import dev.runbook.steps.restore.RestoreStep;
 import dev.runbook.steps.restore.SwitchDataDirectoryStep;
 import dev.runbook.steps.upgrade.EnableDowngradeStep;
@@ -104,7 +105,8 @@ public final class EtcdPlugin implements Plugin {
                 new PostRestoreCheckStep(),
                 new RestartKubeletStep(),
                 new RestoreDrillStep(),
-                new RecoverMemberDataStep());
+                new RecoverMemberDataStep(),
+                new ReplayStep());
     }
 
     @Override

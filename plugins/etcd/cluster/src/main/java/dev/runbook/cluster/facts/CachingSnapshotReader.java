@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 /** Reads local snapshot files. Each file is read once and stays open until the process exits. */
 public final class CachingSnapshotReader implements SnapshotReader {
     private sealed interface CacheEntry {
-        record LoadedSnapshot(SnapshotFacts facts, KeyspaceView keys) implements CacheEntry {}
+        record LoadedSnapshot(SnapshotFacts facts, SnapshotFile.SnapshotContents contents) implements CacheEntry {}
 
         /** A snapshot that was not downloaded and is known only from its manifest in the store. */
         record RemoteSnapshot(SnapshotFacts facts) implements CacheEntry {}
@@ -98,7 +98,8 @@ public final class CachingSnapshotReader implements SnapshotReader {
     public ExpectedRevisionAndHash predictRevisionAndHash(Path path, OptionalLong bump) {
         return switch (getOrLoadEntry(path)) {
             case CacheEntry.LoadedSnapshot good -> {
-                var prediction = good.keys().restoredKeyspaceSummary().predictHashKv(bump);
+                var prediction =
+                        good.contents().keys().restoredKeyspaceSummary().predictHashKv(bump);
                 yield new ExpectedRevisionAndHash(prediction.revision(), OptionalLong.of(prediction.hash()));
             }
             // Predict the restored revision by adding the revision bump to the revision of the last write, which the
@@ -127,8 +128,12 @@ public final class CachingSnapshotReader implements SnapshotReader {
     }
 
     public KeyspaceView keys(Path path) throws InvalidSnapshotException {
+        return contents(path).keys();
+    }
+
+    public SnapshotFile.SnapshotContents contents(Path path) throws InvalidSnapshotException {
         return switch (getOrLoadEntry(path)) {
-            case CacheEntry.LoadedSnapshot good -> good.keys();
+            case CacheEntry.LoadedSnapshot good -> good.contents();
             case CacheEntry.RemoteSnapshot _ ->
                 throw new InvalidSnapshotException(
                         path,
@@ -201,7 +206,7 @@ public final class CachingSnapshotReader implements SnapshotReader {
                                 + "), so it was modified after it was saved",
                         "use another copy of the snapshot"));
             }
-            return new CacheEntry.LoadedSnapshot(toSnapshotFacts(path, summary), contents.keys());
+            return new CacheEntry.LoadedSnapshot(toSnapshotFacts(path, summary), contents);
         } catch (InvalidSnapshotException e) {
             return new CacheEntry.InvalidSnapshot(Problem.onCommandLine(
                     "bad-snapshot",

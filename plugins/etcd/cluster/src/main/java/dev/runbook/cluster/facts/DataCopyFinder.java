@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /** Finds the data that earlier runs retained for a member, and copies such as /var/lib/etcd.bak. */
 record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
@@ -32,12 +34,8 @@ record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
 
     /** Returns the most recently written copies from which a member could start. */
     List<MemberDataOnDisk> findCopies() throws NodeUnreachableException {
-        var candidates = listCandidates();
-        host.query(candidates.stream().map(Candidate::createDatabaseQuery).toList());
-        var newestFirst = candidates.stream()
+        var newestFirst = listNewestFirst().stream()
                 .filter(candidate -> findModificationTime(candidate).isPresent())
-                .sorted(Comparator.comparing(
-                        candidate -> findModificationTime(candidate).orElseThrow(), Comparator.reverseOrder()))
                 .toList();
         var lastRun = newestFirst.stream()
                 .flatMap(candidate -> candidate.run().stream())
@@ -56,6 +54,27 @@ record DataCopyFinder(CachingHostQueryClient host, MemberFacts member) {
             }
         }
         return copies;
+    }
+
+    /** Returns the WAL directories of all copies, newest first. Each is mapped to its run, or else to its data directory. */
+    SequencedMap<String, String> findWalDirectories() throws NodeUnreachableException {
+        var directories = new LinkedHashMap<String, String>();
+        for (var candidate : listNewestFirst()) {
+            directories.put(
+                    findWalDirectory(candidate).orElse(candidate.directory() + "/member/wal"),
+                    candidate.run().orElse(candidate.directory()));
+        }
+        return directories;
+    }
+
+    /** Returns the candidates by the time of their database. Those without a database come last. */
+    private List<Candidate> listNewestFirst() throws NodeUnreachableException {
+        var candidates = listCandidates();
+        host.query(candidates.stream().map(Candidate::createDatabaseQuery).toList());
+        return candidates.stream()
+                .sorted(Comparator.comparing(
+                        candidate -> findModificationTime(candidate).orElse(Instant.MIN), Comparator.reverseOrder()))
+                .toList();
     }
 
     private boolean isAbandoned(String run) throws NodeUnreachableException {

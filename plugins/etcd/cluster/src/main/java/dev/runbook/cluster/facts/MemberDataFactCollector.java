@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 /** Determines how recent an unreachable member's data is from its consistent index and the end of its WAL. */
 public final class MemberDataFactCollector {
     /** The number of 4 KiB file blocks to read per query, for a response of 4 MiB. */
-    private static final int BLOCKS_PER_QUERY = 1024;
+    static final int BLOCKS_PER_QUERY = 1024;
 
     /** Matches a WAL segment name: the sequence number and first index (etcd: server/storage/wal/util.go). */
-    private static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
+    static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");
 
     private static final Pattern SNAPSHOT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.snap");
 
@@ -164,7 +164,7 @@ public final class MemberDataFactCollector {
         return names.stream().filter(pattern.asMatchPredicate()).toList();
     }
 
-    private static long parseIndex(Pattern pattern, String name) {
+    static long parseIndex(Pattern pattern, String name) {
         var matcher = pattern.matcher(name);
         return matcher.matches() ? Long.parseUnsignedLong(matcher.group(1), 16) : 0;
     }

@@ -19,7 +19,8 @@ public sealed interface ControlPlaneAction extends PluginAction
                 AdvanceRaftIndexAction,
                 EncryptionAction,
                 ReplaceKubeadmConfigAction,
-                StreamSnapshot {
+                StreamSnapshot,
+                VerifyReplayAction {
     @Override
     default Execution execution(ActionId id) {
         return ControlPlaneExecutions.forAction(this, id);

@@ -52,6 +52,8 @@ final class ProgressDescriptions {
             case ReplaceKubeadmConfigAction _ -> "updating the ConfigMap kube-system/kubeadm-config";
             case EncryptionAction.StageEncryptionConfig _ -> "preparing the encryption configuration";
             case EncryptionAction.RewriteEncryptedObjects _ -> "rewriting the encrypted objects";
+            case TemporaryClusterAction.ReplaceLog _ -> "installing the write-ahead log";
+            case VerifyReplayAction _ -> "verifying the replayed snapshot";
             case AdvanceRaftIndexAction _ -> "triggering a Raft snapshot on the etcd member";
         };
     }

@@ -107,6 +107,24 @@ public sealed interface TemporaryClusterAction extends ControlPlaneAction {
     }
 
     /**
+     * Replaces the write-ahead log of a restored temporary member that has not started yet.
+     *
+     * @param path the new log, in the temporary directory
+     */
+    @StoredName("temporary.replace-log")
+    record ReplaceLog(RemoteTemporaryDirectory scratch, String name, String path) implements TemporaryClusterAction {
+        @Override
+        public String describe() {
+            return "use " + path + " as the write-ahead log of temporary member " + name;
+        }
+
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return new RollbackStrategy.NoOpRollback("the log is deleted with the temporary directory");
+        }
+    }
+
+    /**
      * Starts a member on restored data in the temporary directory, with the lowest CPU and I/O weight. The member stops
      * when the directory is removed. It also stops when its lifetime expires, in case the runbook controller fails to
      * clean up.

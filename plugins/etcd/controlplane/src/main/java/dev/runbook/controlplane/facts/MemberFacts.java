@@ -83,6 +83,10 @@ public record MemberFacts(
         return data.path() + "/member/snap/db";
     }
 
+    public String walPath() {
+        return walDir.map(DataDirectoryFacts::path).orElse(data.path() + "/member/wal");
+    }
+
     /** Returns the version of the running server, or empty if the member is unreachable. */
     public Optional<String> liveVersion() {
         return live instanceof MemberStatusResult.ReachableMemberStatus answers

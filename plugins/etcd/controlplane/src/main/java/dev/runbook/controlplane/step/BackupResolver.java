@@ -4,6 +4,7 @@ import dev.runbook.api.model.BackupStoreFile;
 import dev.runbook.api.step.RemoteFileResolver;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -67,5 +68,18 @@ public interface BackupResolver {
     /** Verifies the signature of the host files in a backup. The path is the backup's snapshot or a host's archive. */
     default SignatureStatus verifyBackupSignature(Path local) {
         return new SignatureStatus.UnverifiedSignature();
+    }
+
+    /** A backup in a store, which is downloaded to {@code local} when that path is first read. */
+    record StoredSnapshot(Path local, Instant taken, long revision, String clusterId) {}
+
+    /** Returns whether a path stands for a whole backup store, as opposed to one backup or file. */
+    default boolean isStore(Path local) {
+        return false;
+    }
+
+    /** Returns the backups of the store that a path stands for, newest first. Fails if there are none. */
+    default List<StoredSnapshot> listSnapshots(Path store) throws IOException {
+        throw new IOException("this command has no access to backup stores");
     }
 }

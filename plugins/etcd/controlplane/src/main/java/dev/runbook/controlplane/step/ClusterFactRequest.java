@@ -3,6 +3,7 @@ package dev.runbook.controlplane.step;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.controlplane.model.MemberDataLocation;
+import dev.runbook.etcd.history.RecoveryTarget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,4 +54,7 @@ public sealed interface ClusterFactRequest extends FactRequest.PluginRequest {
     record NewHostConfigRequest(
             Optional<Path> backup, Optional<String> address, Optional<String> endpoint, Optional<String> replaces)
             implements ClusterFactRequest {}
+
+    /** Requests the log entries that lead from a snapshot, or from a backup in a store, to a point in time. */
+    record ReplayRequest(Path snapshot, RecoveryTarget until) implements ClusterFactRequest {}
 }

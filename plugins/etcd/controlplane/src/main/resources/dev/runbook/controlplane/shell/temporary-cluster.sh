@@ -106,6 +106,14 @@ rb_complete_snapshot() { # path
     mv -- "$1.part" "$1"
 }
 
+# Replaces the only WAL segment of a restored member. A hard link needs no space, and can be made again after a crash.
+rb_replace_temporary_log() { # directory name path segment
+    rb_require_temporary_directory "$1"
+    rb_owns_temporary_directory "$1" || rb_refuse "$1 does not exist or was not created by this run"
+    rm -f -- "$1/$2/member/wal/$4"
+    ln -- "$3" "$1/$2/member/wal/$4"
+}
+
 # Starts a member in a network namespace of its own. The isolation is "container" if the command creates the namespace.
 # It is "preferred" if the member knows no real peer, so that it may also run where namespaces are not permitted.
 rb_start_temporary_member() { # directory name memory-bytes seconds isolation etcdctl command...

@@ -30,7 +30,19 @@ public record ObjectPathArgument(String text, List<String> segments) {
         if (text.startsWith("/")) {
             return key.equals(text);
         }
+        return matches(RegistryKey.of(key));
+    }
+
+    /** Returns whether the key is that of this object, or of an object in this namespace or of this custom resource type. */
+    public boolean includesEtcdKey(String key) {
         var object = RegistryKey.of(key);
+        return matchesEtcdKey(key) || matches(object.toNamespaceKey()) || matches(object.toDefinitionKey());
+    }
+
+    private boolean matches(RegistryKey object) {
+        if (text.startsWith("/")) {
+            return RegistryKey.of(text).equals(object);
+        }
         return object.isKind(segments.getFirst())
                 && object.name().equals(segments.getLast())
                 && object.namespace().equals(segments.size() == 3 ? segments.get(1) : "");

@@ -15,6 +15,8 @@ import java.util.Set;
  * @param name the object name, or the entire key if the key does not belong to a Kubernetes object
  */
 public record RegistryKey(String resource, String namespace, String name) {
+    private static final String DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
+
     /** The built-in resources whose key prefix has two path segments instead of one. */
     private static final Set<List<String>> TWO_SEGMENT_RESOURCES =
             Set.of(List.of("services", "specs"), List.of("services", "endpoints"));
@@ -112,5 +114,20 @@ public record RegistryKey(String resource, String namespace, String name) {
     /** Returns the plural resource name without its API group. */
     public String plural() {
         return resource.substring(resource.indexOf('/') + 1);
+    }
+
+    /** Returns whether this is a namespace or a CustomResourceDefinition, whose deletion deletes other objects. */
+    public boolean canContainObjects() {
+        return resource.equals("namespaces") || resource.equals(DEFINITIONS);
+    }
+
+    /** Returns the key of the object's namespace. No such object exists if the object is cluster-scoped. */
+    public RegistryKey toNamespaceKey() {
+        return new RegistryKey("namespaces", "", namespace);
+    }
+
+    /** Returns the key of the object's CustomResourceDefinition. No such object exists for a built-in kind. */
+    public RegistryKey toDefinitionKey() {
+        return new RegistryKey(DEFINITIONS, "", plural() + "." + resource.split("/", -1)[0]);
     }
 }

@@ -3,16 +3,23 @@ package dev.runbook.etcd.snapshot;
 import dev.runbook.etcd.bbolt.BboltCursor;
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
+import dev.runbook.etcd.store.KeyRevision;
 import dev.runbook.etcd.store.LiveKeyIndex;
 import dev.runbook.etcd.store.MvccKeyValue;
 import dev.runbook.etcd.store.OffHeapLongList;
+import dev.runbook.etcd.store.ProtobufView;
 import java.lang.foreign.MemorySegment;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The live keys and values as clients saw them at one revision, indexed in one pass over the snapshot. The index uses
@@ -120,9 +127,7 @@ public final class KeyspaceView {
                         visitor.visit(key);
                     }
                 }
-                chosen.sort((left, right) -> MappedMemoryReader.compare(
-                        index.readKeyValueFromLeafElement(left).name(),
-                        index.readKeyValueFromLeafElement(right).name()));
+                chosen.sort(this::compareKeys);
                 for (int position = 0; position < chosen.size(); position++) {
                     visitor.visit(index.readKeyValueFromLeafElement(chosen.get(position)));
                 }
@@ -139,6 +144,65 @@ public final class KeyspaceView {
                 visitor.visit(MvccKeyValue.parseProtobuf(cursor.value(), cursor::createCorruptionError));
             }
             return true;
+        });
+    }
+
+    /** Visits every stored change in revision order, except for the entry that a revision bump writes. */
+    public void forEachChange(BiConsumer<KeyRevision, MvccKeyValue> visitor) throws InvalidSnapshotException {
+        snapshot.<Boolean>readWithCorruptionCheck(() -> {
+            var cursor = snapshot.requireBucket("key").cursor();
+            while (cursor.advanceWithoutCorruptionCheck()) {
+                var key = MvccKeyValue.parseProtobuf(cursor.value(), cursor::createCorruptionError);
+                if (key.name().byteSize() > 0) {
+                    visitor.accept(KeyRevision.readAt(cursor), key);
+                }
+            }
+            return true;
+        });
+    }
+
+    /** Visits every live key in file order, which avoids sorting. */
+    public void forEachKeyInFileOrder(KeyVisitor visitor) throws InvalidSnapshotException {
+        visit(_ -> true, _ -> true, false, visitor);
+    }
+
+    /** Returns the live keys in byte order. The list reads from the file, and needs 8 bytes of heap for each key. */
+    public List<MvccKeyValue> listSortedKeys() throws InvalidSnapshotException {
+        long[] elements = snapshot.readWithCorruptionCheck(() -> {
+            try (var all = new OffHeapLongList()) {
+                index.forEach(slot -> all.add(index.elementOffset(slot)));
+                all.sort(this::compareKeys);
+                return IntStream.range(0, all.size()).mapToLong(all::get).toArray();
+            }
+        });
+        return new AbstractList<>() {
+            @Override
+            public MvccKeyValue get(int position) {
+                return index.readKeyValueFromLeafElement(elements[position]);
+            }
+
+            @Override
+            public int size() {
+                return elements.length;
+            }
+        };
+    }
+
+    private int compareKeys(long leftElement, long rightElement) {
+        return MappedMemoryReader.compare(
+                index.readKeyValueFromLeafElement(leftElement).name(),
+                index.readKeyValueFromLeafElement(rightElement).name());
+    }
+
+    /** Returns the IDs of the leases. Leases have no history, so the result does not depend on the view's revision. */
+    public Set<Long> readLeaseIds() throws InvalidSnapshotException {
+        return snapshot.readWithCorruptionCheck(() -> {
+            var leases = new HashSet<Long>();
+            var cursor = snapshot.requireBucket("lease").cursor();
+            while (cursor.advanceWithoutCorruptionCheck()) {
+                leases.add(new ProtobufView(cursor.value()).getLong(1));
+            }
+            return leases;
         });
     }
 

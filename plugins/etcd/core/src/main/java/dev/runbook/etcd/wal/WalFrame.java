@@ -32,15 +32,17 @@ public final class WalFrame {
                 .build();
         int length = message.getSerializedSize();
         int padding = -length & 7;
-        long header = length | (padding == 0 ? 0 : (long) (PADDED | padding) << LENGTH_BITS);
+        
         return ByteBuffer.allocate(Long.BYTES + length + padding)
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(header)
+                .putLong(encodeHeader(length))
                 .put(message.toByteArray())
                 .array();
     }
 
-    /** Encodes the values as a protobuf message of varint fields, numbered from 1. */
+    static long encodeHeader(long length) { long padding = -length & 7; return length | (padding == 0 ? 0 : (PADDED | padding) << LENGTH_BITS); }
+
+/** Encodes the values as a protobuf message of varint fields, numbered from 1. */
     public static byte[] encodeVarintFields(long... values) {
         return toVarintFields(values).build().toByteArray();
     }

@@ -1,9 +1,6 @@
 package dev.runbook.etcd.wal;
 
-import dev.runbook.etcd.bbolt.CorruptPageException;
-import dev.runbook.etcd.bbolt.MappedMemoryReader;
-import dev.runbook.etcd.store.Crc32c;
-import dev.runbook.etcd.store.ProtobufFieldReader;
+import dev.runbook.etcd.store.ProtobufView;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 
@@ -36,30 +33,22 @@ public final class WalTailReader {
     public boolean readChunk(byte[] chunk) {
         var bytes = Arrays.copyOf(pendingBytes, pendingBytes.length + chunk.length);
         System.arraycopy(chunk, 0, bytes, pendingBytes.length, chunk.length);
-        var segment = MemorySegment.ofArray(bytes);
-        int at = 0;
-        while (!ended && bytes.length - at >= Long.BYTES) {
-            long header = MappedMemoryReader.readLittleEndian64(segment, at);
-            long length = header & ((1L << WalFrame.LENGTH_BITS) - 1);
-            int padding = header < 0 ? (int) (header >>> WalFrame.LENGTH_BITS) & 7 : 0;
-            long end = at + Long.BYTES + length + padding;
-            if (header == 0) {
-                ended = true;
-            } else if (length > Integer.MAX_VALUE / 4) {
-                // etcd never writes a WAL record of this size, so the record must be corrupt.
-                ended = true;
-                damaged = true;
-            } else if (end > bytes.length) {
+        var records = new WalRecordReader(MemorySegment.ofArray(bytes), crc);
+        while (!ended) {
+            var result = records.advance();
+            if (result == WalRecordReader.Result.INCOMPLETE) {
                 break;
-            } else if (processRecord(segment.asSlice(at + Long.BYTES, length))) {
-                offset += end - at;
-                at = (int) end;
+            }
+            if (result == WalRecordReader.Result.RECORD) {
+                applyRecord(records.type(), records.data());
             } else {
                 ended = true;
-                damaged = true;
+                damaged = result == WalRecordReader.Result.DAMAGED;
             }
         }
-        pendingBytes = Arrays.copyOfRange(bytes, at, bytes.length);
+        offset += records.offset();
+        crc = records.crc();
+        pendingBytes = Arrays.copyOfRange(bytes, (int) records.offset(), bytes.length);
         return !ended;
     }
 
@@ -67,76 +56,31 @@ public final class WalTailReader {
         return new WalEndPosition(memberId, clusterId, term, index, votedTerm, votedFor, commit, offset, crc, damaged);
     }
 
-    /** Processes a WAL record. Returns false on a checksum mismatch, which indicates a partial write. */
-    private boolean processRecord(MemorySegment message) {
-        try {
-            long type = 0;
-            long storedChecksum = 0;
-            var data = MemorySegment.NULL;
-            for (var fields = createFieldReader(message); fields.advanceToNextField(); ) {
-                switch (fields.fieldNumber()) {
-                    case 1 -> type = fields.varintValue();
-                    case 2 -> storedChecksum = fields.varintValue();
-                    case 3 -> data = fields.bytes();
-                    default -> {}
-                }
-            }
-            if (type == WalFrame.CRC) {
-                crc = storedChecksum;
-                return true;
-            }
-            long expected = Crc32c.extendChecksum(crc, data);
-            if (expected != storedChecksum) {
-                return false;
-            }
-            crc = expected;
-            applyRecord((int) type, readVarintFields(data));
-            return true;
-        } catch (CorruptPageException incomplete) {
-            return false;
-        }
-    }
-
-    private void applyRecord(int type, long[] numbers) {
+    private void applyRecord(int type, ProtobufView data) {
         switch (type) {
             case WalFrame.METADATA -> {
-                memberId = numbers[1];
-                clusterId = numbers[2];
+                memberId = data.getLong(1);
+                clusterId = data.getLong(2);
             }
             case WalFrame.ENTRY -> {
                 // A later Raft entry with a lower index overwrites the log from that index onward.
-                term = numbers[2];
-                index = numbers[3];
+                term = data.getLong(2);
+                index = data.getLong(3);
             }
             case WalFrame.STATE -> {
-                votedTerm = numbers[1];
-                votedFor = numbers[2];
-                commit = numbers[3];
+                votedTerm = data.getLong(1);
+                votedFor = data.getLong(2);
+                commit = data.getLong(3);
             }
             case WalFrame.SNAPSHOT -> {
                 // A snapshot received from the leader replaces all earlier Raft log entries.
-                if (numbers[1] > index) {
-                    index = numbers[1];
-                    term = numbers[2];
+                if (data.getLong(1) > index) {
+                    index = data.getLong(1);
+                    term = data.getLong(2);
                 }
             }
             default -> {}
         }
-    }
-
-    /** Returns the values of the varint fields 1 to 3 of a protobuf message, indexed by field number. */
-    private static long[] readVarintFields(MemorySegment message) {
-        var numbers = new long[4];
-        for (var fields = createFieldReader(message); fields.advanceToNextField(); ) {
-            if (fields.fieldNumber() < numbers.length) {
-                numbers[fields.fieldNumber()] = fields.varintValue();
-            }
-        }
-        return numbers;
-    }
-
-    private static ProtobufFieldReader createFieldReader(MemorySegment message) {
-        return new ProtobufFieldReader(message, reason -> new CorruptPageException(0, 0, reason));
     }
 
     /**

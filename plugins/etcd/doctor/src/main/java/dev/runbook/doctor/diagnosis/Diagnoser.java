@@ -64,6 +64,7 @@ public final class Diagnoser {
         new NetworkChecks(cluster, commands).checkPeersOutsideInventory().ifPresent(found::add);
         found.addAll(certificates.findCauses());
         found.addAll(latency.findCauses());
+        new WalChecks(cluster).findCause().ifPresent(found::add);
         found.addAll(new DatabaseChecks(cluster, commands).findCauses());
         cluster.reachableHosts().forEach(host -> found.addAll(new HostChecks(cluster, commands, host).findCauses()));
         var serviceCauses = diagnoseServices();
@@ -92,7 +93,12 @@ public final class Diagnoser {
                         .map(name -> HostSummary.of(cluster, name))
                         .toList(),
                 causes,
-                Stream.of(runs.listNotes(), certificates.listNotes(), latency.listNotes(), listClusterNotes())
+                Stream.of(
+                                runs.listNotes(),
+                                certificates.listNotes(),
+                                latency.listNotes(),
+                                listClusterNotes(),
+                                new WalChecks(cluster).listNotes())
                         .flatMap(List::stream)
                         .toList());
     }

@@ -219,6 +219,14 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .ifPresent(found -> options.put(found.toSource(), buildRestoreFromBackupStep(found, survivor)));
 
         var steps = new ArrayList<NextStep>();
+        var logs = new WalChecks(cluster);
+        if (intact.isEmpty()) {
+            backup.filter(logs::hasLogOf)
+                    .ifPresent(found -> steps.add(buildReplayStep(
+                            "Replay the surviving write-ahead log onto the latest backup.",
+                            found.location(),
+                            found.keyOptions())));
+        }
         if (survivor.isEmpty() && !survivors.isEmpty()) {
             // The files of the survivors could not be read, so their data cannot be compared.
             steps.add(buildRestoreFromSurvivorStep(survivors, intact));
@@ -231,12 +239,26 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             steps.add(NextStep.createInspectionStep(
                     "Name your backup store, and doctor prints the command that restores the latest backup.",
                     commands.formatSubcommand(List.of("doctor"), List.of("--backups", "STORE"))));
+            if (logs.hasLog()) {
+                steps.add(buildReplayStep(
+                        "If your backup is a snapshot file, replay the surviving write-ahead log onto that file.",
+                        "FILE",
+                        List.of()));
+            }
             steps.add(new NextStep(
                     "If your backup is a snapshot file, restore that file.",
                     List.of(commands.formatApply("restore", "snapshot=FILE")),
                     RESTORE_DOWNTIME + "; writes after the snapshot are lost"));
         }
         return steps;
+    }
+
+    private NextStep buildReplayStep(String description, String snapshot, List<String> keyOptions) {
+        var command = commands.formatApply("restore", "snapshot=" + snapshot, "until=latest");
+        return new NextStep(
+                description,
+                List.of((command + " " + CommandText.formatCommandLine(keyOptions)).strip()),
+                RESTORE_DOWNTIME + "; no write in the log is lost");
     }
 
     /** Describes the data of a host's member. The status is used if the files of a running member were not readable. */

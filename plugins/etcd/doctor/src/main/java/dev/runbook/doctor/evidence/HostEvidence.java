@@ -3,6 +3,7 @@ package dev.runbook.doctor.evidence;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.cluster.facts.WalReach;
 import dev.runbook.transport.NodeLockRequest;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param apiServerFailure the reason why the host's API server is not ready
  * @param peerProbes the result of connecting from this host to each peer URL, including the host's own URL
  * @param movedManifests the path of each missing manifest that was found in another directory, by component name
+ * @param wal how far back the write-ahead log of the host's member reaches
  */
 public record HostEvidence(
         Duration clockOffset,
@@ -29,7 +31,8 @@ public record HostEvidence(
         Map<String, ProbeResult> peerProbes,
         List<StrayManifest> strayManifests,
         Map<String, String> movedManifests,
-        Optional<HeldLock> lock) {
+        Optional<HeldLock> lock,
+        Optional<WalReach> wal) {
     public HostEvidence {
         fileSystems = List.copyOf(fileSystems);
         logs = Map.copyOf(logs);

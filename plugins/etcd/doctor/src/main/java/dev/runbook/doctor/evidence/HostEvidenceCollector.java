@@ -8,6 +8,7 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.cluster.facts.RemoteWal;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.action.ControlPlaneQuery;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -62,7 +63,10 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 probePeers(peerUrls),
                 findStrayManifests(),
                 findMovedManifests(),
-                host.identity().uid() == 0 ? readLock(localRuns) : Optional.empty());
+                host.identity().uid() == 0 ? readLock(localRuns) : Optional.empty(),
+                host.member().isPresent() && !nodes.isSimulated()
+                        ? new RemoteWal(node(), host.member().get().walPath()).readReach()
+                        : Optional.empty());
     }
 
     private Node node() {

@@ -789,4 +789,16 @@ class DiagnoserTest {
         assertThat(cluster.diagnose().causes().stream().map(Cause::formatTitle).collect(Collectors.joining("\n")))
                 .isEqualTo(expected);
     }
+
+    @Test
+    void warnsOnlyIfNoLogReachesBackToLatestBackup() {
+        var cluster = SampleCluster.stacked().addBackup(1).setLogAge("cp1", Duration.ofMinutes(59));
+        assertThat(cluster.diagnose().causes())
+                .extracting(Cause::kind)
+                .containsExactly(CauseKind.BACKUP_OLDER_THAN_WAL);
+
+        var covered = cluster.setLogAge("cp2", Duration.ofMinutes(61)).diagnose();
+        assertThat(covered.causes()).isEmpty();
+        assertThat(covered.notes()).singleElement().asString().contains("reaches back at least 61 min");
+    }
 }

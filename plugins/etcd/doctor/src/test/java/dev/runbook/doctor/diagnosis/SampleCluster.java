@@ -8,6 +8,7 @@ import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
+import dev.runbook.cluster.facts.WalReach;
 import dev.runbook.cluster.health.HealthIndicator;
 import dev.runbook.cluster.health.MemberHealth;
 import dev.runbook.controlplane.facts.CertificateFile;
@@ -70,6 +71,7 @@ final class SampleCluster {
                             facts.of(host).member().isPresent() ? probes : Map.of(),
                             List.of(),
                             Map.of(),
+                            Optional.empty(),
                             Optional.empty()));
         }
     }
@@ -318,6 +320,23 @@ final class SampleCluster {
         liveData = Optional.of(new LiveDataEstimate(liveBytes, "/registry/events/shop/", liveBytes / 2));
         return setStatus("alarms", List.of("NOSPACE a1"))
                 .setStatus("database", Optional.of(new MemberStatusResult.DatabaseSize(2L << 30, 2L << 30)));
+    }
+
+    SampleCluster setLogAge(String host, Duration age) {
+        hosts.computeIfPresent(
+                host,
+                (_, old) -> new HostEvidence(
+                        old.clockOffset(),
+                        old.fileSystems(),
+                        old.runtimeFailure(),
+                        old.logs(),
+                        old.apiServerFailure(),
+                        old.peerProbes(),
+                        old.strayManifests(),
+                        old.movedManifests(),
+                        old.lock(),
+                        Optional.of(new WalReach(1, 0xc1, true, SampleFacts.NOW.minus(age)))));
+        return this;
     }
 
     SampleCluster addBackup(long revision) {

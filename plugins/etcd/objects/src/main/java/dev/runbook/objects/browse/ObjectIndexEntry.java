@@ -21,7 +21,7 @@ public record ObjectIndexEntry(String key, long revision, int checksum, int byte
      * Creates the index entry for an etcd key. Reuses {@code previous} if the key is unchanged, to avoid parsing the
      * object's labels again.
      */
-    static ObjectIndexEntry of(String name, MvccKeyValue key, @Nullable ObjectIndexEntry previous) {
+    public static ObjectIndexEntry of(String name, MvccKeyValue key, @Nullable ObjectIndexEntry previous) {
         var value = key.valueBytes();
         var sum = new CRC32C();
         sum.update(value);

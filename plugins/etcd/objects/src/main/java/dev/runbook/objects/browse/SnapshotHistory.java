@@ -128,6 +128,11 @@ public final class SnapshotHistory implements AutoCloseable {
                 .findKey(name)
                 .map(MvccKeyValue::valueBytes)
                 .orElse(new byte[0]);
+        return decrypt(name, value);
+    }
+
+    /** Decrypts a value if possible, and otherwise returns it unchanged. */
+    public byte[] decrypt(byte[] name, byte[] value) {
         try {
             return encryption.isEmpty() ? value : encryption.get().decrypt(name, value);
         } catch (DecryptionException encrypted) {

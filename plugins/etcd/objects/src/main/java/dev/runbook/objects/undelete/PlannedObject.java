@@ -4,6 +4,7 @@ import dev.runbook.etcd.objects.KubectlYamlWriter;
 import dev.runbook.etcd.objects.RestoreStage;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -60,6 +61,17 @@ public record PlannedObject(
                 case KEEP, SKIP, OMIT, BLOCKED -> false;
             };
         }
+    }
+
+    PlannedObject withNote(String note) {
+        return new PlannedObject(
+                object,
+                live,
+                action,
+                stage,
+                reason,
+                Stream.concat(Stream.of(note), notes.stream()).toList(),
+                restoresStatus);
     }
 
     /** The YAML of an object before and after it is overwritten, with Secret values hidden. */

@@ -7,7 +7,6 @@ import dev.runbook.etcd.objects.StoredObject;
 import dev.runbook.etcd.objects.UnstructuredObject;
 import dev.runbook.objects.browse.ObjectIndexEntry;
 import dev.runbook.objects.browse.SnapshotHistory;
-import dev.runbook.objects.browse.TimestampedSnapshot;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The selected Kubernetes objects in one backup, together with their dependencies. */
 public final class RelatedObjects {
-    private static final String DEFINITIONS = "apiextensions.k8s.io/customresourcedefinitions";
+
     private static final String SYSTEM_NAMESPACE_KEY = "namespaces/kube-system";
 
     /**
@@ -93,8 +92,7 @@ public final class RelatedObjects {
     record BackupObject(
             RegistryKey key, ApiObject object, SelectionReason origin, String relation, List<String> unknownFields) {}
 
-    private final SnapshotHistory history;
-    private final int position;
+    private final ObjectSource source;
     private final ObjectSelection selection;
 
     /**
@@ -110,9 +108,8 @@ public final class RelatedObjects {
     private final Set<RegistryKey> excluded = new HashSet<>();
     private final Deque<BackupObject> unvisited = new ArrayDeque<>();
 
-    private RelatedObjects(SnapshotHistory history, int position, ObjectSelection selection) {
-        this.history = history;
-        this.position = position;
+    private RelatedObjects(ObjectSource source, ObjectSelection selection) {
+        this.source = source;
         this.selection = selection;
     }
 
@@ -120,9 +117,9 @@ public final class RelatedObjects {
      * Collects the requested objects and their dependencies from one backup. Returns empty if a requested object is
      * missing or nothing is selected.
      */
-    static Optional<RelatedObjects> collectFromBackup(SnapshotHistory history, int position, ObjectSelection selection)
+    static Optional<RelatedObjects> collect(ObjectSource source, ObjectSelection selection)
             throws IOException, InvalidSnapshotException {
-        var entries = history.loadIndex(position);
+        var entries = source.loadIndex();
         var targets = new ArrayList<String>();
         for (var target : selection.targets()) {
             var keys = entries.stream()
@@ -139,7 +136,7 @@ public final class RelatedObjects {
             }
             targets.addAll(keys);
         }
-        var related = new RelatedObjects(history, position, selection);
+        var related = new RelatedObjects(source, selection);
         related.indexObjectsOfTargetCluster(entries, targets);
         for (var target : targets) {
             related.addRequestedObject(RegistryKey.of(target));
@@ -157,12 +154,17 @@ public final class RelatedObjects {
      */
     public static Optional<UnstructuredObject> readObject(SnapshotHistory history, int position, String key)
             throws IOException, InvalidSnapshotException {
-        return UnstructuredObject.tryDecode(StoredObject.of(history.readValue(position, key)))
+        return readObject(new ObjectSource.InBackup(history, position), key);
+    }
+
+    static Optional<UnstructuredObject> readObject(ObjectSource source, String key)
+            throws IOException, InvalidSnapshotException {
+        return UnstructuredObject.tryDecode(StoredObject.of(source.readValue(key)))
                 .filter(tree -> tree.matchesRegistryKey(RegistryKey.of(key)));
     }
 
-    TimestampedSnapshot snapshot() {
-        return history.snapshot(position);
+    ObjectSource source() {
+        return source;
     }
 
     List<BackupObject> objects() {
@@ -220,11 +222,10 @@ public final class RelatedObjects {
     }
 
     private void addRequestedObject(RegistryKey target) throws IOException, InvalidSnapshotException {
-        boolean hasContents =
-                target.resource().equals("namespaces") || target.resource().equals(DEFINITIONS);
+
         if (!selection.hasFilters()) {
             addObject(target, SelectionReason.TARGET, "");
-        } else if (!hasContents) {
+        } else if (!target.canContainObjects()) {
             throw new UndeleteException(
                     "--selector, --release and --include filter the objects of a namespace or a"
                             + " CustomResourceDefinition, but "
@@ -236,7 +237,7 @@ public final class RelatedObjects {
     private void addObjectsOfNamespaceOrCrd(RegistryKey target) throws IOException, InvalidSnapshotException {
         for (var entry : index.entrySet()) {
             var key = entry.getKey();
-            boolean isInside = target.equals(toNamespaceKey(key)) || target.equals(toCrdKey(key));
+            boolean isInside = target.equals(key.toNamespaceKey()) || target.equals(key.toDefinitionKey());
             if (selection.isIncluded(key)
                     && (isInside || belongsToHelmReleaseInNamespace(target, key, entry.getValue()))
                     // An unreadable object might match the user's filters, so it must be reported.
@@ -268,8 +269,8 @@ public final class RelatedObjects {
         while (!unvisited.isEmpty()) {
             var next = unvisited.remove();
             var object = next.object();
-            addObject(toNamespaceKey(next.key()), SelectionReason.DEPENDENCY, "contains " + object);
-            addObject(toCrdKey(next.key()), SelectionReason.DEPENDENCY, "defines " + object);
+            addObject(next.key().toNamespaceKey(), SelectionReason.DEPENDENCY, "contains " + object);
+            addObject(next.key().toDefinitionKey(), SelectionReason.DEPENDENCY, "defines " + object);
             addOwnerObjects(object);
             for (var key : findReferences(object)) {
                 addObject(key, SelectionReason.DEPENDENCY, "referenced by " + object);
@@ -389,9 +390,7 @@ public final class RelatedObjects {
         } else if (!isExcluded) {
             unreadable.put(
                     key,
-                    key + " ("
-                            + StoredObject.of(history.readValue(position, entry.key()))
-                                    .encoding() + ")");
+                    key + " (" + StoredObject.of(source.readValue(entry.key())).encoding() + ")");
         }
     }
 
@@ -399,18 +398,9 @@ public final class RelatedObjects {
         var tree = decoded.get(key);
         if (tree == null) {
             var entry = index.get(key);
-            tree = entry == null ? Optional.empty() : readObject(history, position, entry.key());
+            tree = entry == null ? Optional.empty() : readObject(source, entry.key());
             decoded.put(key, tree);
         }
         return tree;
-    }
-
-    private static RegistryKey toNamespaceKey(RegistryKey object) {
-        return new RegistryKey("namespaces", "", object.namespace());
-    }
-
-    private static RegistryKey toCrdKey(RegistryKey object) {
-        return new RegistryKey(
-                DEFINITIONS, "", object.plural() + "." + object.resource().split("/", -1)[0]);
     }
 }

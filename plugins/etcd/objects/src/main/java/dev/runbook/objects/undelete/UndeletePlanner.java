@@ -1,10 +1,15 @@
 package dev.runbook.objects.undelete;
 
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.history.InferredHistory;
 import dev.runbook.objects.browse.SnapshotHistory;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Chooses a backup and compares it with the cluster. Planning only reads from the API server and never sends it data
@@ -19,8 +24,9 @@ public record UndeletePlanner(
     public UndeletePlan planFromNewestUsableBackup()
             throws IOException, InvalidSnapshotException, InterruptedException {
         UndeletePlan newest = null;
+        var newestName = "";
         for (int position = 0; position < history.size(); position++) {
-            var related = RelatedObjects.collectFromBackup(history, position, selection)
+            var related = RelatedObjects.collect(new ObjectSource.InBackup(history, position), selection)
                     .filter(found -> !found.isDeletionInProgress());
             if (related.isEmpty()) {
                 continue;
@@ -39,11 +45,14 @@ public record UndeletePlanner(
                 return newest == null
                         ? plan
                         : plan.withWarning("using an older backup because the newer backup "
-                                + newest.backup().name()
+                                + newestName
                                 + " contains no selected object that needs to be restored; check that the plan"
                                 + " does not restore objects that were deleted or changed on purpose");
             }
-            newest = newest == null ? plan : newest;
+            if (newest == null) {
+                newest = plan;
+                newestName = history.snapshot(position).name();
+            }
         }
         if (newest == null) {
             throw new UndeleteException(
@@ -57,10 +66,51 @@ public record UndeletePlanner(
     /** Builds a plan for restoring deleted objects from the backup with the given index in the snapshot history. */
     public UndeletePlan planFromBackup(int position)
             throws IOException, InvalidSnapshotException, InterruptedException {
-        return buildPlan(RelatedObjects.collectFromBackup(history, position, selection)
+        return buildPlan(RelatedObjects.collect(new ObjectSource.InBackup(history, position), selection)
                 .orElseThrow(() -> new UndeleteException(
                         history.snapshot(position).name() + " does not contain " + describeSelection(),
                         "choose another backup")));
+    }
+
+    /**
+     * Builds a plan from the last value that each object had before its deletion. The backups supply the values that are
+     * older than the history, or all values if the deletion itself is older.
+     */
+    public UndeletePlan planFromHistory(InferredHistory changes, Instant now)
+            throws IOException, InvalidSnapshotException, InterruptedException {
+        var deleted = new DeletedObjects(changes, history, selection, now);
+        if (!deleted.hasDeletionOfSelectedObject() && history.size() > 0) {
+            return planFromNewestUsableBackup();
+        }
+        var related = RelatedObjects.collect(deleted, selection)
+                .orElseThrow(() -> new UndeleteException(
+                        deleted.listUnrecoverable().isEmpty()
+                                ? "found no deletion of " + describeSelection() + " in " + deleted.describe()
+                                : "the log has the deletion, but not the last value, of "
+                                        + String.join(", ", deleted.listUnrecoverable()) + ". It covers "
+                                        + changes.describe(),
+                        "pass --from with a backup from before the deletion"));
+        var plan = buildPlan(related);
+        // A copy in another namespace keeps the UID of its original until it is written.
+        var origins = new HashMap<String, String>();
+        related.objects()
+                .forEach(each -> deleted.describeOrigin(each.key())
+                        .ifPresent(origin -> origins.put(each.object().uid(), origin)));
+        var objects = plan.objects().stream()
+                .map(planned -> Optional.ofNullable(origins.get(planned.object().uid()))
+                        .filter(_ -> planned.action() == PlannedObject.Action.CREATE)
+                        .map(planned::withNote)
+                        .orElse(planned))
+                .toList();
+        return new UndeletePlan(
+                plan.source(),
+                plan.cluster(),
+                objects,
+                plan.unreadable(),
+                deleted.listUnrecoverable(),
+                Stream.concat(plan.warnings().stream(), deleted.warnings().stream())
+                        .toList(),
+                plan.dropUnknownFields());
     }
 
     private String describeSelection() {
@@ -89,10 +139,11 @@ public record UndeletePlanner(
         }
         var objects = ClusterComparison.compare(related.objects(), client, options, copy);
         return new UndeletePlan(
-                related.snapshot(),
+                related.source().describe(),
                 client.describeCluster(),
                 objects,
                 related.unreadable(),
+                List.of(),
                 warnings,
                 options.dropUnknownFields());
     }

@@ -4,4 +4,9 @@ import dev.runbook.reports.json.JsonOutputRecord;
 
 /** One line of JSON output from the etcd plugin. */
 public sealed interface EtcdJsonOutput extends JsonOutputRecord.PluginJsonOutput
-        permits BackupJsonOutput, HealthJsonOutput, OutageJsonOutput, SnapshotDiffJsonOutput, SnapshotJsonOutput {}
+        permits BackupJsonOutput,
+                HealthJsonOutput,
+                HistoryJsonOutput,
+                OutageJsonOutput,
+                SnapshotDiffJsonOutput,
+                SnapshotJsonOutput {}

@@ -17,7 +17,7 @@ public final class TemporaryMemberResources {
     /** The number in the name of the first member's client socket. The other sockets use the following numbers. */
     public static final int FIRST_PORT = 20_000;
 
-    private static final long NO_QUOTA = -1;
+    public static final long NO_QUOTA = -1;
 
     private TemporaryMemberResources() {}
 

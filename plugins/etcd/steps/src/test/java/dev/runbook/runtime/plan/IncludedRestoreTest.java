@@ -2,10 +2,21 @@ package dev.runbook.runtime.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.Repository;
+import dev.runbook.api.step.Catalog;
 import dev.runbook.controlplane.facts.SampleFacts;
+import dev.runbook.inventory.source.InvocationEnvironment;
+import dev.runbook.language.PrerequisiteRunbook;
+import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.language.RunbookLoadResult;
+import dev.runbook.language.RunbookLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,5 +51,31 @@ class IncludedRestoreTest {
         assertThat(steps.subList(1, steps.size() - 1).stream().map(PlannedStep::hosts))
                 .containsExactlyElementsOf(
                         alone.steps().stream().map(PlannedStep::hosts).toList());
+    }
+
+    /** Ignoring the input would restore the backup itself, and lose the writes that the user wants to keep. */
+    @Test
+    void replaysForWrapperWithSameInputsAndRejectsAnyOtherWrapper(@TempDir Path directory) throws IOException {
+        var restore = Repository.ROOT.resolve("runbooks/restore.yml");
+        for (var inputs : List.of("inputs_from: " + restore, "inputs: {snapshot: path, until: string}")) {
+            var wrapper = Files.writeString(
+                    directory.resolve("wrapper.yml"), inputs + "\nsteps: [include: " + restore + "]\n");
+            var request = new RunbookLoadRequest(
+                    wrapper,
+                    List.of(),
+                    List.of(new RunbookLoadRequest.InputArgument("{snapshot: a.db, until: 42}", "-e")),
+                    Optional.empty(),
+                    Set.of(),
+                    new InvocationEnvironment(directory, directory, "me"));
+            var loader = new RunbookLoader(Catalog.installed());
+
+            var failed = (RunbookLoadResult.LoadFailure) loader.load(request);
+
+            var first = PrerequisiteRunbook.findRunbookThatCreatesMissingInput(request, failed);
+            assertThat(failed.problems().toString()).contains("which an included file cannot start");
+            assertThat(first.isPresent()).isEqualTo(inputs.startsWith("inputs_from"));
+            first.ifPresent(replay -> assertThat(loader.load(replay.completeRequest(request, Path.of("b.db"))))
+                    .isInstanceOf(RunbookLoadResult.LoadedRunbook.class));
+        }
     }
 }

@@ -12,10 +12,15 @@ import dev.runbook.controlplane.action.AdvanceRaftIndexAction;
 import dev.runbook.controlplane.action.BackupAction;
 import dev.runbook.controlplane.action.EncryptionAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
+import dev.runbook.controlplane.action.VerifyReplayAction;
 import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.client.MemberUnreachableException;
 import dev.runbook.controlplane.client.TunnelledMemberConnector;
 import dev.runbook.controlplane.shell.ControlPlaneScript;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.history.KeyspaceDigest;
+import dev.runbook.etcd.snapshot.KeyspaceView;
+import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.transport.NodeSet;
 import dev.runbook.transport.shell.DownloadedFileWriter;
 import dev.runbook.transport.shell.RemoteShellNode;
@@ -23,6 +28,7 @@ import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.wire.Deadline;
 import dev.runbook.transport.shell.wire.Stopwatch;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -91,6 +97,29 @@ final class ControllerTasks {
         } catch (IOException | NodeUnreachableException | MemberUnreachableException e) {
             return ActionResultParser.createFailedResult(
                     "failed to take a snapshot from " + stream.access().url() + ": " + e.getMessage(), watch);
+        }
+    }
+
+    ActionResult verifyReplay(VerifyReplayAction action) {
+        // An earlier attempt may already have renamed the file.
+        var path = Files.exists(action.unverifiedPath()) ? action.unverifiedPath() : action.target();
+        try (var file = SnapshotFile.open(path)) {
+            var keys = KeyspaceView.openAtLatestRevision(file);
+            if (keys.revision() != action.revision() || KeyspaceDigest.of(keys).content() != action.digest()) {
+                Files.deleteIfExists(action.unverifiedPath());
+                return ActionResultParser.createFailedResult(
+                        "the replayed data at revision " + keys.revision()
+                                + " differs from the prediction for revision " + action.revision()
+                                + ". Either a short lease expired before the temporary member stopped, in which case"
+                                + " you can try again, or etcd authentication denied a write in the log. To accept"
+                                + " etcd's result, pass -e allow=replay-differs",
+                        watch);
+            }
+            Files.move(path, action.target());
+            return new ActionResult.SuccessResult(watch.elapsed());
+        } catch (IOException | InvalidSnapshotException e) {
+            return ActionResultParser.createFailedResult(
+                    "cannot verify and save the replayed snapshot: " + e.getMessage(), watch);
         }
     }
 

@@ -5,6 +5,7 @@ import static dev.runbook.transport.shell.script.ScriptArguments.formatSeconds;
 import static dev.runbook.transport.shell.script.ScriptArguments.normalizePath;
 
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.etcd.wal.ReplayLogWriter;
 import dev.runbook.transport.shell.script.ShellQuoter;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -46,6 +47,13 @@ final class TemporaryClusterScriptRenderer {
                         Integer.toString(copy.files().metaBytes()),
                         copy.files().metaSha256(),
                         formatSeconds(copy.deadline()));
+            case TemporaryClusterAction.ReplaceLog log ->
+                List.of(
+                        "rb_replace_temporary_log",
+                        log.directory(),
+                        log.name(),
+                        normalizePath(log.path()),
+                        ReplayLogWriter.SEGMENT);
             case TemporaryClusterAction.StartTemporaryMember start -> renderTemporaryMemberStart(start);
             case TemporaryClusterAction.AwaitTemporaryMembers await ->
                 concatArguments(

@@ -41,6 +41,7 @@ import dev.runbook.controlplane.action.MembershipAction;
 import dev.runbook.controlplane.action.ReplaceKubeadmConfigAction;
 import dev.runbook.controlplane.action.StreamSnapshot;
 import dev.runbook.controlplane.action.TemporaryClusterAction;
+import dev.runbook.controlplane.action.VerifyReplayAction;
 import dev.runbook.controlplane.model.ApiServerAccess;
 import dev.runbook.controlplane.model.BackupTarget;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
@@ -174,6 +175,8 @@ final class ScriptExamples {
                         MINUTE,
                         new TemporaryClusterAction.Fallback(List.of("cp2"), List.of("Salvage the database."))),
                 new TemporaryClusterAction.RemoveTemporaryDirectory(SCRATCH),
+                new TemporaryClusterAction.ReplaceLog(SCRATCH, "replay", SCRATCH.path() + "/replay.wal"),
+                new VerifyReplayAction(Path.of("/tmp/point.db"), 42, 7, MINUTE),
                 new StreamSnapshot(ACCESS, Optional.empty(), Path.of("/tmp/snap.db"), MINUTE),
                 new BackupAction.BackUpSnapshot(ACCESS, Optional.of("/d/member/snap/db"), TARGET, MINUTE),
                 new BackupAction.BackUpFiles("kubeadm", List.of("/etc/kubernetes/pki"), List.of(), TARGET, MINUTE),

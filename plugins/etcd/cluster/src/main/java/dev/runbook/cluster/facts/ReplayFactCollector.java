@@ -1,0 +1,272 @@
+package dev.runbook.cluster.facts;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.CountFormatter;
+import dev.runbook.api.model.Problem;
+import dev.runbook.api.step.ControllerFileAccess;
+import dev.runbook.controlplane.client.EtcdMemberClient;
+import dev.runbook.controlplane.client.MemberUnreachableException;
+import dev.runbook.controlplane.facts.ClusterFacts;
+import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.controlplane.step.BackupResolver;
+import dev.runbook.controlplane.step.ClusterFactRequest;
+import dev.runbook.controlplane.step.SnapshotReader;
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.history.KeyspaceDigest;
+import dev.runbook.etcd.history.LoggedChange;
+import dev.runbook.etcd.history.RecoveryTarget;
+import dev.runbook.etcd.history.ReplayWindow;
+import dev.runbook.etcd.history.UnreachablePointException;
+import dev.runbook.etcd.identity.ClusterId;
+import dev.runbook.etcd.identity.MemberId;
+import dev.runbook.etcd.identity.PeerUrl;
+import dev.runbook.etcd.store.MvccKeyValue;
+import dev.runbook.formats.text.OutputStyle;
+import dev.runbook.runtime.facts.FactProvider.UnfulfilledRequestException;
+import dev.runbook.runtime.text.ControlCharacterEscaper;
+import dev.runbook.transport.NodeSet;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Resolves a point in time to a snapshot and the log entries that follow it. Changes nothing on the hosts. */
+public final class ReplayFactCollector {
+    private final NodeSet fleet;
+    private final ClusterFacts cluster;
+    private final ControllerFileAccess files;
+    private final CachingSnapshotReader snapshots;
+    private final List<String> notes = new ArrayList<>();
+    private final List<Problem> problems = new ArrayList<>();
+
+    private ReplayFactCollector(NodeSet fleet, ClusterFacts cluster, ControllerFileAccess files) {
+        this.fleet = fleet;
+        this.cluster = cluster;
+        this.files = files;
+        this.snapshots = CachingSnapshotReader.of(files);
+    }
+
+    public static ReplayFacts collect(
+            Collection<ClusterFactRequest.ReplayRequest> requests,
+            NodeSet fleet,
+            ClusterFacts cluster,
+            ControllerFileAccess files)
+            throws UnfulfilledRequestException {
+        var replays = new HashMap<ClusterFactRequest.ReplayRequest, ReplayFacts.Replay>();
+        for (var request : requests) {
+            try {
+                replays.put(request, new ReplayFactCollector(fleet, cluster, files).resolve(request));
+            } catch (UnreachablePointException e) {
+                throw new UnfulfilledRequestException(
+                        Problem.onCommandLine("point-unreachable", String.valueOf(e.getMessage()), e.hint()), e);
+            } catch (IOException | InvalidSnapshotException e) {
+                throw new UnfulfilledRequestException(
+                        Problem.onCommandLine("point-unreachable", "cannot prepare the replay: " + e.getMessage(), ""),
+                        e);
+            }
+        }
+        return new ReplayFacts(replays);
+    }
+
+    private ReplayFacts.Replay resolve(ClusterFactRequest.ReplayRequest request)
+            throws UnreachablePointException, IOException, InvalidSnapshotException {
+        if (fleet.isSimulated()) {
+            throw new UnreachablePointException(
+                    UnreachablePointException.Reason.NO_MATCHING_LOG,
+                    "simulated hosts have no history to replay",
+                    "create the plan for the real hosts, which changes nothing");
+        }
+        var logs = new ClusterLogs(fleet, cluster);
+        for (var candidates = listSnapshots(request).iterator(); ; ) {
+            var snapshot = candidates.next();
+            if (snapshots.read(snapshot) instanceof SnapshotReader.SnapshotReadResult.UnusableSnapshot(var problem)) {
+                throw new UnreachablePointException(
+                        UnreachablePointException.Reason.NO_MATCHING_LOG, problem.summary(), problem.next());
+            }
+            try {
+                var window = logs.findWindow(snapshots.contents(snapshot));
+                long index = window.locate(request.until());
+                checkSource(window, request.until());
+                return prepareReplay(snapshot, window, index, logs.failures());
+            } catch (UnreachablePointException e) {
+                // The time of a backup is that of the controller at the start of its run, so the data is a little
+                // newer.
+                if (e.reason() != UnreachablePointException.Reason.BEFORE_SNAPSHOT || !candidates.hasNext()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Returns the snapshots that may precede the target, newest first. If none does, the oldest gives the error. */
+    private List<Path> listSnapshots(ClusterFactRequest.ReplayRequest request) throws IOException {
+        var backups = BackupResolver.of(files.remote());
+        if (!backups.isStore(request.snapshot())) {
+            return List.of(request.snapshot());
+        }
+        var all = backups.listSnapshots(request.snapshot());
+        var earlier = all.stream()
+                .filter(backup -> switch (request.until()) {
+                    case RecoveryTarget.Revision(var revision) -> backup.revision() <= revision;
+                    case RecoveryTarget.Time(var time) -> !backup.taken().isAfter(time);
+                    case RecoveryTarget.Latest() -> true;
+                })
+                .map(BackupResolver.StoredSnapshot::local)
+                .toList();
+        return earlier.isEmpty() ? List.of(all.getLast().local()) : earlier;
+    }
+
+    private void checkSource(ReplayWindow window, RecoveryTarget target) {
+        if (window.source().copy().isPresent()) {
+            problems.add(Problem.onCommandLine(
+                            "log-was-replaced",
+                            "the log in " + window.source().name()
+                                    + " belongs to data that has since been replaced, so the result has none of the"
+                                    + " writes after that replacement",
+                            "this is expected if you are correcting an earlier restore. Otherwise, use a newer"
+                                    + " snapshot")
+                    .asWarning());
+        }
+        if (target instanceof RecoveryTarget.Latest && window.end() == ReplayWindow.End.UNCONFIRMED) {
+            problems.add(Problem.onCommandLine(
+                            "too-few-logs",
+                            "fewer than half of the members have a readable log, so writes that never reached "
+                                    + window.source().host() + " are lost",
+                            "first try to bring back any hosts that are down")
+                    .asWarning());
+        }
+    }
+
+    private ReplayFacts.Replay prepareReplay(Path snapshot, ReplayWindow window, long index, List<String> failures)
+            throws IOException, InvalidSnapshotException {
+        long revision = window.getRevisionAt(index);
+        notes.add("point in time: revision " + revision + ", "
+                + window.clock().estimate(index).describe());
+        describeChangesAround(window, index);
+        notes.add("replays " + CountFormatter.format(revision - window.firstRevision(), "revision") + " from "
+                + window.source().name() + " onto " + snapshots.describeOrigin(snapshot));
+        notes.add("reachable: " + window.describe());
+        notes.addAll(failures);
+        notes.addAll(window.obstacles());
+        var digest = window.predictDigest(index);
+        compareWithCluster(window, revision, digest);
+        var peerUrls = cluster.of(window.source().host()).member().orElseThrow().peerUrls();
+        var log = files.remote().writePrivateFile("replay.wal", new byte[0]);
+        window.writeReplayLog(
+                index, MemberId.of(peerUrls.stream().map(PeerUrl::new).toList(), ReplayFacts.TOKEN), log);
+        return new ReplayFacts.Replay(
+                snapshot,
+                log,
+                peerUrls,
+                revision,
+                digest.content(),
+                notes.stream()
+                        .map(note -> ControlCharacterEscaper.escapeLine(note, OutputStyle.PLAIN))
+                        .toList(),
+                List.copyOf(problems));
+    }
+
+    /** The changes on both sides of a point, apart from Leases and Events. */
+    private static final class Surroundings {
+        private Optional<LoggedChange> lastKept = Optional.empty();
+        private Optional<LoggedChange> firstDropped = Optional.empty();
+        private long writes;
+        private long deletions;
+
+        void add(LoggedChange change, boolean kept) {
+            if (change.isRoutine()) {
+                return;
+            }
+            if (kept) {
+                lastKept = Optional.of(change);
+                return;
+            }
+            firstDropped = firstDropped.or(() -> Optional.of(change));
+            if (change.kind() == LoggedChange.Kind.WRITE) {
+                writes++;
+            } else {
+                deletions++;
+            }
+        }
+    }
+
+    private void describeChangesAround(ReplayWindow window, long index) throws InvalidSnapshotException {
+        var around = new Surroundings();
+        window.forEachChange(change -> around.add(change, change.index() <= index));
+        Function<LoggedChange, String> format = change -> change.describe() + " (revision " + change.revision() + ")";
+        notes.add("last change kept: " + around.lastKept.map(format).orElse("none after the snapshot"));
+        notes.add("first change dropped: " + around.firstDropped.map(format).orElse("none"));
+        boolean reachesPresent = window.end() == ReplayWindow.End.COMPLETE
+                && window.source().copy().isEmpty();
+        notes.add("lost compared with now: " + (reachesPresent ? "" : "at least ")
+                + CountFormatter.format(around.writes, "write") + " and "
+                + CountFormatter.format(around.deletions, "deletion") + ", not counting Leases and Events");
+    }
+
+    /** Compares the prediction with the leader at the target or, if the target is compacted, at the present. */
+    private void compareWithCluster(ReplayWindow window, long target, KeyspaceDigest atTarget)
+            throws InvalidSnapshotException {
+        var clusterId = new ClusterId(window.source().clusterId()).toString();
+        var leader = cluster.hosts().values().stream()
+                .filter(host -> host.isLeader()
+                        && host.memberStatus().orElseThrow().clusterId().equals(clusterId))
+                .findFirst();
+        if (leader.isEmpty() || window.source().copy().isPresent()) {
+            return;
+        }
+        var failure = "";
+        for (long revision : List.of(
+                target,
+                Math.min(
+                        window.lastRevision(),
+                        leader.get().memberStatus().orElseThrow().revision()))) {
+            try {
+                var live = readDigest(leader.get(), revision);
+                var predicted = revision == target
+                        ? atTarget
+                        : window.predictDigest(window.locate(new RecoveryTarget.Revision(revision)));
+                if (live.metadata() == predicted.metadata()) {
+                    notes.add("the snapshot and the log agree with the member on "
+                            + leader.get().host() + " at revision " + revision);
+                } else {
+                    problems.add(Problem.onCommandLine(
+                            ReplayFacts.DIFFERS_CODE,
+                            "the snapshot and the log do not yield the keys that the member on "
+                                    + leader.get().host() + " has at revision " + revision + ". Reachable: "
+                                    + window.describe(),
+                            "check that the snapshot is from this cluster, and from after its last restore. If"
+                                    + " the member's data is corrupt, or if etcd authentication denied writes,"
+                                    + " pass -e allow=replay-differs and check the resulting revision"));
+                }
+                return;
+            } catch (MemberUnreachableException | NodeUnreachableException | UnreachablePointException e) {
+                failure = String.valueOf(e.getMessage());
+            }
+        }
+        notes.add("the log could not be compared with the running cluster: " + failure);
+    }
+
+    private KeyspaceDigest readDigest(HostFacts host, long revision)
+            throws MemberUnreachableException, NodeUnreachableException {
+        var digest = new KeyspaceDigest();
+        try (var member = EtcdMemberClient.open(
+                fleet.node(host.host()), host.member().orElseThrow().access())) {
+            member.visitKeys(
+                    revision,
+                    "",
+                    key -> digest.addKey(new MvccKeyValue(
+                            MemorySegment.ofArray(key.key().toByteArray()),
+                            key.createRevision(),
+                            key.modRevision(),
+                            key.version(),
+                            key.lease(),
+                            MemorySegment.NULL)));
+        }
+        return digest;
+    }
+}

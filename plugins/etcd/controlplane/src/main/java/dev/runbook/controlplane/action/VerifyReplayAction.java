@@ -1,0 +1,43 @@
+package dev.runbook.controlplane.action;
+
+import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.model.StoredName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * Compares a replayed snapshot on the controller with the prediction. The file gets its final name only if it matches,
+ * and is deleted otherwise.
+ *
+ * @param digest the predicted checksum of all keys, values, revisions and leases
+ */
+@StoredName("data.verify-replay")
+public record VerifyReplayAction(Path target, long revision, long digest, Duration deadline)
+        implements ControlPlaneAction {
+    /** Returns the location of the snapshot before it is verified. */
+    public Path unverifiedPath() {
+        return target.resolveSibling(target.getFileName() + ".unverified");
+    }
+
+    @Override
+    public String describe() {
+        return "verify the keys, values and leases at revision " + revision + ", and save the snapshot as " + target;
+    }
+
+    @Override
+    public boolean changesHostState() {
+        return false;
+    }
+
+    @Override
+    public RollbackStrategy rollbackStrategy() {
+        return new RollbackStrategy.NoOpRollback("snapshots are retained");
+    }
+
+    @Override
+    public VerifyReplayAction remapLocalPaths(UnaryOperator<Path> paths, Map<String, Path> files) {
+        return new VerifyReplayAction(paths.apply(target), revision, digest, deadline);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.runbook.etcd.history;
+
+import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The changes of a cluster over a period. */
+public interface ChangeHistory {
+    /** Visits the changes, oldest first. */
+    void forEachChange(Consumer<LoggedChange> visitor) throws InvalidSnapshotException;
+
+    LogClock clock();
+
+    /** Returns the revision before the first change, or 0 if it is unknown. */
+    long firstRevision();
+
+    /** Returns the revision of the last change, or 0 if it is unknown. */
+    long lastRevision();
+
+    /** Returns the first known time in the period. */
+    Optional<Instant> firstTime();
+
+    /** Describes the period. The times are rounded so that both are within it. */
+    default String describe() {
+        return (lastRevision() == 0 ? "unknown revisions" : "revisions " + firstRevision() + " to " + lastRevision())
+                + firstTime()
+                        .map(first -> " (" + LogClock.formatRoundedUp(first) + " to "
+                                + LogClock.format(clock().last().orElseThrow().minusNanos(1)) + ")")
+                        .orElse("");
+    }
+}

@@ -1,0 +1,67 @@
+package dev.runbook.etcd.wal;
+
+import com.google.protobuf.CodedOutputStream;
+import dev.runbook.etcd.bbolt.MappedMemoryReader;
+import dev.runbook.etcd.identity.ClusterId;
+import dev.runbook.etcd.identity.MemberId;
+import dev.runbook.etcd.store.Crc32c;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Writes the log of a single member that {@code snapshot restore} has just created, followed by additional entries. The
+ * member applies those entries when it starts. The restore itself leaves one entry with index 1 and term 1, and a Raft
+ * snapshot that covers that entry (etcd: etcdutl/snapshot/v3_snapshot.go).
+ */
+public final class ReplayLogWriter {
+    /** The name of the segment that the written log replaces. */
+    public static final String SEGMENT = "0000000000000000-0000000000000000.wal";
+
+    private static final long TERM = 1;
+
+    private final OutputStream target;
+    private final long member;
+    private long crc;
+    private long index;
+
+    public ReplayLogWriter(OutputStream target, MemberId member) throws IOException {
+        this.target = target;
+        this.member = member.value();
+        write(WalFrame.CRC, new byte[0]);
+        write(
+                WalFrame.METADATA,
+                WalFrame.encodeVarintFields(
+                        member.value(), ClusterId.of(List.of(member)).value()));
+        write(WalFrame.SNAPSHOT, WalFrame.encodeVarintFields(0, 0));
+        append(MemorySegment.NULL);
+        commit();
+        write(WalFrame.SNAPSHOT, encode(WalFrame.encodeVarintFields(member.value()), index, TERM));
+    }
+
+    public void append(MemorySegment payload) throws IOException {
+        index++;
+        write(WalFrame.ENTRY, encode(MappedMemoryReader.copyToByteArray(payload), 0, TERM, index));
+    }
+
+    /** Marks all entries so far as committed. */
+    public void commit() throws IOException {
+        write(WalFrame.STATE, WalFrame.encodeVarintFields(TERM, member, index));
+    }
+
+    private void write(int type, byte[] data) throws IOException {
+        target.write(WalFrame.encodeFrame(type, data, crc));
+        crc = Crc32c.extendChecksum(crc, data);
+    }
+
+    /** Encodes a message with the numbers as its first fields and the bytes as its last field. */
+    private static byte[] encode(byte[] last, long... numbers) throws IOException {
+        var start = WalFrame.encodeVarintFields(numbers);
+        int size = CodedOutputStream.computeByteArraySize(numbers.length + 1, last);
+        var message = Arrays.copyOf(start, start.length + size);
+        CodedOutputStream.newInstance(message, start.length, size).writeByteArray(numbers.length + 1, last);
+        return message;
+    }
+}

@@ -1,0 +1,50 @@
+package dev.runbook.reporting.json;
+
+import dev.runbook.api.step.Doc;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The JSON output records of {@code runbook history}. */
+public sealed interface HistoryJsonOutput extends EtcdJsonOutput {
+    @Doc("The period that `runbook history` has examined.")
+    record HistoryWindow(
+            @Doc("The revision before the first change, or 0 if it is unknown.")
+            long firstRevision,
+
+            @Doc("The revision of the last change, or 0 if it is unknown.")
+            long lastRevision,
+
+            Optional<Instant> firstTime,
+            Optional<Instant> lastTime,
+
+            @Doc("The snapshot from which a restore can reach every revision of the period.")
+            Optional<String> snapshot)
+            implements HistoryJsonOutput {}
+
+    @Doc("A change, or a group of related changes. The newest change comes first.")
+    record HistoryChange(
+            @Doc("The revision of the first change in the group, or 0 if it is unknown.")
+            long revision,
+
+            @Doc("Whether the revision is exact. Without a snapshot, it may be an estimate.")
+            boolean exact,
+
+            @Doc("The time of the last Lease renewal before the change.")
+            Optional<Instant> earliest,
+
+            @Doc("The time of the first Lease renewal after the change.")
+            Optional<Instant> latest,
+
+            boolean deletion,
+
+            @Doc("The number of deleted keys, or the number of writes.")
+            long count,
+
+            @Doc("The first 20 etcd keys.") List<String> keys,
+            String description,
+
+            @Doc("The alternative commands that undo the change.")
+            List<String> undo)
+            implements HistoryJsonOutput {}
+}

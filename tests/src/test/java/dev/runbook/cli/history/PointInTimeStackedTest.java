@@ -1,0 +1,139 @@
+package dev.runbook.cli.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.cli.testing.ControlPlanes;
+import dev.runbook.cli.testing.FleetGuard;
+import dev.runbook.cli.testing.OperatorShell;
+import dev.runbook.etcd.snapshot.SnapshotFile;
+import dev.runbook.fleet.LoginAccount;
+import dev.runbook.fleet.Poller;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Undoes the deletion of a namespace on a kubeadm cluster after a compaction, first without a backup and then with one. */
+@Tag("fleet")
+@Tag("kubernetes")
+@ExtendWith(FleetGuard.class)
+@ResourceLock(ControlPlanes.STACKED_FLEET)
+class PointInTimeStackedTest {
+    /** How long objects are written between the backup and the accident. */
+    private static final int WRITE_SECONDS = Integer.getInteger("writeSeconds", 2);
+
+    private static final String READ_CONTENT =
+            "kubectl -n accident get configmaps,secrets,deployments,pods -l app=shop -o 'jsonpath={range"
+                    + " .items[*]}{.kind} {.metadata.name} {.data} {.spec.replicas} {.spec.containers[*].image}{\"\\n"
+                    + "\"}{end}'";
+    private static final String READ_UIDS =
+            "kubectl -n accident get configmaps,secrets,deployments,pods -o 'jsonpath={.items[*].metadata.uid}'";
+
+    private static final String IS_POD_RUNNING = """
+        id=$(ctr -n k8s.io containers ls -q 'labels."io.kubernetes.pod.uid"=='"$uid"',labels."io.cri-containerd.kind"==container')
+        [ -n "$id" ] && ctr -n k8s.io tasks ls | grep RUNNING | grep -qF "$id"
+        """;
+
+    @Test
+    void undoesDeletionOfNamespace(@TempDir Path directory) throws Exception {
+        var cluster = ControlPlanes.stacked();
+        var fleet = cluster.fleet();
+        var first = fleet.nodes().getFirst();
+        cluster.awaitHealthy();
+        var shell = new OperatorShell(directory);
+        shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
+        shell.export("KUBECONFIG", fleet.directory().resolve("admin.conf"));
+        shell.export(
+                "image",
+                fleet.worker()
+                        .exec("ctr -n k8s.io images ls -q | grep /pause:")
+                        .requireSuccess("find the pause image")
+                        .strip());
+        shell.run("runbook apply backup HOSTS -e to=backup.db");
+        shell.run("""
+            k() { kubectl -n accident "$@"; }
+            k create namespace accident
+            k create deployment web --image "$image"
+            k create secret generic password --from-literal value=canary-value
+            for name in prices obsolete; do k create configmap $name --from-literal apple=0; done
+            k label deployment/web secret/password configmap/prices app=shop
+            k delete configmap obsolete
+            k wait --for create serviceaccount/default --timeout 3m
+            k run single --image "$image" --labels app=shop
+            for price in $(seq %d); do k patch configmap prices -p "data: {apple: '$price'}"; sleep 1; done
+            if k create configmap prices --from-literal apple=refused; then exit 1; fi
+            k wait --for condition=Available deployment/web --timeout 3m
+            k wait --for condition=Ready pods --all --timeout 3m
+            """.formatted(WRITE_SECONDS));
+        var content = shell.run(READ_CONTENT).stdout();
+        var uids = shell.run(READ_UIDS).stdout();
+        // Compact now, so that a compaction by an API server cannot change the hash before it is recorded.
+        compact(cluster);
+        var deleted = fleet.sendApiRequest(first, "DELETE", "/api/v1/namespaces/accident", "")
+                .requireSuccess("delete the namespace");
+        long before = JsonMapper.shared()
+                        .readTree(deleted)
+                        .at("/metadata/resourceVersion")
+                        .asLong()
+                - 1;
+        var hash = cluster.hashes(before).get(first.name());
+        shell.run("kubectl wait --for delete namespace/accident --timeout 3m");
+        compact(cluster);
+
+        var history = shell.run("runbook history HOSTS");
+        System.out.println(history); // SHOW
+        assertThat(history.stdout())
+                .containsPattern("> +\\S+Z +" + (before + 1) + " +namespace accident deleted: \\d+ objects");
+        var undeleted = shell.follow(history, "runbook undelete");
+        System.out.println(undeleted); // SHOW
+        assertThat(undeleted.stdout())
+                .contains(
+                        "from the write-ahead log, written",
+                        "had been deleted before namespaces/accident: configmaps/accident/obsolete");
+        assertThat(shell.run(READ_CONTENT).stdout()).isEqualTo(content).hasLineCount(4);
+
+        shell.define("BACKUPS", "backup.db");
+        var restored = shell.follow(history, "runbook apply restore");
+        System.out.println(restored); // SHOW
+        assertThat(restored.stdout())
+                .contains(
+                        "point in time: revision " + before + ", between",
+                        "first change dropped: namespaces/accident marked for deletion",
+                        "the snapshot and the log agree with the member");
+        try (var replayed = SnapshotFile.open(directory.resolve(
+                shell.run("find state -name snapshot.db").stdout().strip()))) {
+            assertThat(Long.toString(replayed.computeHashKv(before).hash())).isEqualTo(hash);
+        }
+        assertThat(shell.run(READ_UIDS).stdout()).isEqualTo(uids);
+        // The restored status says that the pods are ready, so only the container runtime can confirm it.
+        for (var uid : shell.run("kubectl -n accident get pods -o 'jsonpath={.items[*].metadata.uid}'")
+                .stdout()
+                .split(" ", -1)) {
+            Poller.pollUntil(
+                    "the pod " + uid,
+                    Duration.ofMinutes(3),
+                    () -> fleet.worker().exec("uid=" + uid + "; " + IS_POD_RUNNING).succeeded()
+                            ? ""
+                            : "no container is running");
+        }
+        assertThat(List.of(history, undeleted, restored).toString()).doesNotContain("canary-value");
+        shell.run("kubectl delete namespace accident --wait=false");
+    }
+
+    /** Does what an API server does every five minutes. */
+    private static void compact(ControlPlane cluster) {
+        cluster.fleet()
+                .runEtcdctl(
+                        cluster.fleet().nodes().getFirst(),
+                        "compact",
+                        "--physical",
+                        Long.toString(cluster.revision() - 1))
+                .requireSuccess("compact");
+    }
+}
