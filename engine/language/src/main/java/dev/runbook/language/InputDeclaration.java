@@ -54,7 +54,8 @@ public record InputDeclaration(
 
     /** Returns whether the values of the inputs request a file that is derived from this input's file. */
     boolean needsDerivedFile(Map<String, ?> values) {
-        return fromIf.filter(name -> values.containsKey(name) && !"".equals(values.get(name))).isPresent();
+        return fromIf.filter(name -> values.containsKey(name) && !"".equals(values.get(name)))
+                .isPresent();
     }
 
     /** Returns the type as it is written in a runbook, such as {@code list}. */

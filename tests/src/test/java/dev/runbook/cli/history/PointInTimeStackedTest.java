@@ -118,7 +118,9 @@ class PointInTimeStackedTest {
             Poller.pollUntil(
                     "the pod " + uid,
                     Duration.ofMinutes(3),
-                    () -> fleet.worker().exec("uid=" + uid + "; " + IS_POD_RUNNING).succeeded()
+                    () -> fleet.worker()
+                                    .exec("uid=" + uid + "; " + IS_POD_RUNNING)
+                                    .succeeded()
                             ? ""
                             : "no container is running");
         }

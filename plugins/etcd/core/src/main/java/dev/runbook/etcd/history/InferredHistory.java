@@ -85,9 +85,10 @@ public final class InferredHistory implements ChangeHistory {
                 highest = lowest = revision - 1;
             } else if (revision > 0 && revision < lowest && outcomes[position] == Outcome.DOUBTFUL) {
                 outcomes[position] = Outcome.NO_CHANGE;
-            } else if (outcomes[position] != Outcome.NO_CHANGE || entries.getRequest(entries.firstIndex() + position) instanceof WalRequest.Transaction) {
-// Every transaction counts, so that one wrong inference does not discredit all earlier observations.
-lowest--;
+            } else if (outcomes[position] != Outcome.NO_CHANGE
+                    || entries.getRequest(entries.firstIndex() + position) instanceof WalRequest.Transaction) {
+                // Every transaction counts, so that one wrong inference does not discredit all earlier observations.
+                lowest--;
             }
         }
     }

@@ -124,11 +124,11 @@ final class OutcomeInference {
         long expected = condition.number();
         var state = keys.get(condition.keys().start());
         if (state != null && !state.exists() && state.expected() != 0 && expected > state.expected()) {
-// The client saw a later revision than the deletion expected, so the deletion had failed.
-keys.remove(condition.keys().start());
-state = null;
-}
-if (state != null) {
+            // The client saw a later revision than the deletion expected, so the deletion had failed.
+            keys.remove(condition.keys().start());
+            state = null;
+        }
+        if (state != null) {
             if (state.exists() ? expected <= state.expected() : expected != 0) {
                 return Outcome.NO_CHANGE;
             }

@@ -32,7 +32,7 @@ public final class WalFrame {
                 .build();
         int length = message.getSerializedSize();
         int padding = -length & 7;
-        
+
         return ByteBuffer.allocate(Long.BYTES + length + padding)
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(encodeHeader(length))
@@ -40,9 +40,12 @@ public final class WalFrame {
                 .array();
     }
 
-    static long encodeHeader(long length) { long padding = -length & 7; return length | (padding == 0 ? 0 : (PADDED | padding) << LENGTH_BITS); }
+    static long encodeHeader(long length) {
+        long padding = -length & 7;
+        return length | (padding == 0 ? 0 : (PADDED | padding) << LENGTH_BITS);
+    }
 
-/** Encodes the values as a protobuf message of varint fields, numbered from 1. */
+    /** Encodes the values as a protobuf message of varint fields, numbered from 1. */
     public static byte[] encodeVarintFields(long... values) {
         return toVarintFields(values).build().toByteArray();
     }

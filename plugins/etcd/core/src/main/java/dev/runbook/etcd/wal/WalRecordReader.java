@@ -88,9 +88,12 @@ final class WalRecordReader {
             }
         }
         // If the message parses and ends earlier than the header claims, the header is damaged and hides later records.
-        return isValidHeader(MappedMemoryReader.readLittleEndian64(bytes, offset)) && hasConsistentLength(length); }
+        return isValidHeader(MappedMemoryReader.readLittleEndian64(bytes, offset)) && hasConsistentLength(length);
+    }
 
-private static boolean isValidHeader(long header) { return (header & LENGTH_MASK) <= MAX_LENGTH && header == WalFrame.encodeHeader(header & LENGTH_MASK); }
+    private static boolean isValidHeader(long header) {
+        return (header & LENGTH_MASK) <= MAX_LENGTH && header == WalFrame.encodeHeader(header & LENGTH_MASK);
+    }
 
     private boolean hasConsistentLength(long length) {
         long start = offset + Long.BYTES;

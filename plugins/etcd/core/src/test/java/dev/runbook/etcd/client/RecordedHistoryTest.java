@@ -75,13 +75,15 @@ class RecordedHistoryTest {
     @Test
     void infersAcknowledgedChangesWhereverTheLogStarts() throws Exception {
         var random = new Random(1);
-        
+
         for (int count = 0; count < 300; count++) {
             var key = "/registry/configmaps/shop/c" + random.nextInt(25);
             long current = revisions.getOrDefault(key, 0L);
-// Some requests create an object that exists, and some lose the race with another client.
-long expected = random.nextInt(5) == 0 ? 0 : current;
-for (int client = random.nextInt(2); client >= 0; client--) { send(key, expected, expected != 0 && random.nextInt(3) == 0 ? "" : "value" + count + "-" + client); }
+            // Some requests create an object that exists, and some lose the race with another client.
+            long expected = random.nextInt(5) == 0 ? 0 : current;
+            for (int client = random.nextInt(2); client >= 0; client--) {
+                send(key, expected, expected != 0 && random.nextInt(3) == 0 ? "" : "value" + count + "-" + client);
+            }
             if (count % 4 == 0) {
                 renewLease(count);
             }
@@ -98,7 +100,9 @@ for (int client = random.nextInt(2); client >= 0; client--) { send(key, expected
                 });
                 assertThat(found)
                         .as("changes from index %d", first)
-                        .doesNotHaveDuplicates().filteredOn(change -> !acknowledged.contains(change)).isEmpty();
+                        .doesNotHaveDuplicates()
+                        .filteredOn(change -> !acknowledged.contains(change))
+                        .isEmpty();
                 assertThat(found.size())
                         .as("changes from index %d", first)
                         .isGreaterThanOrEqualTo((acknowledged.size() - acknowledged.indexOf(found.getFirst())) * 9 / 10)

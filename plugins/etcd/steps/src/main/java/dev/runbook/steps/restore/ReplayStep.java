@@ -116,7 +116,8 @@ public final class ReplayStep extends ControlPlaneStep<ReplayStep.Parameters> {
     private static Problem createInvalidTargetProblem(Parameters parameters) {
         return Problem.onCommandLine(
                 "wrong-value",
-                "the point in time must be a revision, a time with an offset, or `latest`, not \"" + parameters.point() + "\"",
+                "the point in time must be a revision, a time with an offset, or `latest`, not \"" + parameters.point()
+                        + "\"",
                 "write a time as 2026-03-01T03:12:40Z or 2026-03-01T04:12:40+01:00. `runbook history -i INVENTORY`"
                         + " shows the reachable times and revisions");
     }
