@@ -122,7 +122,8 @@ final class Ansible {
         return """
                   vars:
                     named: "%s"
-                    target: "{{ named ~ '/%s' if named is directory else named%s }}"
+                    file_name: "%s"
+                    target: "{{ named ~ '/' ~ file_name if named is directory else named%s }}"
                     same: "{{ (target | dirname | realpath is match('%s')) == (target is exists) }}"
                     ansible_remote_tmp: "{{ '%s' if same | bool else '%s' }}"
             """.formatted(
