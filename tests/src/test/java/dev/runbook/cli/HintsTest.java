@@ -251,9 +251,15 @@ class HintsTest {
                 "kube_node",
                 "vip_interface",
                 // Not a runbook variable: kms_key is a query parameter in S3 store URLs.
-                "kms_key");
+                "kms_key",
+                // A user's variable in an example.
+                "db_password");
         var errors = new ArrayList<String>();
         for (var text : allTexts()) {
+            if (text.file().contains("/jinja/")) {
+                // These messages name the filters of Jinja and the methods of Python.
+                continue;
+            }
             // Skip names that start with rb_, because they belong to the shell scripts that run on hosts.
             var matcher = Pattern.compile("(?<![\\w/$.])(?!rb_)[a-z]+(?:_[a-z]+)+(?![\\w(])")
                     .matcher(text.text());

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** The JSON output records of {@code runbook history}. */
 public sealed interface HistoryJsonOutput extends EtcdJsonOutput {
-    @Doc("The period that `runbook history` has examined.")
+    @Doc("The period that was examined.")
     record HistoryWindow(
             @Doc("The revision before the first change, or 0 if it is unknown.")
             long firstRevision,
