@@ -82,6 +82,17 @@ class FileModulesDifferentialTest {
                     : result;
         }
 
+        /** A documented difference, which TextEditTest covers: line breaks hide existing text from Ansible. */
+        boolean hasTextThatAnsibleMisses() {
+            var terminated = "\n" + content + "\r\n";
+            return has("block")
+                    ? terminated.contains(BEGIN + "\r\n") || terminated.contains(END + "\r\n")
+                    : find("line")
+                            .filter(line -> line.contains("\n")
+                                    && terminated.replaceAll("\r+\n", "\n").contains("\n" + line.strip() + "\n"))
+                            .isPresent();
+        }
+
         /** A documented difference: Ansible miscounts the lines of other text than ASCII, and fails at the end of a file. */
         boolean searchesWholeFile() {
             return has("block") && parameters.values().stream().anyMatch(value -> value.startsWith("(?m"));
@@ -92,7 +103,10 @@ class FileModulesDifferentialTest {
 
     @Test
     void editsTextLikeAnsibleOrRefuses() throws IOException {
-        var cases = Stream.generate(this::generateEdit).limit(COUNT).toList();
+        var cases = Stream.generate(this::generateEdit)
+                .filter(each -> !each.hasTextThatAnsibleMisses())
+                .limit(COUNT)
+                .toList();
         var answers = Ansible.callModules(directory, cases);
         var differences = new ArrayList<String>();
         int changed = 0;

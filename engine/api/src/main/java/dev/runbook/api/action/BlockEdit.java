@@ -38,32 +38,37 @@ public record BlockEdit(
     @Override
     public byte[] apply(byte[] content, String revealed) {
         var lines = ByteStrings.split(content, ByteStrings.ANY_LINE);
-        var begin = ByteStrings.encode(beginMarker) + "\n";
-        var end = ByteStrings.encode(endMarker) + "\n";
-        int position = Math.min(lines.lastIndexOf(begin), lines.lastIndexOf(end));
+        int begin = findMarker(lines, beginMarker);
+        int end = findMarker(lines, endMarker);
+        int position = Math.min(begin, end);
+        boolean usesCrLf = position >= 0 && lines.get(position).endsWith("\r\n");
+        var blankLines = usesCrLf ? List.of("\n", "\r\n") : List.of("\n");
         if (position >= 0) {
-            lines.subList(position, Math.max(lines.lastIndexOf(begin), lines.lastIndexOf(end)) + 1)
-                    .clear();
+            lines.subList(position, Math.max(begin, end) + 1).clear();
         } else {
             position = findInsertPosition(lines);
         }
         var block = new StringBuilder();
         if (position > 0) {
             lines.set(position - 1, ByteStrings.terminate(lines.get(position - 1)));
-            if (prependsBlankLine && !lines.get(position - 1).equals("\n")) {
+            if (prependsBlankLine && !blankLines.contains(lines.get(position - 1))) {
                 block.append('\n');
             }
         }
         if (!revealed.isEmpty()) {
-            block.append(begin)
-                    .append(ByteStrings.terminate(ByteStrings.encode(revealed)))
-                    .append(end);
+            block.append(ByteStrings.encode(beginMarker + "\n" + ByteStrings.terminate(revealed) + endMarker + "\n"));
         }
-        if (appendsBlankLine && position < lines.size() && !lines.get(position).equals("\n")) {
+        if (appendsBlankLine && position < lines.size() && !blankLines.contains(lines.get(position))) {
             block.append('\n');
         }
-        lines.add(position, block.toString());
+        lines.add(position, usesCrLf ? block.toString().replaceAll("\r?\n", "\r\n") : block.toString());
         return ByteStrings.join(lines);
+    }
+
+    /** Returns the last line with the marker, or -1. An editor may have converted or removed its line break. */
+    private static int findMarker(List<String> lines, String marker) {
+        var encoded = ByteStrings.encode(marker);
+        return LineEdit.findLine(lines, List.of(encoded + "\n", encoded + "\r\n", encoded)::contains, false);
     }
 
     private int findInsertPosition(List<String> lines) {

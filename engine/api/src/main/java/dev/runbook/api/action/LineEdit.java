@@ -3,6 +3,7 @@ package dev.runbook.api.action;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.StoredName;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -55,12 +56,24 @@ public record LineEdit(
                 .or(() -> searchString
                         .map(ByteStrings::encode)
                         .<Predicate<String>>map(part -> other -> other.contains(part)));
+        var copies = findCopies(lines, line);
+        if (!isPresent && selector.isEmpty()) {
+            return ByteStrings.join(IntStream.range(0, lines.size())
+                    .filter(index -> !copies.get(index))
+                    .mapToObj(lines::get)
+                    .toList());
+        }
         if (!isPresent) {
-            lines.removeIf(selector.orElse(other -> isSame(other, line)));
+            lines.removeIf(selector.orElseThrow());
             return ByteStrings.join(lines);
         }
         int selected =
                 selector.map(test -> findLine(lines, test, usesFirstMatch)).orElse(-1);
+        boolean isInPlace = selected < 0 ? !copies.isEmpty() : copies.get(selected);
+        if (isInPlace && !expandsReferences && line.contains("\n")) {
+            // Such a text equals no single line, so Ansible's rules would add it again in every run.
+            return ByteStrings.join(lines);
+        }
         if (selected < 0) {
             addUnlessPresent(lines, line);
         } else if (expandsReferences) {
@@ -70,6 +83,19 @@ public record LineEdit(
             lines.set(selected, ByteStrings.terminate(line));
         }
         return ByteStrings.join(lines);
+    }
+
+    /** Returns the indexes of the lines that belong to a complete copy of the text, which may have several lines. */
+    private static BitSet findCopies(List<String> lines, String text) {
+        var wanted = List.of(ByteStrings.stripLineEnd(text).split("\r?\n", -1));
+        var stripped = lines.stream().map(ByteStrings::stripLineEnd).toList();
+        var copies = new BitSet();
+        for (int start = 0; start + wanted.size() <= stripped.size(); start++) {
+            if (stripped.subList(start, start + wanted.size()).equals(wanted)) {
+                copies.set(start, start + wanted.size());
+            }
+        }
+        return copies;
     }
 
     private void addUnlessPresent(List<String> lines, String line) {
