@@ -50,7 +50,8 @@ public record HistoryPrinter(
                         + ". Pass --from BACKUPS to see what a restore can reach."));
         terminal.println("");
         if (selected.isEmpty()) {
-            terminal.println("No matching change was found. Leases and Events are shown only with --all.");
+            terminal.println(
+                    "No matching change was found. Leases, Events and derived records are shown only with --all.");
             return selected;
         }
         var rows = new ArrayList<>(List.of(List.of("", "TIME", "REVISION", "CHANGE")));

@@ -4,6 +4,7 @@ import dev.runbook.etcd.objects.RegistryKey;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,11 @@ import java.util.function.Consumer;
 /** Condenses a stream of changes into the newest groups of changes that a user would look for. */
 public final class ChangeSummarizer implements Consumer<LoggedChange> {
     /** The resources that the control plane writes all the time. Only their deletion is notable. */
-    private static final Set<String> STATUS_RESOURCES = Set.of("nodes", "endpoints", "ranges");
+    private static final Set<String> STATUS_RESOURCES = Set.of("nodes", "endpoints");
+
+    /** The records that Kubernetes writes and deletes in response to a change of a Service, a Pod or a Node. */
+    private static final Set<String> DERIVED_RESOURCES =
+            Set.of("ipaddresses", "ranges", "volumeattachments", "csinodes");
 
     /** The number of consecutive writes that an overview lists before it merges the older writes. */
     private static final int LISTED_WRITES = 3;
@@ -22,9 +27,9 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(3);
 
     public enum Detail {
-        /** Hides Leases, Events, status updates and objects that controllers own, and merges long series of writes. */
+        /** Like {@link #OBJECTS}, but also hides status updates and objects that controllers own, and merges long series of writes. */
         OVERVIEW,
-        /** Hides only Leases and Events. */
+        /** Hides Leases, Events and the records that Kubernetes derives from other objects. */
         OBJECTS,
         /** Hides nothing, and has one group for each revision. */
         ALL
@@ -37,6 +42,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
     private final List<ChangeGroup> groups = new ArrayList<>();
     private final Map<RegistryKey, ChangeGroup> cascades = new HashMap<>();
     private final Map<String, ObjectState> states = new HashMap<>();
+    private final Set<String> customApiGroups = new HashSet<>();
     private long omitted;
 
     /** Creates a summarizer that keeps the newest {@code limit} groups that start at or before {@code lastRevision}. */
@@ -51,14 +57,29 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
     public void accept(LoggedChange change) {
         if (detail == Detail.ALL || change.kind() == LoggedChange.Kind.RANGE_DELETION) {
             addToGroup(change, change.kind() != LoggedChange.Kind.WRITE);
-        } else if (!change.isRoutine()) {
+        } else if (!change.isRoutine() && !isDerived(change.object())) {
             classify(change);
         }
+    }
+
+    /** A derived record is deleted after its source, so the revision before its deletion already lacks the source. */
+    private boolean isDerived(RegistryKey object) {
+        return DERIVED_RESOURCES.contains(object.resource())
+                || (object.resource().equals("apiregistration.k8s.io/apiservices")
+                        && customApiGroups.contains(getApiGroup(object)));
+    }
+
+    /** Returns the group in the name of an APIService (VERSION.GROUP) or a CustomResourceDefinition (PLURAL.GROUP). */
+    private static String getApiGroup(RegistryKey object) {
+        return object.name().substring(object.name().indexOf('.') + 1);
     }
 
     private void classify(LoggedChange change) {
         boolean removed = change.kind() == LoggedChange.Kind.DELETION;
         var object = change.object();
+        if (object.isDefinition()) {
+            customApiGroups.add(getApiGroup(object));
+        }
         var state = ObjectState.of(change.value());
         var previous = Optional.ofNullable(removed ? states.remove(change.key()) : states.put(change.key(), state));
         if (previous.filter(ObjectState::terminating).isPresent() && (removed || state.terminating())) {

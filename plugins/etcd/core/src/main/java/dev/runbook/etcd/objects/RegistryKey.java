@@ -118,7 +118,12 @@ public record RegistryKey(String resource, String namespace, String name) {
 
     /** Returns whether this is a namespace or a CustomResourceDefinition, whose deletion deletes other objects. */
     public boolean canContainObjects() {
-        return resource.equals("namespaces") || resource.equals(DEFINITIONS);
+        return resource.equals("namespaces") || isDefinition();
+    }
+
+    /** Returns whether this is a CustomResourceDefinition. */
+    public boolean isDefinition() {
+        return resource.equals(DEFINITIONS);
     }
 
     /** Returns the key of the object's namespace. No such object exists if the object is cluster-scoped. */
