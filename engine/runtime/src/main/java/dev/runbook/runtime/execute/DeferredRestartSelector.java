@@ -10,6 +10,7 @@ import dev.runbook.runtime.journal.StepState;
 import dev.runbook.runtime.plan.RollbackRestartScheduler;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,6 +51,22 @@ final class DeferredRestartSelector {
                                             ActionStatus.NOT_STARTED));
                         })));
         return steps;
+    }
+
+    /** Returns whether the undo of a step repeats a restart that failed on the host, so that the service may be down. */
+    static boolean repairsFailedRestart(RunState state, StepState step, String host) {
+        var actions = step.actionsOn(host);
+        return IntStream.range(0, actions.size())
+                .anyMatch(index -> actions.get(index) instanceof DeferredRestartAction deferred
+                        && step.status(host, index) == ActionStatus.DONE
+                        && hasFailed(
+                                Objects.requireNonNull(state.undoableSteps().get(deferred.restartStep())), host));
+    }
+
+    private static boolean hasFailed(StepState step, String host) {
+        return IntStream.range(0, step.actionsOn(host).size())
+                .mapToObj(index -> step.status(host, index))
+                .anyMatch(status -> status == ActionStatus.FAILED || status == ActionStatus.IN_DOUBT);
     }
 
     private static boolean hasChangedHost(StepState step, String host) {

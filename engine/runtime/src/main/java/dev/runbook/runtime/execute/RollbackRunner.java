@@ -17,6 +17,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,8 @@ import java.util.stream.Stream;
 
 /**
  * Rolls back a run by undoing the steps after its last checkpoint in reverse order. Each step is undone on all of its
- * hosts before the preceding step. If an undo fails on a host, the rollback stops on that host, because the
+ * hosts before the preceding step, except as {@link #listUndoOrder} describes.
+ * If an undo fails on a host, the rollback stops on that host, because the
  * preconditions of the remaining undo actions may not hold. The other hosts continue unless {@link RollbackQuorumGuard}
  * prevents it.
  */
@@ -114,25 +117,23 @@ final class RollbackRunner {
             // No health check can foresee the reboot, so it is not safe to undo anything on the other hosts either.
             return new RollbackResult(unresolved, unreachable, false);
         }
-        for (var entry :
-                DeferredRestartSelector.listStepsToUndo(state).descendingMap().entrySet()) {
+        for (var entry : listUndoOrder(state)) {
             if (isStopRequested()) {
                 return new RollbackResult(unresolved, unreachable, false);
             }
-            var step = entry.getValue();
-            var hosts = step.actions().keySet().stream()
+            var step = entry.step();
+            var hosts = entry.hosts().stream()
                     .filter(host ->
                             !unresolved.containsKey(host) && fleet.nodes().containsKey(host))
                     .filter(host -> StepRollbackActions.of(step, host).hasAnythingToUndo())
-                    .sorted()
                     .toList();
             if (!hosts.isEmpty()) {
-                log.write(new RunEvent.StepUndoBegan(clock.instant(), entry.getKey(), hosts));
+                log.write(new RunEvent.StepUndoBegan(clock.instant(), entry.number(), hosts));
             }
             Map<String, Optional<RunOutcome.UnresolvedAction>> results =
                     hosts.stream().anyMatch(host -> restartsService(step, host))
-                            ? undoOneHostAtATime(entry.getKey(), step, hosts)
-                            : NodeSet.runInParallel(hosts, host -> undoOnHost(entry.getKey(), step, host));
+                            ? undoOneHostAtATime(entry.number(), step, hosts)
+                            : NodeSet.runInParallel(hosts, host -> undoOnHost(entry.number(), step, host));
             results.forEach((host, leftover) -> leftover.ifPresent(reason -> unresolved.put(host, reason)));
             if (results.size() < hosts.size()
                     || RollbackQuorumGuard.canRestoredMembersFormQuorum(step, unresolved.keySet())) {
@@ -140,6 +141,47 @@ final class RollbackRunner {
             }
         }
         return new RollbackResult(unresolved, unreachable, true);
+    }
+
+    private record StepUndo(int number, StepState step, List<String> hosts) {}
+
+    /**
+     * Returns the steps in reverse order. A host whose restart failed is repaired before the deferred restarts of the
+     * other members of its cluster, even if its files come from an earlier step. Until then, those members could not
+     * stop safely, or could not start without a quorum.
+     */
+    private static List<StepUndo> listUndoOrder(RunState state) {
+        var steps = DeferredRestartSelector.listStepsToUndo(state).descendingMap();
+        var repairSteps = new HashMap<String, Integer>();
+        steps.forEach((number, step) -> step.actions().keySet().stream()
+                .filter(host -> DeferredRestartSelector.repairsFailedRestart(state, step, host)
+                        && hasGuardedDeferredRestart(step, host))
+                .forEach(host -> repairSteps.put(host, number)));
+        int lastRepair = repairSteps.values().stream().min(Integer::compare).orElse(Integer.MAX_VALUE);
+        var order = new ArrayList<StepUndo>();
+        var postponed = new ArrayList<StepUndo>();
+        var waiting = new HashSet<String>();
+        steps.forEach((number, step) -> {
+            var hosts = new TreeSet<>(step.actions().keySet());
+            if (number >= lastRepair) {
+                hosts.stream()
+                        .filter(host -> !repairSteps.containsKey(host) && hasGuardedDeferredRestart(step, host))
+                        .forEach(waiting::add);
+                postponed.add(new StepUndo(
+                        number, step, hosts.stream().filter(waiting::contains).toList()));
+                hosts.removeAll(waiting);
+            }
+            order.add(new StepUndo(number, step, List.copyOf(hosts)));
+            if (number == lastRepair) {
+                postponed.stream().filter(undo -> !undo.hosts().isEmpty()).forEach(order::add);
+            }
+        });
+        return order;
+    }
+
+    private static boolean hasGuardedDeferredRestart(StepState step, String host) {
+        return StepRollbackActions.of(step, host).undos().stream()
+                .anyMatch(undo -> undo.isDeferredRestart() && undo.isPrecondition());
     }
 
     /**

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a rollback restarts a service after it has restored the files that the service read. */
 class RollbackRestartTest {
@@ -178,10 +179,11 @@ class RollbackRestartTest {
     }
 
     /** The second member cannot start with its new file, so no other member may stop until that file is restored. */
-    @Test
-    void repairsMemberThatFailsToStartBeforeRestartingTheOthers() throws IOException {
-        var run = execute(plan(SampleFacts.external(), """
-            - {copy: {content: new, dest: /etc/settings}, hosts: etcd, when: "host.name != 'etcd3'"}
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void repairsMemberThatFailsToStartBeforeRestartingTheOthers(boolean isBrokenFirst) throws IOException {
+        var harmless = "- {copy: {content: new, dest: /etc/settings}, hosts: 'etcd:!etcd3'}\n";
+        var breaking = """
             - hosts: etcd3
               copy:
                 dest: /etc/default/etcd
@@ -189,8 +191,10 @@ class RollbackRestartTest {
                   ETCD_DATA_DIR=/var/lib/etcd/default
                   ETCD_INITIAL_CLUSTER=a=https://a:2380
                   ETCD_DISCOVERY=https://discovery.example
-            - {restart-etcd: {}, hosts: etcd}
-            """));
+            """;
+        var changes = isBrokenFirst ? breaking + harmless : harmless + breaking;
+
+        var run = execute(plan(SampleFacts.external(), changes + "- {restart-etcd: {}, hosts: etcd}\n"));
 
         assertRolledBackWithoutOutage(run);
         assertThat(listActionsAfter(RESTORE_FILE, run.nodes().node("etcd2").executedUndoActions()))
