@@ -18,7 +18,7 @@ public final class SystemPlugin implements Plugin {
 
     @Override
     public List<Class<?>> storedTypes() {
-        return List.of(SystemChangeAction.class, UnitEnablementAction.class, CommandFileAction.class);
+        return List.of(SystemChangeAction.class, UnitEnablementAction.class, CommandFileAction.class, HttpProbe.class);
     }
 
     @Override

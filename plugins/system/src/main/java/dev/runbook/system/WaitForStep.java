@@ -32,7 +32,8 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
 
             @Doc("A systemd unit that must become active.") Optional<String> unit,
 
-            @Doc("An HTTPS URL that must return status 200. The request is sent from the host.")
+            @Doc("An http or https URL that must return status 200. The request is sent from the host, which needs curl"
+                    + " for an http URL.")
             Optional<String> url,
 
             @Doc("CA certificate file on the host that is used to verify the server at `url`. Defaults to the"
@@ -50,9 +51,9 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
             }
             url.ifPresent(text -> {
                 var address = URI.create(text);
-                if (!"https".equals(address.getScheme()) || address.getHost() == null) {
+                if (!text.matches("https?://.+") || address.getHost() == null) {
                     throw new IllegalArgumentException(
-                            "url must have the form https://host[:port]/path, but is " + text);
+                            "url must have the form http[s]://host[:port]/path, but is " + text);
                 }
             });
         }
@@ -95,10 +96,14 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
         }
         if (parameters.url().isPresent()) {
             var url = URI.create(parameters.url().get());
+            if ("http".equals(url.getScheme())) {
+                return new HttpProbe(url.toString());
+            }
             return new Probe.HttpsHealthProbe(
                     UrlHostFormatter.stripBrackets(url.getHost()),
                     url.getPort() < 0 ? 443 : url.getPort(),
-                    url.getPath().isEmpty() ? "/" : url.getPath(),
+                    (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+                            + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()),
                     Optional.of(parameters.caFile().orElse("/etc/kubernetes/pki/ca.crt")));
         }
         return new Probe.ExecProbe(parameters.command());
