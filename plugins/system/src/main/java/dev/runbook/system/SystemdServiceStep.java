@@ -1,10 +1,12 @@
 package dev.runbook.system;
 
 import dev.runbook.api.action.ActionExecutionPhase;
+import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.SystemdUnitAction.DesiredState;
 import dev.runbook.api.action.UnitActivation;
 import dev.runbook.api.action.UnitImpact;
+import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.facts.InspectedUnit;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.Default;
@@ -111,6 +113,8 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
         // Disabling comes last, because it removes a unit file that is a link.
         parameters
                 .enabled()
+                .filter(enabled ->
+                        known.filter(found -> hasEnablement(found, enabled)).isEmpty() || !isBeforeFirstChange(context))
                 .ifPresent(enabled -> actions.add(
                         enabled ? 0 : actions.size(),
                         new UnitEnablementAction.SetEnabled(unit, enabled, context.stepIndex())));
@@ -125,6 +129,15 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
 
         if (isKnownToBeInState(unit, state, context)) {
             return StepPlan.PlannedActions.noOp(unit + " is already in the desired state");
+        }
+        if (state == DesiredState.STARTED
+                && inspected.filter(SystemdServiceStep::isRunningSteadily).isPresent()
+                && isBeforeFirstChange(context)) {
+            // The unit may stop between the plan and the run.
+            return StepPlan.PlannedActions.of(List.of(new WaitForProbeAction(
+                    new Probe.SystemdUnitActiveProbe(unit),
+                    context.timeoutOrDefault(Duration.ofSeconds(10)),
+                    ActionExecutionPhase.FORWARD)));
         }
         var impact = predictImpact(unit, inspected, state, context);
         var timeout = context.timeoutOrDefault(Duration.ofMinutes(2));
@@ -163,6 +176,23 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
                     "unit-cannot-reload", unit.name() + " does not support reloading", "use `state: restarted`"));
         }
         return Optional.empty();
+    }
+
+    /** A unit that systemd has restarted may be in a crash loop, which only the host can tell. */
+    private static boolean isRunningSteadily(InspectedUnit unit) {
+        return unit.property("ActiveState").equals("active")
+                && unit.property("NRestarts").equals("0");
+    }
+
+    private static boolean hasEnablement(InspectedUnit unit, boolean enabled) {
+        return List.of("static", "generated", enabled ? "enabled" : "disabled")
+                .contains(unit.property("UnitFileState"));
+    }
+
+    /** Considers all hosts, because a service can exit when a server on another host restarts. */
+    private static boolean isBeforeFirstChange(StepContext context) {
+        return context.states().values().stream()
+                .allMatch(state -> state.hasReliableFiles() && state.files().changeCount() == 0);
     }
 
     private static boolean mayHaveChangedFiles(StepContext context) {

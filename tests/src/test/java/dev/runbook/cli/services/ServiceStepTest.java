@@ -96,6 +96,7 @@ class ServiceStepTest {
 
             assertThat(host.apply(step).ending()).isEqualTo(Ending.SUCCEEDED);
             assertThat(host.exec("systemctl is-enabled app || :")).isEqualTo(enabled ? "enabled" : "disabled");
+            assertThat(host.apply(step).plannedActions()).isZero();
             host.exec("systemctl add-wants multi-user.target app.service");
         }
     }

@@ -28,8 +28,16 @@ public final class UnitFactCollector {
 
     private static final List<String> STARTS = List.of("Requires", "Wants", "BindsTo", "Upholds");
     private static final List<String> CONFLICTS = List.of("Conflicts", "ConflictedBy");
-    private static final List<String> STATE =
-            List.of("Id", "Names", "LoadState", "ActiveState", "Type", "RemainAfterExit", "CanReload");
+    private static final List<String> STATE = List.of(
+            "Id",
+            "Names",
+            "LoadState",
+            "ActiveState",
+            "Type",
+            "RemainAfterExit",
+            "CanReload",
+            "UnitFileState",
+            "NRestarts");
     private static final List<String> PROPERTIES = Stream.of(STATE, DEPENDENTS, STARTS, CONFLICTS)
             .flatMap(List::stream)
             .toList();
