@@ -71,7 +71,7 @@ system_apt_refuse() {
 }
 
 system_apt_resolve() {
-    system_output=$(system_apt_request command --simulate 2>&1) || system_apt_refuse
+    system_output=$(system_apt_request command --simulate -o Dir::Log::Planner= 2>&1) || system_apt_refuse
     printf '%s\n' "$system_output" | awk '
         $1 != "Inst" && $1 != "Remv" && $1 != "Purg" { next }
         { old = $3 ~ /^\[.+\]$/ ? substr($3, 2, length($3) - 2) : "-" }
