@@ -32,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 public record RunTimeEvaluator(Function<RunTimeExpression.ResultField, CommandResult> results) {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final CelRuntime RUNTIME = CelRuntimeFactory.plannerRuntimeBuilder()
-            .addLibraries(CelExtensions.strings(), new RunbookCelLibrary())
+            .addLibraries(CelExtensions.strings(), CelExtensions.lists(), new RunbookCelLibrary())
             .build();
     private static final int MAX_SHOWN_VALUE_LENGTH = 200;
 
@@ -122,7 +122,7 @@ public record RunTimeEvaluator(Function<RunTimeExpression.ResultField, CommandRe
         values.putAll(readCommandResults(expression));
         var compiler = CelCompilerFactory.standardCelCompilerBuilder()
                 .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-                .addLibraries(CelExtensions.strings(), new RunbookCelLibrary());
+                .addLibraries(CelExtensions.strings(), CelExtensions.lists(), new RunbookCelLibrary());
         values.keySet().forEach(name -> compiler.addVar(name, SimpleType.DYN));
         try {
             return RUNTIME.createProgram(

@@ -3,6 +3,7 @@ package dev.runbook.formats.cel;
 import dev.cel.checker.CelCheckerBuilder;
 import dev.cel.common.CelFunctionDecl;
 import dev.cel.common.CelOverloadDecl;
+import dev.cel.common.types.OpaqueType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.values.NullValue;
 import dev.cel.compiler.CelCompilerLibrary;
@@ -29,6 +30,12 @@ public final class RunbookCelLibrary implements CelCompilerLibrary, CelRuntimeLi
 
     @Override
     public void setCheckerOptions(CelCheckerBuilder checker) {
+        // cel-java 0.14 infers int for x['a'] + x['b'] if x is dynamic. A second overload, which only a dynamic value
+        // matches, keeps the result of the index dynamic.
+        checker.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                "_[_]",
+                CelOverloadDecl.newGlobalOverload(
+                        "index_dyn", SimpleType.DYN, OpaqueType.create("dynamic"), SimpleType.DYN)));
         checker.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
                 FUNCTION, CelOverloadDecl.newGlobalOverload(OVERLOAD, SimpleType.DYN, SimpleType.STRING)));
         for (var name : FORMATTERS) {

@@ -59,7 +59,7 @@ final class CelChecker {
         var builder = CelCompilerFactory.standardCelCompilerBuilder()
                 .setOptions(CelOptions.current().build())
                 .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-                .addLibraries(CelExtensions.strings(), new RunbookCelLibrary())
+                .addLibraries(CelExtensions.strings(), CelExtensions.lists(), new RunbookCelLibrary())
                 .addVar("vars", MapType.create(SimpleType.STRING, SimpleType.DYN));
         // Declare each dotted name as one CEL variable, so that an unknown name fails at load time.
         declarations.values().forEach((name, declared) -> {

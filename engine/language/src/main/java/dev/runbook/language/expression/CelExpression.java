@@ -32,7 +32,7 @@ final class CelExpression implements Expression {
     /** Creates the CEL runtime on the first evaluation, because loading a runbook only type-checks expressions. */
     private static final class CelRuntimeHolder {
         static final CelRuntime CEL = CelRuntimeFactory.plannerRuntimeBuilder()
-                .addLibraries(CelExtensions.strings(), new RunbookCelLibrary())
+                .addLibraries(CelExtensions.strings(), CelExtensions.lists(), new RunbookCelLibrary())
                 .build();
     }
 
