@@ -34,6 +34,9 @@ final class RunbookFiles {
 
     private static final Pattern SELECTED_NAME = Pattern.compile("(?:vars|])(?:\\.|\\[['\"])(\\w+)");
 
+    /** The names that Ansible reads in a directory of variables, which exclude hidden files and backups. */
+    private static final Pattern VARIABLES_ENTRY = Pattern.compile("[^.]*[^.~]|[^.].*\\.(ya?ml|json)");
+
     private final Catalog catalog;
     private final InvocationEnvironment environment;
     private final Consumer<Problem> problems;
@@ -73,31 +76,50 @@ final class RunbookFiles {
                 keys.reportWrongType(reference, "\"defaults_from\" must be a path", "");
                 continue;
             }
-            var name = Path.of(file.name()).resolveSibling(reference.text());
-            var path = environment.workingDirectory().resolve(name);
-            included.add(path);
-            switch (TextFile.read(path, name.toString())) {
-                case TextFile.UnreadableFile(var problem) ->
-                    problems.accept(Problem.at(
-                            reference.position(),
-                            problem.code(),
-                            problem.summary(),
-                            "check the path, which is relative to the directory of the runbook"));
-                case TextFile.FileContents(var _, var content) -> {
-                    var document = YamlDocument.parse(name.toString(), content, YamlDialect.INVENTORY);
-                    document.problems().forEach(problems);
-                    document.root().ifPresent(root -> {
-                        if (root instanceof Mapping mapping) {
-                            mapping.entries().forEach(entry -> defaults.put(entry.name(), entry.value()));
-                        } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
-                            keys.reportWrongType(
-                                    root, "a file of defaults must be a mapping", "use the form `name: value`");
-                        }
-                    });
-                }
+            for (var name : listVariableFiles(Path.of(file.name()).resolveSibling(reference.text()))) {
+                addDefaults(name, reference, keys, defaults);
             }
         }
         return defaults;
+    }
+
+    /** Expands a directory such as {@code defaults/main} in Ansible's order. Any other path stands for itself. */
+    private List<Path> listVariableFiles(Path name) {
+        var path = environment.workingDirectory().resolve(name);
+        var entries = path.toFile().list();
+        if (entries == null) {
+            return List.of(name);
+        }
+        return Stream.of(entries)
+                .filter(VARIABLES_ENTRY.asMatchPredicate())
+                .sorted()
+                .flatMap(entry -> listVariableFiles(name.resolve(entry)).stream())
+                .toList();
+    }
+
+    private void addDefaults(Path name, Scalar reference, YamlMappingReader keys, Map<String, YamlValue> defaults) {
+        var path = environment.workingDirectory().resolve(name);
+        included.add(path);
+        switch (TextFile.read(path, name.toString())) {
+            case TextFile.UnreadableFile(var problem) ->
+                problems.accept(Problem.at(
+                        reference.position(),
+                        problem.code(),
+                        problem.summary(),
+                        "check the path, which is relative to the directory of the runbook"));
+            case TextFile.FileContents(var _, var content) -> {
+                var document = YamlDocument.parse(name.toString(), content, YamlDialect.INVENTORY);
+                document.problems().forEach(problems);
+                document.root().ifPresent(root -> {
+                    if (root instanceof Mapping mapping) {
+                        mapping.entries().forEach(entry -> defaults.put(entry.name(), entry.value()));
+                    } else if (!(root instanceof Scalar scalar && scalar.isNull())) {
+                        keys.reportWrongType(
+                                root, "a file of defaults must be a mapping", "use the form `name: value`");
+                    }
+                });
+            }
+        }
     }
 
     /** Reads the runbook file that is given on the command line. Returns empty after reporting an error. */
