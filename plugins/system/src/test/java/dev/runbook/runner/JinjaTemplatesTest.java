@@ -65,6 +65,24 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
         assertThat(messages).contains("a: https://10.0.0.1:443 {\"b\": [\"10.0.0.1:443\", null]} a: 'no'");
     }
 
+    /** See https://github.com/ansible/ansible/issues/50805. */
+    @Test
+    void readsHostVariablesAndFactsThroughAnotherVariable() throws Exception {
+        Files.writeString(directory.resolve("defaults.yml"), """
+            peer: "{{ hostvars.b }}"
+            peers: "{{ ['a', 'b'] | map('extract', hostvars) | list }}"
+            facts: "{{ ansible_facts }}"
+            """);
+        Files.writeString(directory.resolve("t.j2"), "{{ peer.url }} {{ peers[0].url }} {{ facts.system }}");
+
+        apply("""
+            defaults_from: defaults.yml
+            steps: [{hosts: a, template: {src: t.j2, dest: DIR/out}}]
+            """);
+
+        assertThat(directory.resolve("out")).hasContent("10.0.0.2:80 10.0.0.1:80 Linux");
+    }
+
     @Test
     void writesVaultValuesOnlyToTheirDestination() throws Exception {
         Files.writeString(
@@ -103,6 +121,7 @@ class JinjaTemplatesTest extends LocalShellsTestBase {
         {{ ip | to_json(unknown=1) }}          ; jinja-unsupported ; t.j2:2:9
         {{ ansible_mounts | d([]) }}           ; jinja-unsupported ; t.j2:2:4
         {{ ansible_facts.mounts is defined }}  ; jinja-unsupported ; t.j2:2:18
+        {{ hostvars.b }}                       ; jinja-unsupported ; t.j2:2:
         {{ mode }}                             ; jinja-unsupported ; inventory.yml:7:11
         {{ sealed | list }}                    ; secret-use        ; t.j2:2:13
         {{ sealed | from_json }}               ; template-failed   ; t.j2:2:13

@@ -40,6 +40,7 @@ final class Interpreter {
     }
 
     private final Scalar source;
+    private final boolean isVariable;
     private final Function<String, Object> variables;
     private final Map<String, Object> copies = new HashMap<>();
     private final Set<Object> literals = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -47,8 +48,9 @@ final class Interpreter {
     private int depth;
     private int steps;
 
-    Interpreter(Scalar source, Function<String, Object> variables) {
+    Interpreter(Scalar source, boolean isVariable, Function<String, Object> variables) {
         this.source = source;
+        this.isVariable = isVariable;
         this.variables = variables;
     }
 
@@ -65,10 +67,12 @@ final class Interpreter {
         executeAll(body, frame, output);
         return switch (output.size()) {
             case 0 -> NONE;
-            case 1 -> Values.toOutput(output.getFirst());
+            case 1 -> Values.toOutput(output.getFirst(), isVariable);
             // Ansible formats the values last, so it prints a list with the items that were appended in between.
             default ->
-                SecretValues.concatenate(output.stream().map(Values::toOutput).toList());
+                SecretValues.concatenate(output.stream()
+                        .map(value -> Values.toOutput(value, false))
+                        .toList());
         };
     }
 
@@ -89,7 +93,7 @@ final class Interpreter {
             }
             case Statement.Output(var term) -> {
                 var value = evaluatePrinted(term, frame);
-                if (Values.toOutput(value) != NONE) {
+                if (Values.toOutput(value, isVariable) != NONE) {
                     output.add(copyLiterals(value, false));
                 }
             }

@@ -16,11 +16,13 @@ import java.util.stream.Collectors;
 /** A parsed template. Its methods throw {@link JinjaException} where the result could differ from Ansible's. */
 public final class JinjaTemplate {
     private final Scalar source;
+    private final boolean isVariable;
     private final List<Statement> body;
     private final List<Lexer.Token> tokens;
     private final int trailingNewlines;
 
     private JinjaTemplate(Scalar written, boolean isVariable) {
+        this.isVariable = isVariable;
         var text = written.text();
 
         // Ansible does not pass a text without tags to Jinja, so such a text keeps its line endings.
@@ -61,7 +63,7 @@ public final class JinjaTemplate {
      * @param variables returns the value of a variable, or an {@link Undefined}. The values are never modified.
      */
     public Object evaluate(Function<String, Object> variables) {
-        var result = new Interpreter(source, variables).run(body);
+        var result = new Interpreter(source, isVariable, variables).run(body);
         if (!(result instanceof String || result instanceof Secret)) {
             return result;
         }

@@ -51,6 +51,10 @@ public final class LazyMap extends AbstractMap<Object, Object> {
         return this;
     }
 
+    boolean hasIncompleteKeys() {
+        return incompleteSubject.isPresent();
+    }
+
     /** Returns the value of a key in any mapping, or an {@link Undefined}. */
     public static Object lookUp(Map<?, ?> map, Object key) {
         Object value = map.get(key);

@@ -160,11 +160,12 @@ public final class Values {
         };
     }
 
-    /** Converts a value that leaves a template. Ansible requires all parts to be defined, and turns tuples into lists. */
-    static Object toOutput(Object value) {
+    /** Converts a value that leaves a template. Ansible requires all parts to be defined, and turns tuples into lists. The value of a variable may contain a mapping that cannot be listed, such as an entry of {@code hostvars}. */
+    static Object toOutput(Object value, boolean isVariable) {
         return switch (requireDefined(value)) {
-            case List<?> _, Tuple _ -> mapItems(value, Values::toOutput);
-            case Map<?, ?> map -> new LinkedHashMap<>(LazyMap.transform(map, Values::toOutput));
+            case List<?> _, Tuple _ -> mapItems(value, item -> toOutput(item, isVariable));
+            case LazyMap lazy when isVariable && lazy.hasIncompleteKeys() -> lazy;
+            case Map<?, ?> map -> new LinkedHashMap<>(LazyMap.transform(map, item -> toOutput(item, isVariable)));
             case Range _, Callable _, Attributes _ -> throw unsupported("printing " + typeName(value));
             default -> value;
         };
