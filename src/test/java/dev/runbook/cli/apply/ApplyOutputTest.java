@@ -101,6 +101,31 @@ class ApplyOutputTest {
                 .contains("Recap: 1 changed (web1), 2 unchanged, 1 failed (web2), 1 rolled back (web2)");
     }
 
+    /** See https://github.com/ansible/ansible/issues/27160. */
+    @Test
+    void countsIgnoredFailureInRecap() throws Exception {
+        configure("web1", "web2", "web3", "web4");
+        Files.createFile(directory.resolve("web2.broken"));
+
+        assertThat(apply(
+                        ROLLOUT.replace("name: Check,", "name: Check, on_failure: continue,"),
+                        UNCONFIRMED,
+                        ExitCode.DONE))
+                .contains("Recap: 0 changed, 3 unchanged, 1 failed (web2), 0 rolled back");
+    }
+
+    /** See https://github.com/pyinfra-dev/pyinfra/issues/936. */
+    @Test
+    void namesTheFileWhenDestinationIsDirectory() throws Exception {
+        Files.createDirectory(directory.resolve("out"));
+
+        assertThat(apply(
+                        "hosts: web1\nsteps:\n  - copy: {src: hosts.yml, dest: DIR/out}",
+                        UNCONFIRMED,
+                        ExitCode.BAD_INPUT))
+                .contains("DIR/out is a directory, so the step applies to DIR/out/hosts.yml");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

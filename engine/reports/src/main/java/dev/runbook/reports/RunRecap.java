@@ -79,6 +79,9 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
                                                 RunState.ActionStatus.DONE, RunState.ActionStatus.ALREADY_DONE)
                                         .contains(step.status(host, index));
                                 if (record.state() == ActionState.UNDO_FAILED
+                                        || record.result()
+                                                .filter(ActionResult::isIgnoredFailure)
+                                                .isPresent()
                                         || (!isResolved
                                                 && record.result()
                                                         .flatMap(ActionResult::findFailure)

@@ -239,7 +239,12 @@ record FileWritePlanner(
                 case PathPrediction.NoChange _ ->
                     plan.addNote(
                             write.path() + " is up to date now, and is written only if an earlier step changes it");
-                case PathPrediction.Change change -> describeChange(change, text, plan);
+                case PathPrediction.Change change -> {
+                    if (change.path().startsWith(write.path() + "/")) {
+                        plan.addNote(write.path() + " is a directory, so the step applies to " + change.path());
+                    }
+                    describeChange(change, text, plan);
+                }
                 case PathPrediction.Refusal _ ->
                     plan.addNote("no diff is shown, because the path depends on what earlier steps do");
             }

@@ -15,6 +15,9 @@ public sealed interface ActionResult {
      */
     @StoredName("result.success")
     record SuccessResult(Duration took, Optional<String> note, Optional<CommandResult> output) implements ActionResult {
+        /** Starts the note of an action that failed with {@code on_failure: continue}. Journals store this text. */
+        public static final String IGNORED_FAILURE = "continuing after a failure: ";
+
         public SuccessResult(Duration took, Optional<String> note) {
             this(took, note, Optional.empty());
         }
@@ -101,6 +104,12 @@ public sealed interface ActionResult {
             case UnknownOutcomeResult doubt -> new UnknownOutcomeResult(doubt.failure(), time);
             case NotStartedResult notBegun -> notBegun;
         };
+    }
+
+    /** Returns whether the action failed, but counts as successful because of {@code on_failure: continue}. */
+    default boolean isIgnoredFailure() {
+        return this instanceof SuccessResult success
+                && success.note().orElse("").startsWith(SuccessResult.IGNORED_FAILURE);
     }
 
     default boolean succeeded() {

@@ -242,7 +242,7 @@ final class StepRunner {
                     .map(line -> ": " + line)
                     .orElse("");
             return new ActionResult.SuccessResult(
-                    took, Optional.of("continuing after a failure: " + failure.summary() + lastLine));
+                    took, Optional.of(ActionResult.SuccessResult.IGNORED_FAILURE + failure.summary() + lastLine));
         }
         return result;
     }

@@ -2,6 +2,7 @@ package dev.runbook.runtime.plan;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import com.github.difflib.patch.AbstractDelta;
 import com.github.difflib.patch.ChangeDelta;
 import com.github.difflib.patch.Chunk;
 import com.github.difflib.patch.DeltaType;
@@ -45,7 +46,11 @@ public final class UnifiedDiff {
         var newLines = shownAfter.lines().toList();
         var unmaskedLines = diff.before().lines().toList();
         var patch = new Patch<String>();
-        for (var delta : DiffUtils.diff(before, after, true).getDeltas()) {
+        // The search for common lines takes quadratic time even if one side has no lines.
+        List<AbstractDelta<String>> deltas = before.isEmpty() != after.isEmpty()
+                ? List.of(new ChangeDelta<>(new Chunk<>(0, before), new Chunk<>(0, after)))
+                : DiffUtils.diff(before, after, true).getDeltas();
+        for (var delta : deltas) {
             var source = delta.getSource();
             var target = delta.getTarget();
             if (delta.getType() != DeltaType.EQUAL) {

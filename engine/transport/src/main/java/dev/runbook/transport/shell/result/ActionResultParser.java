@@ -25,7 +25,7 @@ public final class ActionResultParser {
         var output = CommandResultParser.findCommandResult(outcome);
         if (outcome.status() == 0) {
             var note = outcome.findMarker("tolerated")
-                    .map(_ -> "continuing after a failure: " + outcome.describeFailure())
+                    .map(_ -> ActionResult.SuccessResult.IGNORED_FAILURE + outcome.describeFailure())
                     .or(() -> outcome.findMarker("note").map(ShellOutputDelimiter::text));
             return outcome.findMarker("already").isPresent()
                     ? new ActionResult.UnchangedResult(elapsed)
