@@ -27,6 +27,10 @@ import java.util.Optional;
 /**
  * The workload from which the JVM records the startup cache ({@code -XX:AOTCacheOutput}). It runs during a build or an
  * installation, so it opens no network connection and changes only temporary directories.
+ *
+ * <p>Run it with {@code -XX:TieredStopAtLevel=2}. The JVM later compiles each method early, at the level that it had
+ * during the training. Level 4 costs a short run more than it saves. Level 1 is final, so that SHA-256 would never use
+ * the CPU's instructions.
  */
 public final class StartupTraining {
     private static final String INVENTORY = """
