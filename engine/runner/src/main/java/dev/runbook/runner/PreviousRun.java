@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A run that was started earlier, possibly by another process, as recorded in its journal. */
 public final class PreviousRun {
@@ -41,11 +42,12 @@ public final class PreviousRun {
     private boolean filesChecked;
 
     private Secrets secrets = Secrets.NONE;
+    private @Nullable RunState state;
 
     private PreviousRun(String id, List<RunEvent> events, Optional<NodeLockRequest> claim, Optional<RunLock> lock)
             throws UsageException {
         this.id = id;
-        this.events = events;
+        this.events = List.copyOf(events);
         this.claim = claim;
         this.lock = lock;
         this.began = streamStartEvents(events)
@@ -199,7 +201,10 @@ public final class PreviousRun {
     }
 
     public RunState state() {
-        return JournalFile.replayEvents(events);
+        if (state == null) {
+            state = JournalFile.replayEvents(events);
+        }
+        return state;
     }
 
     /** Returns the plan, which is empty if the run stopped before recording it. */

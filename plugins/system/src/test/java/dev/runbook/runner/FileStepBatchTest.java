@@ -83,4 +83,22 @@ class FileStepBatchTest extends LocalShellsTestBase {
                     .isIn(engine.findRun(run).events());
         }
     }
+
+    /** The run must not mistake a version that a batch wrote, or that its rollback restored, for an edit. */
+    @Test
+    @Tag("slow")
+    void retriesBatchThatOverwritesFilesOfEarlierBatch() throws Exception {
+        try (var prepared = prepare("steps: [" + copy("1", "first", "") + copy("2", "first", "") + "{checkpoint: {}},"
+                + copy("1", "second", "") + copy("2", "second", "")
+                + "{command: {argv: [test, -e, DIR/fixed], read_only: true}}]")) {
+            var run = engine.apply(prepared, listener).run();
+            assertThat(directory.resolve("a-2")).hasContent("first");
+            Files.createFile(directory.resolve("fixed"));
+
+            assertThat(engine.resume(engine.findRun(run), prepared.fleet(), List.of(), listener)
+                            .outcome())
+                    .isInstanceOf(RunOutcome.SuccessOutcome.class);
+            assertThat(directory.resolve("a-2")).hasContent("second");
+        }
+    }
 }

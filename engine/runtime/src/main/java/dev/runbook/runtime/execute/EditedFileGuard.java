@@ -44,11 +44,15 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
 
     /** Records the versions that the given consecutive steps may have written, even if the steps have failed. */
     void recordVersionsAfter(List<RunPlan.Step> steps, Set<String> hosts) {
+        // A finished step runs again only after a rollback, which restores a version that is already recorded.
+        boolean finished =
+                steps.stream().allMatch(step -> log.state().finished().contains(step.index()));
+        int index = (finished ? steps.getLast() : steps.getFirst()).index();
         recordVersions(hosts, host -> {
             var changes = listEndedChanges(steps, host);
             return changes.isEmpty()
                     ? List.of()
-                    : listTargetsAfter(steps.getFirst().index(), host).stream()
+                    : listTargetsAfter(index, host).stream()
                             .filter(path -> changes.stream().anyMatch(action -> mayChange(action, path)))
                             .toList();
         });

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -73,7 +74,7 @@ public final class PathFactCollector {
         }
         var node = new CachingHostQueryClient(host);
         try {
-            queryPaths(node, paths);
+            queryPaths(node, paths, query -> !(query instanceof HostQuery.TextFileQuery));
         } catch (NodeUnreachableException e) {
             return before;
         }
@@ -103,7 +104,7 @@ public final class PathFactCollector {
         var paths = ReachablePathFinder.find(requests, _ -> Optional.empty());
         try {
             for (int round = 0; round < MAX_SEARCH_ROUNDS; round++) {
-                queryPaths(node, paths);
+                queryPaths(node, paths, _ -> true);
                 var further = ReachablePathFinder.find(requests, path -> findLinkTarget(node, path));
                 if (further.equals(paths) || round == MAX_SEARCH_ROUNDS - 1) {
                     break;
@@ -121,7 +122,9 @@ public final class PathFactCollector {
                 .toList();
     }
 
-    private static void queryPaths(CachingHostQueryClient node, ReachablePaths paths) throws NodeUnreachableException {
+    private static void queryPaths(
+            CachingHostQueryClient node, ReachablePaths paths, Predicate<HostQuery> isDetailNeeded)
+            throws NodeUnreachableException {
         node.query(Stream.<HostQuery>concat(
                         paths.all().stream()
                                 .filter(path -> !isBelowNonDirectory(node, path))
@@ -132,6 +135,7 @@ public final class PathFactCollector {
                 .filter(path -> !isBelowNonDirectory(node, path))
                 .flatMap(path ->
                         buildDetailQueries(node, path, paths.withContent().contains(path)).stream())
+                .filter(isDetailNeeded)
                 .toList());
     }
 

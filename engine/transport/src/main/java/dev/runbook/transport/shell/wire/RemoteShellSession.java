@@ -2,8 +2,8 @@ package dev.runbook.transport.shell.wire;
 
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.transport.shell.script.PluginScriptLoader;
-import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,10 +84,10 @@ public final class RemoteShellSession implements AutoCloseable {
         boolean isReadByShell = bytes.length <= MAX_BYTES_READ_BY_SHELL
                 && text.chars().allMatch(next -> next == '\n' || (next >= ' ' && next <= '~'));
         var header = isReadByShell ? text.lines().count() + " lines\n" : bytes.length + " bytes\n";
-        var framed = new ByteArrayOutputStream();
-        framed.writeBytes(header.getBytes(StandardCharsets.US_ASCII));
-        framed.writeBytes(bytes);
-        writeToStandardInput(framed.toByteArray());
+        writeToStandardInput(ByteBuffer.allocate(header.length() + bytes.length)
+                .put(header.getBytes(StandardCharsets.US_ASCII))
+                .put(bytes)
+                .array());
     }
 
     /** Writes raw bytes to the shell's standard input, for example to answer the sudo password prompt. */

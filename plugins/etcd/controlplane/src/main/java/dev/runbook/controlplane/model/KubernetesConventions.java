@@ -12,7 +12,9 @@ public final class KubernetesConventions implements ConfigurationConventions {
 
     @Override
     public List<String> findSecretMappings(String text) {
-        return SECRET_MANIFEST.matcher(text).find() ? List.of("data", "stringData") : List.of();
+        return text.contains("Secret") && SECRET_MANIFEST.matcher(text).find()
+                ? List.of("data", "stringData")
+                : List.of();
     }
 
     @Override

@@ -184,12 +184,16 @@ public final class ControlPlaneAvailability implements PluginFacts {
      */
     public List<String> listHostsWithService(ControlPlaneService service) {
         return facts.hosts().values().stream()
-                .filter(host -> switch (service) {
-                    case ETCD -> votingHosts.contains(host.host());
-                    case API_SERVER -> service.isConfiguredOn(host);
-                })
+                .filter(host -> providesService(host, service))
                 .map(HostFacts::host)
                 .toList();
+    }
+
+    private boolean providesService(HostFacts host, ControlPlaneService service) {
+        return switch (service) {
+            case ETCD -> votingHosts.contains(host.host());
+            case API_SERVER -> service.isConfiguredOn(host);
+        };
     }
 
     /** Returns the number of voting members or API servers, including those on hosts outside the run. */
@@ -263,7 +267,10 @@ public final class ControlPlaneAvailability implements PluginFacts {
     }
 
     private int countMatchingHosts(ControlPlaneService service, Predicate<String> filter) {
-        return (int) listHostsWithService(service).stream().filter(filter).count();
+        // The filter comes first because it is much faster, and this count is needed for every step on every host.
+        return (int) facts.hosts().values().stream()
+                .filter(host -> filter.test(host.host()) && providesService(host, service))
+                .count();
     }
 
     /** Counts the voting members on hosts that are not part of the run, excluding hosts declared unreachable. */

@@ -145,8 +145,9 @@ public final class RollingRestart {
     /** Returns the control-plane services that match the filter and may be serving clients, with etcd first. */
     private List<ControlPlaneService> findAvailableServices(Predicate<ControlPlaneService> filter) {
         return Arrays.stream(ControlPlaneService.values())
-                .filter(service -> availability.isServicePossiblyAvailable(service)
-                        && availability.getServiceState(context.host(), service).mayBeServing())
+                .filter(service ->
+                        availability.getServiceState(context.host(), service).mayBeServing()
+                                && availability.isServicePossiblyAvailable(service))
                 .filter(filter)
                 .toList();
     }
