@@ -52,8 +52,7 @@ public final class PlanSummaryFormatter {
             lines.add(style.green("No changes.") + " This plan changes nothing on "
                     + CountFormatter.format(plan.hosts().size(), "host") + ".");
         } else {
-            sections.forEach(
-                    section -> lines.addAll(renderSection(section, plan.run().id())));
+            sections.forEach(section -> lines.addAll(renderSection(section, plan)));
             lines.add("");
         }
         lines.add(style.dim(
@@ -147,7 +146,8 @@ public final class PlanSummaryFormatter {
         return counts.isEmpty() ? "" : "Not shown: " + String.join(", ", counts) + ". ";
     }
 
-    private List<String> renderSection(Section section, String run) {
+    private List<String> renderSection(Section section, Plan plan) {
+        var run = plan.run().id();
         var shown = section.listEntries().stream().filter(Entry::isShown).toList();
         if (shown.isEmpty()) {
             return List.of();
@@ -156,7 +156,14 @@ public final class PlanSummaryFormatter {
         var first = section.steps().getFirst();
         var batches = listBatches(section.steps());
         if (batches.isEmpty()) {
-            lines.add(PlanFormatter.renderHeading(first, style));
+            var selected = String.join(", ", first.hosts().keySet());
+            // The name of a step that runs on one host at a time already ends with its host.
+            boolean namesHosts = !first.name().endsWith(": " + selected + ")")
+                    && !first.commits()
+                    && shown.getFirst().hasActions()
+                    && first.hosts().size() < plan.hosts().size();
+            lines.add(PlanFormatter.renderHeading(first, style)
+                    + (namesHosts ? " (on " + style.cyan(selected) + ")" : ""));
             renderEntry(shown.getFirst(), first.hosts().keySet(), run).forEach(line -> lines.add("      " + line));
             return lines;
         }

@@ -72,9 +72,7 @@ class HostFileReviewTest {
                 .satisfies(warning -> assertThat(warning.summary()).endsWith("etcd directories: " + UNUSUAL));
         assertThat(String.join("\n", new PlanSummaryFormatter(OutputStyle.PLAIN).renderSteps(plan)))
                 .contains(
-                        "etcd.yaml runs `etcd` from registry.k8s.io/etcd:",
-                        "etcd.yaml mounts ",
-                        "use --details to show them");
+                        "etcd.yaml runs `etcd` from registry.k8s.io/etcd:", "etcd.yaml mounts ", "use -v to show them");
         assertThat(String.join("\n", new PlanFormatter(OutputStyle.PLAIN).renderSteps(plan)))
                 .contains("+kind: Pod");
     }
