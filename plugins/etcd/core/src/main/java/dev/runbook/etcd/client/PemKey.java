@@ -1,19 +1,27 @@
 package dev.runbook.etcd.client;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Arrays;
-import java.util.HexFormat;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
+import org.bouncycastle.util.encoders.DecoderException;
+import org.bouncycastle.util.io.pem.PemHeader;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
 /**
  * Reads a private key in any common encoding. kubeadm writes PKCS#1 (RSA) or SEC 1 (EC), and OpenSSL writes PKCS#8 or
@@ -22,18 +30,12 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 public final class PemKey {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
-    /** The DER fields that precede an RSA key in PKCS#8: version 0 and the algorithm rsaEncryption (RFC 5208). */
-    private static final byte[] RSA_FIELDS = HexFormat.of().parseHex("020100300d06092a864886f70d0101010500");
-
-    private static final int DER_OCTET_STRING = 0x04;
-    private static final int DER_SEQUENCE = 0x30;
-
     private PemKey() {}
 
     public static PrivateKey read(byte[] pem) throws EtcdClientException {
         try {
-            for (var block : PemBlock.readAll(pem)) {
-                if (block.isEncrypted()) {
+            for (PemObject block : readBlocks(pem)) {
+                if (isEncrypted(block)) {
                     throw newInvalidKeyException("the client key is password-protected; use an unencrypted key");
                 }
                 Optional<byte[]> pkcs8 = toPkcs8(block);
@@ -48,38 +50,49 @@ public final class PemKey {
         throw newInvalidKeyException("the client key file contains no PEM-encoded private key");
     }
 
+    /** Returns all blocks of a PEM file, ignoring the text around them. */
+    static List<PemObject> readBlocks(byte[] pem) throws IOException {
+        List<PemObject> blocks = new ArrayList<>();
+        // PemReader recognizes a block only at the start of a line, so remove indentation and a byte order mark.
+        String text = new String(pem, StandardCharsets.UTF_8).replaceAll("(?m)^[ \\t\\x{FEFF}]+", "");
+        try (var reader = new PemReader(new StringReader(text))) {
+            for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject()) {
+                blocks.add(block);
+            }
+        } catch (DecoderException e) {
+            throw new IOException("invalid base64", e);
+        }
+        return blocks;
+    }
+
+    /** Returns whether a PEM block is encrypted, either as PKCS#8 or with the legacy headers of RFC 1421. */
+    private static boolean isEncrypted(PemObject block) {
+        List<?> headers = block.getHeaders();
+        return block.getType().equals("ENCRYPTED PRIVATE KEY")
+                || headers.stream()
+                        .anyMatch(header -> ((PemHeader) header).getValue().contains("ENCRYPTED"));
+    }
+
     /** Converts a PEM private key to PKCS#8. Returns empty for other PEM blocks, such as EC parameters. */
-    private static Optional<byte[]> toPkcs8(PemBlock block) throws IOException {
-        return switch (block.type()) {
-            case "PRIVATE KEY" -> Optional.of(block.decodeContent());
+    private static Optional<byte[]> toPkcs8(PemObject block) throws IOException {
+        return switch (block.getType()) {
+            case "PRIVATE KEY" -> Optional.of(block.getContent());
             case "RSA PRIVATE KEY" ->
-                Optional.of(encodeDer(DER_SEQUENCE, RSA_FIELDS, encodeDer(DER_OCTET_STRING, block.decodeContent())));
-            case "EC PRIVATE KEY" -> Optional.of(Sec1Key.toPkcs8(block.decodeContent()));
+                Optional.of(wrapInPkcs8(block, PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE));
+            case "EC PRIVATE KEY" -> {
+                var curve = ECPrivateKey.getInstance(block.getContent()).getParametersObject();
+                if (curve == null) {
+                    throw new IOException("the SEC 1 key does not specify a curve");
+                }
+                yield Optional.of(wrapInPkcs8(block, X9ObjectIdentifiers.id_ecPublicKey, curve));
+            }
             default -> Optional.empty();
         };
     }
 
-    /** Encodes a value of 256 to 65,535 bytes, which covers all RSA keys that Java accepts. */
-    private static byte[] encodeDer(int tag, byte[]... parts) {
-        int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
-        var value =
-                ByteBuffer.allocate(4 + length).put((byte) tag).put((byte) 0x82).putShort((short) length);
-        for (var part : parts) {
-            value.put(part);
-        }
-        return value.array();
-    }
-
-    /** A separate class, so that only these keys load Bouncy Castle. See {@link PemBlock}. */
-    private static final class Sec1Key {
-        static byte[] toPkcs8(byte[] key) throws IOException {
-            var curve = ECPrivateKey.getInstance(key).getParametersObject();
-            if (curve == null) {
-                throw new IOException("the SEC 1 key does not specify a curve");
-            }
-            return new PrivateKeyInfo(new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, curve), key)
-                    .getEncoded();
-        }
+    private static byte[] wrapInPkcs8(PemObject key, ASN1ObjectIdentifier algorithm, ASN1Encodable parameters)
+            throws IOException {
+        return new PrivateKeyInfo(new AlgorithmIdentifier(algorithm, parameters), key.getContent()).getEncoded();
     }
 
     private static PrivateKey decodeKey(byte[] pkcs8) throws EtcdClientException {

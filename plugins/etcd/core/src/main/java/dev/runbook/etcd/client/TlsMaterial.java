@@ -94,10 +94,10 @@ public final class TlsMaterial {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (var block : PemBlock.readAll(pem)) {
-                if (block.type().equals("CERTIFICATE")) {
+            for (var block : PemKey.readBlocks(pem)) {
+                if (block.getType().equals("CERTIFICATE")) {
                     certificates.add((X509Certificate)
-                            factory.generateCertificate(new ByteArrayInputStream(block.decodeContent())));
+                            factory.generateCertificate(new ByteArrayInputStream(block.getContent())));
                 }
             }
         } catch (CertificateException | IOException malformed) {
