@@ -175,10 +175,6 @@ public final class UndeleteCommand implements Callable<Integer> {
         if (inventory.inventories().isEmpty()) {
             return Optional.empty();
         }
-        if (overwrite) {
-            throw new UsageException(
-                    "--overwrite reverts objects to their state in a backup; use it with --from and without -i");
-        }
         try (var session = ClusterSession.open(terminal, inventory.inventories(), options.connections)
                 .orElseThrow(() -> new UsageException("the inventory is invalid"))) {
             terminal.printNote("Reading the database and the write-ahead log");

@@ -99,6 +99,12 @@ class UndeleteFromHistoryTest {
                             + " 'jsonpath={.items[*].data.from}'"))
                     .isEqualTo("backup log " + Base64.getEncoder().encodeToString("log".getBytes(UTF_8)));
             assertThat(plan(cluster, purged, List.of()).objectsToChange()).isEmpty();
+
+            // velero-io/velero#469: the object was created again with other content.
+            cluster.runShell("kubectl -n shop patch configmap changed -p 'data: {from: reinstallation}'");
+            assertThat(plan(cluster, purged, List.of()).objectsToChange()).isEmpty();
+            assertThat(describeOrigins(plan(cluster, purged, List.of(), true)).get("changed"))
+                    .startsWith("from the write-ahead log");
         }
     }
 
@@ -110,6 +116,12 @@ class UndeleteFromHistoryTest {
     }
 
     private UndeletePlan plan(LocalKubernetes cluster, long purged, List<TimestampedSnapshot> backups)
+            throws Exception {
+        return plan(cluster, purged, backups, false);
+    }
+
+    private UndeletePlan plan(
+            LocalKubernetes cluster, long purged, List<TimestampedSnapshot> backups, boolean overwrite)
             throws Exception {
         var selection = new ObjectSelection(
                 List.of(ObjectPathArgument.parse("namespaces/shop").orElseThrow()),
@@ -128,7 +140,7 @@ class UndeleteFromHistoryTest {
                             history,
                             client,
                             selection,
-                            new UndeleteOptions(false, false, Optional.empty(), false, false, false))
+                            new UndeleteOptions(false, overwrite, Optional.empty(), false, false, false))
                     .planFromHistory(
                             new InferredHistory(readLogAfter(purged), Optional.of(current.read())), Instant.now());
         }

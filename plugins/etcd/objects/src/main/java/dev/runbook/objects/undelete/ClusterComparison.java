@@ -26,6 +26,7 @@ final class ClusterComparison {
      */
     private static final Set<String> NOT_OVERWRITTEN = Set.of("Job.batch", "Pod", ApiObject.CLAIM, ApiObject.VOLUME);
 
+    private final ObjectSource source;
     private final ApiClient client;
     private final UndeleteOptions options;
     private final Optional<NamespaceCopyMapper> copy;
@@ -39,8 +40,10 @@ final class ClusterComparison {
     private record RestoreDecision(Action action, String reason) {}
 
     private ClusterComparison(
-            List<BackupObject> backup, ApiClient client, UndeleteOptions options, Optional<NamespaceCopyMapper> copy)
+            RelatedObjects related, ApiClient client, UndeleteOptions options, Optional<NamespaceCopyMapper> copy)
             throws InterruptedException {
+        var backup = related.objects();
+        this.source = related.source();
         this.client = client;
         this.options = options;
         this.copy = copy;
@@ -67,13 +70,13 @@ final class ClusterComparison {
 
     /** Returns the planned action for each Kubernetes object in the backup, in execution order. */
     static List<PlannedObject> compare(
-            List<BackupObject> backup, ApiClient client, UndeleteOptions options, Optional<NamespaceCopyMapper> copy)
+            RelatedObjects related, ApiClient client, UndeleteOptions options, Optional<NamespaceCopyMapper> copy)
             throws UndeleteException, ApiException, InterruptedException {
         client.clearDiscoveryCache();
-        var comparison = new ClusterComparison(backup, client, options, copy);
+        var comparison = new ClusterComparison(related, client, options, copy);
         var webhooks = comparison.findWebhooksOfMissingServices();
         var planned = new ArrayList<PlannedObject>();
-        for (var each : backup) {
+        for (var each : related.objects()) {
             planned.add(comparison.planObjectRestore(each, webhooks));
         }
         return planned.stream()
@@ -249,13 +252,15 @@ final class ClusterComparison {
                 || RecreationRules.isServiceAccountToken(object.fields())) {
             return new RestoreDecision(Action.KEEP, "already exists");
         }
-        if (content.hasSameFields(currentContent)) {
+        // Without an earlier version, a difference is a write made after the source was read, which must be kept.
+        if (content.hasSameFields(currentContent) || (copy.isEmpty() && !source.hasEarlierVersion(backup.key()))) {
             return new RestoreDecision(Action.KEEP, "already exists");
         }
         return options.overwrite()
-                ? new RestoreDecision(Action.OVERWRITE, "the object in the cluster differs from the backup")
+                ? new RestoreDecision(Action.OVERWRITE, "the object in the cluster differs from the recovered version")
                 : new RestoreDecision(
-                        Action.KEEP, "the object exists, but differs from the backup; pass --overwrite to revert it");
+                        Action.KEEP,
+                        "the object exists, but differs from the recovered version; pass --overwrite to revert it");
     }
 
     private boolean isOwnerExcludedFromRestore(JsonNode ownerReference) {

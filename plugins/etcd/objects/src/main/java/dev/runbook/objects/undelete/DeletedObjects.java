@@ -257,6 +257,11 @@ final class DeletedObjects implements ObjectSource {
     }
 
     @Override
+    public boolean hasEarlierVersion(RegistryKey key) {
+        return origins.containsKey(key);
+    }
+
+    @Override
     public String describe() {
         return "the history of " + changes.describe();
     }

@@ -1,6 +1,7 @@
 package dev.runbook.objects.undelete;
 
 import dev.runbook.etcd.bbolt.InvalidSnapshotException;
+import dev.runbook.etcd.objects.RegistryKey;
 import dev.runbook.objects.browse.ObjectIndexEntry;
 import dev.runbook.objects.browse.SnapshotHistory;
 import java.io.IOException;
@@ -15,6 +16,9 @@ interface ObjectSource {
     /** Returns the value of a key, decrypted if possible, or an empty array if the key does not exist. */
     byte[] readValue(String key) throws IOException, InvalidSnapshotException;
 
+    /** Returns whether the source has an earlier version of the object, rather than a copy of its current state. */
+    boolean hasEarlierVersion(RegistryKey key);
+
     /** Names the source for the heading of a plan. */
     String describe();
 
@@ -28,6 +32,11 @@ interface ObjectSource {
         @Override
         public byte[] readValue(String key) throws IOException, InvalidSnapshotException {
             return history.readValue(position, key);
+        }
+
+        @Override
+        public boolean hasEarlierVersion(RegistryKey key) {
+            return true;
         }
 
         @Override

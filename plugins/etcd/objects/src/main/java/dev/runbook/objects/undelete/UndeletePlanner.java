@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Chooses a backup and compares it with the cluster. Planning only reads from the API server and never sends it data
@@ -82,6 +81,11 @@ public record UndeletePlanner(
         if (!deleted.hasDeletionOfSelectedObject() && history.size() > 0) {
             return planFromNewestUsableBackup();
         }
+        if (options.overwrite() && !deleted.hasDeletionOfSelectedObject()) {
+            throw new UndeleteException(
+                    "found no deletion of " + describeSelection() + " in " + deleted.describe(),
+                    "to revert an object that was only modified, pass --from with a backup from before the change");
+        }
         var related = RelatedObjects.collect(deleted, selection)
                 .orElseThrow(() -> new UndeleteException(
                         deleted.listUnrecoverable().isEmpty()
@@ -91,6 +95,13 @@ public record UndeletePlanner(
                                         + changes.describe(),
                         "pass --from with a backup from before the deletion"));
         var plan = buildPlan(related);
+        var warnings = new ArrayList<>(plan.warnings());
+        warnings.addAll(deleted.warnings());
+        if (options.overwrite()) {
+            warnings.add(
+                    "with -i, --overwrite reverts only objects that were deleted and created again. To revert other"
+                            + " changes, use --from without -i");
+        }
         // A copy in another namespace keeps the UID of its original until it is written.
         var origins = new HashMap<String, String>();
         related.objects()
@@ -98,7 +109,8 @@ public record UndeletePlanner(
                         .ifPresent(origin -> origins.put(each.object().uid(), origin)));
         var objects = plan.objects().stream()
                 .map(planned -> Optional.ofNullable(origins.get(planned.object().uid()))
-                        .filter(_ -> planned.action() == PlannedObject.Action.CREATE)
+                        .filter(_ -> planned.action() == PlannedObject.Action.CREATE
+                                || planned.action() == PlannedObject.Action.OVERWRITE)
                         .map(planned::withNote)
                         .orElse(planned))
                 .toList();
@@ -108,8 +120,7 @@ public record UndeletePlanner(
                 objects,
                 plan.unreadable(),
                 deleted.listUnrecoverable(),
-                Stream.concat(plan.warnings().stream(), deleted.warnings().stream())
-                        .toList(),
+                List.copyOf(warnings),
                 plan.dropUnknownFields());
     }
 
@@ -137,7 +148,7 @@ public record UndeletePlanner(
                 warnings.add("--exclude " + pattern.text() + " matches no object");
             }
         }
-        var objects = ClusterComparison.compare(related.objects(), client, options, copy);
+        var objects = ClusterComparison.compare(related, client, options, copy);
         return new UndeletePlan(
                 related.source().describe(),
                 client.describeCluster(),
