@@ -105,8 +105,9 @@ record StepParser(
                     call.get().position(),
                     "not-supported",
                     "on_failure: continue cannot be used for this " + type.name()
-                            + " step, because later steps require it to succeed",
-                    "use `on_failure: rollback` or `on_failure: stop` for this step"));
+                            + " step, because the plan and the rollback assume that it succeeds",
+                    "use `on_failure: rollback` or `on_failure: stop` for this step. Only some steps can"
+                            + " continue, such as a command without `changes` and `restarts`"));
         }
         return Optional.of(new Step(
                 index,
