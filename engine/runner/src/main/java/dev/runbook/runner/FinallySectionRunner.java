@@ -56,7 +56,8 @@ public final class FinallySectionRunner {
                                                 + " without --trust-plan: "
                                                 + each.action().describe()))))
                 .toList();
-        return new SupplementaryPlanData(actions, List.of(), supplement.secretChecks(), supplement.plugins());
+        return new SupplementaryPlanData(
+                actions, List.of(), supplement.secretChecks(), supplement.plugins(), supplement.matchedSecrets());
     }
 
     /** Runs the {@code finally} actions that apply to the run's outcome in order, and reports each result. */

@@ -273,13 +273,15 @@ final class PlanPreparer {
             List<Problem> skippedHostWarnings)
             throws UsageException {
         var sources = new FactProvider.FactSources(fleet, fleet.isSimulated(), files, run.planned());
+        var resolver = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()));
         Facts all;
         try {
             all = FactCollector.addRequestedFacts(
                     facts,
                     StepRequirementCollector.collectFactRequests(loaded, facts, files),
                     findRequiredProviders(loaded),
-                    sources);
+                    sources,
+                    resolver);
         } catch (FactProvider.UnfulfilledRequestException e) {
             return new PlanResult.PreflightFailure(List.of(e.problem()));
         }
@@ -306,18 +308,19 @@ final class PlanPreparer {
                     yield new PlanResult.InvalidInput(List.copyOf(finallyProblems));
                 }
                 PluginUsage.requireReadableActions(plan, engine.catalog());
+                var matchedSecrets = RunSecrets.findMatchedSecrets(all);
                 var secretProblems = new ArrayList<Problem>();
-                var secrets = new SecretResolver(loaded.inventory(), Secrets.of(loaded.inputs()))
-                        .resolve(
-                                RunSecrets.of(
-                                                plan,
-                                                new SupplementaryPlanData(
-                                                        finalActions,
-                                                        probeChecks.get(),
-                                                        Map.of(),
-                                                        SupplementaryPlanData.NONE.plugins()))
-                                        .listSecretNames(),
-                                secretProblems::add);
+                var secrets = resolver.resolve(
+                        RunSecrets.of(
+                                        plan,
+                                        new SupplementaryPlanData(
+                                                finalActions,
+                                                probeChecks.get(),
+                                                Map.of(),
+                                                SupplementaryPlanData.NONE.plugins(),
+                                                matchedSecrets))
+                                .listSecretNames(),
+                        secretProblems::add);
                 if (!secretProblems.isEmpty()) {
                     yield new PlanResult.InvalidInput(secretProblems);
                 }
@@ -326,7 +329,8 @@ final class PlanPreparer {
                         Stream.concat(hostFacts.streamChecks(), probeChecks.get().stream())
                                 .toList(),
                         RunSecrets.computeSecretChecksums(plan, secrets),
-                        PluginUsage.listExternalPlugins(plan, engine.catalog()));
+                        PluginUsage.listExternalPlugins(plan, engine.catalog()),
+                        matchedSecrets);
                 listener.onProblems(plan.warnings());
                 listener.onPlan(plan);
                 yield new PlanResult.PreparedPlan(

@@ -3,6 +3,8 @@ package dev.runbook.runner;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.RollbackStrategy;
+import dev.runbook.api.facts.AnsweredQuery;
+import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.Secrets;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.inventory.SecretResolver;
@@ -17,11 +19,14 @@ import dev.runbook.runtime.planfile.SavedPlan;
 import dev.runbook.transport.NodeSet;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
@@ -48,11 +53,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
 
     /** Returns whether applying a saved plan needs any secret. */
     public static boolean areSecretsUsedBy(SavedPlan saved) {
-        return of(saved.plan(), saved.call())
-                .streamAllActions()
-                .flatMap(Action::streamSecretNames)
-                .findAny()
-                .isPresent();
+        return !of(saved.plan(), saved.call()).listSecretNames().isEmpty();
     }
 
     /** Returns whether applying a saved plan needs a secret that does not come from the inventory. */
@@ -72,15 +73,28 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                         .orElse(SupplementaryPlanData.NONE));
     }
 
+    /** Returns the value for {@link SupplementaryPlanData#matchedSecrets}. */
+    static Optional<Map<String, List<String>>> findMatchedSecrets(Facts facts) {
+        var byHost = new TreeMap<String, List<String>>();
+        for (var query : facts.queries()) {
+            query.streamMatchedSecretNames()
+                    .forEach(name -> byHost.computeIfAbsent(query.host(), _ -> new ArrayList<>())
+                            .add(name));
+        }
+        return byHost.isEmpty() ? Optional.empty() : Optional.of(byHost);
+    }
+
     /**
-     * Returns a checksum for each secret that the plan writes to a file. Other secrets have no checksum, because a
+     * Returns a checksum for each secret that the plan writes to a file or found in one. Other secrets have no checksum, because a
      * token may be rotated before a run is resumed.
      */
     static Map<String, String> computeSecretChecksums(Plan plan, Secrets secrets) {
-        var names = plan.steps().stream()
+        var written = plan.steps().stream()
                 .flatMap(step -> step.actionsByHost().values().stream().flatMap(List::stream))
                 .filter(PathAction.class::isInstance)
-                .flatMap(Action::streamSecretNames)
+                .flatMap(Action::streamSecretNames);
+        var names = Stream.concat(
+                        written, plan.facts().queries().stream().flatMap(AnsweredQuery::streamMatchedSecretNames))
                 .toList();
         var checks = new HashMap<String, String>();
         secrets.filterByName(names)
@@ -105,7 +119,7 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
 
     /** Throws if a secret that the plan needs is missing, or if a secret written to a file has changed. */
     public void requireSecretsForExecution(String run, Secrets secrets) throws UsageException {
-        requireSecretsPresent(run, secrets, streamActions());
+        requireSecretsPresent(run, secrets, streamUsedAndMatchedNames(streamActions()));
         for (var name : new TreeSet<>(supplement.secretChecks().keySet())) {
             if (!computeSecretChecksum(Objects.requireNonNull(secrets.values().get(name)), run)
                     .equals(supplement.secretChecks().get(name))) {
@@ -125,20 +139,19 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                         .flatMap(action ->
                                 action.rollbackStrategy() instanceof RollbackStrategy.CompensatingActions(var undo)
                                         ? undo.stream()
-                                        : Stream.empty()));
+                                        : Stream.<Action>empty())
+                        .flatMap(Action::streamSecretNames));
     }
 
     /** Throws if the actions or probes of a saved plan need a secret that was not provided. */
     void requireSecretsForSavedPlan(String run, Secrets secrets) throws UsageException {
-        requireSecretsPresent(run, secrets, streamAllActions());
+        requireSecretsPresent(run, secrets, listSecretNames().stream());
         requireSecretsForExecution(run, secrets);
     }
 
-    private static void requireSecretsPresent(String run, Secrets secrets, Stream<Action> actions)
-            throws UsageException {
-        var unresolved = actions.flatMap(Action::streamSecretNames)
-                .filter(name -> !secrets.values().containsKey(name))
-                .toList();
+    private static void requireSecretsPresent(String run, Secrets secrets, Stream<String> names) throws UsageException {
+        var unresolved =
+                names.filter(name -> !secrets.values().containsKey(name)).toList();
         var missing = unresolved.stream()
                 .flatMap(SecretResolver::streamInputNames)
                 .filter(name -> !secrets.values().containsKey(name))
@@ -158,12 +171,18 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
         }
     }
 
-    /** Returns the names of the secret inputs that any action or probe of the run uses. */
+    /** Returns the names of the secret inputs that any action, probe or comparison of the run uses. */
     List<String> listSecretNames() {
-        return streamAllActions().flatMap(Action::streamSecretNames).distinct().toList();
+        return streamUsedAndMatchedNames(streamAllActions()).distinct().toList();
     }
 
-    /** Sends each host the secrets that its actions and probes use. */
+    private Stream<String> streamUsedAndMatchedNames(Stream<Action> actions) {
+        return Stream.concat(
+                actions.flatMap(Action::streamSecretNames),
+                supplement.matchedSecrets().orElse(Map.of()).values().stream().flatMap(List::stream));
+    }
+
+    /** Sends each host the secrets that its actions and probes use, or that its files contain. */
     void distribute(Secrets secrets, NodeSet fleet) {
         fleet.nodes().forEach((host, node) -> {
             var actions = Stream.concat(
@@ -171,8 +190,10 @@ public record RunSecrets(RunPlan plan, SupplementaryPlanData supplement) {
                     supplement.probes().stream()
                             .filter(probe -> probe.host().equals(host))
                             .map(SupplementaryPlanData.RecordedProbeResult::command));
-            node.setSecrets(secrets.filterByName(
-                    actions.flatMap(Action::streamSecretNames).toList()));
+            var matched = supplement.matchedSecrets().orElse(Map.of()).getOrDefault(host, List.of());
+            node.setSecrets(
+                    secrets.filterByName(Stream.concat(actions.flatMap(Action::streamSecretNames), matched.stream())
+                            .toList()));
         });
     }
 

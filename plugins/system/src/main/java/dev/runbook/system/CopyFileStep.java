@@ -157,7 +157,11 @@ public final class CopyFileStep extends AbstractStepType<CopyFileStep.Parameters
         }
         var paths = new ArrayList<>(
                 FileWritePlanner.listFactRequests(parameters.dest(), parameters.sourceName(), parameters.content()));
-        parameters.hostSource().ifPresent(source -> paths.add(new FactRequest.PathRequest(source, true)));
+        parameters.hostSource().ifPresent(source -> {
+            paths.add(new FactRequest.PathRequest(source, true));
+            paths.add(new FactRequest.QueryRequest(PathComparisons.TreeQuery.forCopy(
+                    source, parameters.dest(), parameters.sourceName().orElse(""), !parameters.force())));
+        });
         return PathSteps.listFactRequests(parameters.attributes(), paths);
     }
 

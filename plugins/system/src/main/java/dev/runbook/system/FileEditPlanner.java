@@ -11,6 +11,7 @@ import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -47,12 +48,17 @@ record FileEditPlanner(
     }
 
     List<FactRequest> listFactRequests() {
-        return PathSteps.listFactRequests(
-                attributes, FileWritePlanner.listFactRequests(path, Optional.empty(), Optional.of(edit.text())));
+        boolean hasSecrets = edit.text().findPlainText().isEmpty();
+        var requests = new ArrayList<>(FileWritePlanner.listFactRequests(path, Optional.empty(), hasSecrets));
+        requests.add(new FactRequest.QueryRequest(new PathComparisons.EditQuery(path, edit)));
+        return PathSteps.listFactRequests(attributes, requests);
     }
 
     StepPlan plan(StepContext context) {
         return PathSteps.planWithAttributes(context, attributes, resolved -> {
+            if (new PathComparisons.EditQuery(path, edit).isUpToDate(context, resolved)) {
+                return PathComparisons.planNoChange(path);
+            }
             var plan = new PathPlanBuilder(context);
             var file = PathSteps.tidy(path);
             var parent = file.substring(0, file.lastIndexOf('/'));

@@ -12,6 +12,7 @@ import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.StepPlan.PlannedActions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -97,6 +98,10 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
             return state.equals(Optional.of(expected));
         }
 
+        boolean changesTree() {
+            return recurse && !attributes().isEmpty();
+        }
+
         boolean changesLinkTarget() {
             return hasState(DesiredState.LINK) && !attributes().isEmpty();
         }
@@ -120,12 +125,15 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
     @Override
     public List<FactRequest> listFactRequests(Parameters parameters) {
         var path = parameters.pathOnHost();
-        var request = new FactRequest.PathRequest(path, false, parameters.src());
-        return PathSteps.listFactRequests(
-                parameters.attributes(),
-                parameters.changesLinkTarget()
-                        ? List.of(request, new FactRequest.PathRequest(path, false))
-                        : List.of(request));
+        var requests = new ArrayList<FactRequest>();
+        requests.add(new FactRequest.PathRequest(path, false, parameters.src()));
+        if (parameters.changesLinkTarget()) {
+            requests.add(new FactRequest.PathRequest(path, false));
+        }
+        if (parameters.changesTree()) {
+            requests.add(new FactRequest.QueryRequest(PathComparisons.TreeQuery.forDirectory(path)));
+        }
+        return PathSteps.listFactRequests(parameters.attributes(), requests);
     }
 
     @Override
@@ -146,7 +154,9 @@ public final class FileStep extends AbstractStepType<FileStep.Parameters> {
             }
             plan.add(change);
         }
-        if (parameters.recurse() && !attributes.isEmpty()) {
+        if (parameters.changesTree()
+                && !PathComparisons.TreeQuery.forDirectory(parameters.pathOnHost())
+                        .isUpToDate(context, attributes, attributes)) {
             plan.add(new PathAction.SetTreeAttributes(plan.nextNumber(), parameters.pathOnHost(), attributes));
         }
         var result = plan.build();

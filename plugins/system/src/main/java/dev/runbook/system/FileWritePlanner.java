@@ -20,6 +20,7 @@ import dev.runbook.api.step.StepPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -55,7 +56,7 @@ record FileWritePlanner(
     }
 
     /**
-     * Requests the current state of the destination file. The content of a file with secrets is left out, because a
+     * Requests the current state of the destination file. The content of a file with secrets is only compared, because a
      * plan must not contain the hash of a secret.
      *
      * @param fileName the name that the file gets if the destination is a directory
@@ -63,7 +64,12 @@ record FileWritePlanner(
     static List<FactRequest> listFactRequests(String dest, Optional<String> fileName, Optional<SecretText> content) {
         boolean hasSecrets =
                 content.filter(text -> text.findPlainText().isEmpty()).isPresent();
-        return listFactRequests(dest, fileName, hasSecrets);
+        var requests = new ArrayList<>(listFactRequests(dest, fileName, hasSecrets));
+        if (hasSecrets) {
+            requests.add(new FactRequest.QueryRequest(
+                    new PathComparisons.ContentQuery(toPathOnHost(dest, fileName), fileName, content.orElseThrow())));
+        }
+        return requests;
     }
 
     static List<FactRequest> listFactRequests(String dest, Optional<String> fileName, boolean hasSecrets) {
@@ -87,11 +93,12 @@ record FileWritePlanner(
         }
     }
 
-    /**
-     * Plans the action that writes a text file. Only the host compares the content of a file with secrets, so such a
-     * file always has an action.
-     */
+    /** Plans the action that writes a text file. */
     StepPlan planTextWrite(Optional<String> fileName, SecretText content) {
+        var query = new PathComparisons.ContentQuery(toPathOnHost(dest, fileName), fileName, content);
+        if (query.isUpToDate(context, attributes)) {
+            return PathComparisons.planNoChange(query.path());
+        }
         var plan = startPlan(PathSteps.namesDirectory(dest));
         addWrite(
                 plan,
@@ -132,6 +139,10 @@ record FileWritePlanner(
 
     /** Plans a copy within the host. The plan shows no diff, because the source may be private. */
     StepPlan planHostCopy(String source, String fileName, boolean preservesMode) {
+        var tree = PathComparisons.TreeQuery.forCopy(source, dest, fileName, options.keepsExisting());
+        if (tree.isUpToDate(context, attributes, attributes.withMode(Optional.empty()))) {
+            return PathComparisons.planNoChange(tree.path());
+        }
         var plan = startPlan(PathSteps.namesDirectory(dest));
         plan.add(new PathAction.CopyHostPath(
                 plan.nextNumber(),

@@ -39,6 +39,7 @@ abstract class LocalShellsTestBase {
     final List<Problem> problems = new ArrayList<>();
     final List<String> messages = new CopyOnWriteArrayList<>();
     final List<SensitiveString> vaultPasswords = new ArrayList<>();
+    final List<RunbookLoadRequest.InputArgument> extraVariables = new ArrayList<>();
     boolean isProbeExecutionAllowed = true;
     Engine engine;
 
@@ -115,7 +116,7 @@ abstract class LocalShellsTestBase {
         var request = new RunbookLoadRequest(
                 runbook,
                 List.of(directory.resolve("inventory.yml")),
-                List.of(),
+                extraVariables,
                 Optional.empty(),
                 Set.of(),
                 new InvocationEnvironment(directory, directory, "root").with(_ -> vaultPasswords));

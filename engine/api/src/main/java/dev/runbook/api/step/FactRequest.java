@@ -24,7 +24,8 @@ public sealed interface FactRequest {
 
     /**
      * Requests the result of a plugin's query on the step's host, which the step reads with {@link
-     * StepContext#findResult}. Equal queries run once. A query may take two minutes, and cannot use secrets.
+     * StepContext#findResult}. Equal queries run once. A query may take two minutes, and cannot send secrets.
+     * A {@link dev.runbook.api.action.ComparisonQuery} compares them on the controller.
      */
     record QueryRequest(PluginQuery query) implements FactRequest {}
 

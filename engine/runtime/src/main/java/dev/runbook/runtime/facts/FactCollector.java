@@ -9,6 +9,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.FactRequest;
+import dev.runbook.inventory.SecretResolver;
 import dev.runbook.transport.LoginRejectedException;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
@@ -85,7 +86,8 @@ public final class FactCollector {
             Facts gathered,
             List<FactProvider.HostFactRequest> requests,
             List<FactProvider> providers,
-            FactProvider.FactSources sources)
+            FactProvider.FactSources sources,
+            SecretResolver secrets)
             throws FactProvider.UnfulfilledRequestException {
         var paths = new HashMap<String, List<FactRequest.PathRequest>>();
         var units = new HashMap<String, List<String>>();
@@ -105,7 +107,7 @@ public final class FactCollector {
         }
         var facts = PathFactCollector.addPathFacts(gathered, sources.fleet(), paths);
         facts = UnitFactCollector.addUnitFacts(facts, sources.fleet(), units);
-        facts = QueryFactCollector.addResults(facts, sources.fleet(), queries);
+        facts = QueryFactCollector.addResults(facts, sources.fleet(), queries, secrets);
         for (var provider : providers) {
             facts = provider.gatherRequested(facts, requests, sources);
         }

@@ -17,14 +17,17 @@ import java.util.TreeMap;
  * @param probes the probe results on which the plan depends
  * @param secretChecks a check value for each secret that the plan writes to a file, by input name
  * @param plugins the version of each external plugin whose step types the plan uses, by name
+ * @param matchedSecrets the names of the secrets that planning found in the files of each host. Output must be masked
+ *     for them, even if no action writes them.
  */
 public record SupplementaryPlanData(
         List<FinallyAction> finalActions,
         List<RecordedProbeResult> probes,
         Map<String, String> secretChecks,
-        Optional<SortedMap<String, String>> plugins) {
+        Optional<SortedMap<String, String>> plugins,
+        Optional<Map<String, List<String>>> matchedSecrets) {
     public static final SupplementaryPlanData NONE =
-            new SupplementaryPlanData(List.of(), List.of(), Map.of(), Optional.empty());
+            new SupplementaryPlanData(List.of(), List.of(), Map.of(), Optional.empty(), Optional.empty());
 
     /** An action of the {@code finally} section, which runs locally if the run ends in the given state. */
     public record FinallyAction(String step, RunEvent.ExitState outcome, Action action) {}
