@@ -3,7 +3,7 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.runbook.api.facts.FileFacts;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.cli.terminal.ExitCode;
 import dev.runbook.cli.testing.CliResult;
 import dev.runbook.cli.testing.CliRunner;
@@ -198,7 +198,7 @@ class SecretCanaryTest {
                         "--from-node",
                         "local",
                         "--trust-plan",
-                        FileFacts.sha256(Files.readString(directory.resolve("host/runs/" + id + "/plan"))),
+                        Sha256.hashText(Files.readString(directory.resolve("host/runs/" + id + "/plan"))),
                         "-i",
                         path("inventory.yml"),
                         "--yes",

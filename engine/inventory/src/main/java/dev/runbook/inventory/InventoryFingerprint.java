@@ -1,7 +1,7 @@
 package dev.runbook.inventory;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.SecretMasker;
+import dev.runbook.api.model.Sha256;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,7 +16,7 @@ public final class InventoryFingerprint {
                 .declared()
                 .orElse(inventory)
                 .hosts()
-                .forEach(host -> fingerprints.put(host.name(), FileFacts.sha256(toCanonicalText(host))));
+                .forEach(host -> fingerprints.put(host.name(), Sha256.hashText(toCanonicalText(host))));
         return fingerprints;
     }
 

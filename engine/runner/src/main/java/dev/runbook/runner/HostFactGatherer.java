@@ -2,9 +2,9 @@ package dev.runbook.runner;
 
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.ShellScript;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.formats.yaml.YamlDialect;
 import dev.runbook.formats.yaml.YamlDocument;
 import dev.runbook.formats.yaml.YamlValue;
@@ -116,7 +116,7 @@ final class HostFactGatherer {
                         createCommand("(" + readScript() + ") | grep -E '" + STABLE_LINE + "'"),
                         Map.of(
                                 "stdout",
-                                FileFacts.sha256(output.getValue()
+                                Sha256.hashText(output.getValue()
                                         .lines()
                                         .filter(STABLE_LINE.asPredicate())
                                         .collect(Collectors.joining("\n"))))));

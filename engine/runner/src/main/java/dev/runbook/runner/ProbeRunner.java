@@ -1,13 +1,13 @@
 package dev.runbook.runner;
 
 import dev.runbook.api.action.RunCommandAction;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Secrets;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.inventory.InventoryHost;
 import dev.runbook.inventory.SecretResolver;
 import dev.runbook.language.ProbeDeclaration;
@@ -162,7 +162,7 @@ final class ProbeRunner {
     }
 
     private static String computeDigest(Object value) {
-        return FileFacts.sha256(
+        return Sha256.hashText(
                 value instanceof List<?> lines
                         ? lines.stream().map(Object::toString).collect(Collectors.joining("\n"))
                         : value.toString());

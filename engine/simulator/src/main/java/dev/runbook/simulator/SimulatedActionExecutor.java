@@ -16,9 +16,9 @@ import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WaitForProbeAction;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.runtime.execute.ActionSequenceNumbers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -203,7 +203,7 @@ final class SimulatedActionExecutor {
         node.commands.recordAssumption("assuming that the host can " + download.describe());
         var sha256 = download.checksum()
                 .findSha256()
-                .orElseGet(() -> FileFacts.sha256(download.checksum().toString()));
+                .orElseGet(() -> Sha256.hashText(download.checksum().toString()));
         tree.putHashedFile(download.path(), sha256, PathAttributes.PRIVATE_FILE);
         return createSuccessResult();
     }

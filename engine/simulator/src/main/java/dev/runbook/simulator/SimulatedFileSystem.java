@@ -6,11 +6,11 @@ import static dev.runbook.simulator.SimulatedActionResults.createUnchangedResult
 
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.PathFacts;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
+import dev.runbook.api.model.Sha256;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -209,7 +209,7 @@ public final class SimulatedFileSystem {
     public String computeSha256(FileEntry file) {
         return uploads.containsKey(file.content()) || hashedContents.contains(file.content())
                 ? file.content()
-                : FileFacts.sha256(file.content());
+                : Sha256.hashText(file.content());
     }
 
     ActionResult createDirectory(FileAction.CreateDirectory create) {
@@ -300,7 +300,7 @@ public final class SimulatedFileSystem {
                     ? createUnchangedResult()
                     : createPreconditionFailedResult(replace.kept() + " already exists");
         }
-        if (!FileFacts.sha256(before.content()).equals(replace.expectedSha256())) {
+        if (!Sha256.hashText(before.content()).equals(replace.expectedSha256())) {
             return createPreconditionFailedResult(
                     replace.path() + " has changed since the plan was created: its SHA-256 does not match");
         }

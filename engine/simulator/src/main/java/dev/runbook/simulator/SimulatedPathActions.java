@@ -9,11 +9,11 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.simulator.SimulatedFileSystem.FileEntry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -68,7 +68,7 @@ final class SimulatedPathActions {
         return switch (action) {
             case PathAction.WriteFile write -> {
                 var text = write.content().toString();
-                yield write(action, action.path(), write.fileName(), write.attributes(), text, FileFacts.sha256(text));
+                yield write(action, action.path(), write.fileName(), write.attributes(), text, Sha256.hashText(text));
             }
             case PathAction.WriteUploadedFile write ->
                 write(
@@ -146,7 +146,7 @@ final class SimulatedPathActions {
                 Optional.empty(),
                 action.attributes(),
                 after,
-                FileFacts.sha256(after));
+                Sha256.hashText(after));
     }
 
     private byte[] readContent(String path, FileEntry file) {

@@ -5,12 +5,12 @@ import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PathPrediction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.action.WriteOptions;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.ControllerFileAccess;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
@@ -226,8 +226,7 @@ record FileWritePlanner(
         try {
             var bytes = context.files().readText(source).getBytes(StandardCharsets.ISO_8859_1);
             return Optional.of(new String(bytes, StandardCharsets.UTF_8))
-                    .filter(text ->
-                            text.indexOf(0) < 0 && FileFacts.sha256(text).equals(file.sha256()));
+                    .filter(text -> text.indexOf(0) < 0 && Sha256.hashText(text).equals(file.sha256()));
         } catch (IOException e) {
             // The file's text is needed only for the diff. If the file is no longer readable, the upload reports the
             // error.

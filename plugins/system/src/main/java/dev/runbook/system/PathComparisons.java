@@ -8,13 +8,13 @@ import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.action.TextEdit;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.StepContext;
 import dev.runbook.api.step.StepPlan;
 import java.util.Arrays;
@@ -69,7 +69,7 @@ final class PathComparisons {
 
         @Override
         public boolean matches(String output, String revealed) {
-            return output.startsWith(FileFacts.sha256(revealed));
+            return output.startsWith(Sha256.hashText(revealed));
         }
 
         boolean isUpToDate(StepContext context, RequestedFileAttributes attributes) {

@@ -7,12 +7,12 @@ import dev.runbook.api.action.PluginQuery;
 import dev.runbook.api.action.ShellCall;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.action.TransferAction;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.SourcePath;
 import dev.runbook.api.step.AbstractStepType;
 import dev.runbook.api.step.ControllerFileAccess;
@@ -109,8 +109,7 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
         static ReceiptQuery of(Parameters parameters) {
             var identity = parameters.dest() + "//" + parameters.src().local().getFileName() + "//"
                     + parameters.attributes().describe() + parameters.options().describe();
-            return new ReceiptQuery(
-                    parameters.dest(), FileFacts.sha256(identity).substring(0, 32));
+            return new ReceiptQuery(parameters.dest(), Sha256.hashText(identity).substring(0, 32));
         }
 
         @Override

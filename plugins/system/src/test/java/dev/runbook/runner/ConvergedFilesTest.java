@@ -2,8 +2,8 @@ package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.Secrets;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runtime.execute.RunOutcome;
 import java.nio.file.Files;
@@ -61,7 +61,7 @@ class ConvergedFilesTest extends LocalShellsTestBase {
                             "snapdragon",
                             "tiger-lily",
                             "TIGER-LILY",
-                            FileFacts.sha256("tiger-lily"),
+                            Sha256.hashText("tiger-lily"),
                             Base64.getEncoder().encodeToString(Files.readAllBytes(directory.resolve("conf"))));
         }
     }

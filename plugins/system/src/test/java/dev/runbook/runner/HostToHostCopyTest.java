@@ -2,8 +2,8 @@ package dev.runbook.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.runtime.execute.RunOutcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ class HostToHostCopyTest extends LocalShellsTestBase {
         assertThat(result.outcome()).isInstanceOf(RunOutcome.SuccessOutcome.class);
         var secret = Files.readString(directory.resolve("issued"));
         assertThat(findFilesContaining(secret.strip())).containsExactlyInAnyOrder("issued", "key");
-        assertThat(findFilesContaining(FileFacts.sha256(secret))).isEmpty();
+        assertThat(findFilesContaining(Sha256.hashText(secret))).isEmpty();
         assertThat(Files.getPosixFilePermissions(directory.resolve("key")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }

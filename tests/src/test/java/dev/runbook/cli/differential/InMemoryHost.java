@@ -2,9 +2,9 @@ package dev.runbook.cli.differential;
 
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.cli.differential.Scenario.Step;
 import dev.runbook.runner.DefaultHostConnector;
 import dev.runbook.runner.Engine;
@@ -90,7 +90,7 @@ final class InMemoryHost {
     /** A simulated host stores the SHA-256 of an uploaded file in place of its content. */
     private static String resolveUpload(String content) {
         return ScenarioGenerator.SOURCES.values().stream()
-                .filter(source -> FileFacts.sha256(source).equals(content))
+                .filter(source -> Sha256.hashText(source).equals(content))
                 .findFirst()
                 .orElse(content);
     }

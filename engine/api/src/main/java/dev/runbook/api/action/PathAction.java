@@ -1,10 +1,10 @@
 package dev.runbook.api.action;
 
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
 import java.util.List;
@@ -133,7 +133,7 @@ public sealed interface PathAction extends FileAction {
                             fileName,
                             writeOptions(),
                             attributes,
-                            text.map(FileFacts::sha256),
+                            text.map(Sha256::hashText),
                             owner -> text.<PathState>map(plain -> new PathState.TextFile(plain, owner))
                                     .orElse(new PathState.FileWithUnknownContent(owner)));
         }

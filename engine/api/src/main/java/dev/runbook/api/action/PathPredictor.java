@@ -4,7 +4,6 @@ import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
 import dev.runbook.api.action.PathPrediction.Change;
 import dev.runbook.api.action.PathPrediction.NoChange;
 import dev.runbook.api.action.PathPrediction.Refusal;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathResolution.MissingParent;
@@ -14,6 +13,7 @@ import dev.runbook.api.model.PathResolution.Unresolvable;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
+import dev.runbook.api.model.Sha256;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -180,7 +180,7 @@ record PathPredictor(PredictedHostState host, String path) {
                 .predictWrite(
                         action.writeOptions(),
                         action.attributes(),
-                        after.map(FileFacts::sha256),
+                        after.map(Sha256::hashText),
                         owner -> after.<PathState>map(text -> new PathState.TextFile(text, owner))
                                 .orElse(new PathState.FileWithUnknownContent(owner)));
     }

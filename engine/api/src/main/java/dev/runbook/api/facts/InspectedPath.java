@@ -2,6 +2,7 @@ package dev.runbook.api.facts;
 
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathState;
+import dev.runbook.api.model.Sha256;
 import java.util.Optional;
 
 /**
@@ -28,7 +29,7 @@ public record InspectedPath(
                 ? new InspectedPath(
                         host,
                         path,
-                        new PathState.HashedFile(FileFacts.sha256(text), attributes),
+                        new PathState.HashedFile(Sha256.hashText(text), attributes),
                         readOnlyReason,
                         sharedInode,
                         mount)

@@ -1,11 +1,18 @@
 package dev.runbook.api.model;
 
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 
 /** Provides SHA-256, which every Java runtime must support, without a checked exception. */
 public final class Sha256 {
     private Sha256() {}
+
+    /** Returns the hexadecimal SHA-256 of a text's UTF-8 bytes. */
+    public static String hashText(String text) {
+        return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
+    }
 
     public static MessageDigest newDigest() {
         try {

@@ -4,9 +4,9 @@ import dev.runbook.api.action.Action;
 import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.runtime.journal.RunPlan;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.journal.RunState.ActionStatus;
@@ -227,7 +227,7 @@ record EditedFileGuard(NodeSet fleet, NodeLockRequest claim, RunEventRecorder lo
         var versions = new LinkedHashMap<String, String>();
         for (int index = 0; index < paths.size(); index++) {
             if (results.get(index) instanceof HostQueryResult.TextResult(var hash)) {
-                versions.put(paths.get(index), FileFacts.sha256(paths.get(index)) + " " + hash);
+                versions.put(paths.get(index), Sha256.hashText(paths.get(index)) + " " + hash);
             }
         }
         return versions;

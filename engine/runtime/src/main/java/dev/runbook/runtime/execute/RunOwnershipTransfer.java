@@ -1,8 +1,8 @@
 package dev.runbook.runtime.execute;
 
 import dev.runbook.api.action.NodeUnreachableException;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.model.OperationFailure;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
@@ -72,7 +72,7 @@ public final class RunOwnershipTransfer {
     /** Returns the hex SHA-256 of the plan that a host stores for a run, or empty if the host has no plan. */
     public static Optional<String> readStoredPlanDigest(NodeSet fleet, String host, String run)
             throws NodeUnreachableException {
-        return readStoredPlanText(fleet.node(host), run).map(FileFacts::sha256);
+        return readStoredPlanText(fleet.node(host), run).map(Sha256::hashText);
     }
 
     private static Optional<String> readStoredPlanText(Node node, String run) throws NodeUnreachableException {
@@ -99,7 +99,7 @@ public final class RunOwnershipTransfer {
             if (!began.run().equals(run)) {
                 throw new IOException("the plan file on the host belongs to another run");
             }
-            return Optional.of(new StoredPlan(began, planned, FileFacts.sha256(text.get())));
+            return Optional.of(new StoredPlan(began, planned, Sha256.hashText(text.get())));
         }
         throw new IOException("the plan file on the host does not contain both a run start record and a plan");
     }

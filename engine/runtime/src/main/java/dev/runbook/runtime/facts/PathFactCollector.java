@@ -3,11 +3,11 @@ package dev.runbook.runtime.facts;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.Facts;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.HostQueryResult.FileType;
 import dev.runbook.api.model.PathState;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.FactRequest;
 import dev.runbook.runtime.facts.ReachablePathFinder.ReachablePaths;
 import dev.runbook.transport.Node;
@@ -250,7 +250,7 @@ public final class PathFactCollector {
                 node.getResult(new HostQuery.TextFileQuery(path, InspectedPath.MAX_TEXT_BYTES))
                                         instanceof HostQueryResult.TextResult(var text)
                                 && text.indexOf(0) < 0
-                                && FileFacts.sha256(text).equals(hash)
+                                && Sha256.hashText(text).equals(hash)
                         ? new PathState.TextFile(text, info.attributes())
                         : new PathState.HashedFile(hash, info.attributes()));
     }

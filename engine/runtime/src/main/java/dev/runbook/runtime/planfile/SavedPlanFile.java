@@ -1,10 +1,10 @@
 package dev.runbook.runtime.planfile;
 
 import dev.runbook.api.facts.Facts;
-import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.InspectedPath;
 import dev.runbook.api.model.ConfirmationPrompt;
 import dev.runbook.api.model.Problem;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepExecutionRole;
@@ -151,7 +151,7 @@ public final class SavedPlanFile {
 
     /** Returns the SHA-256 of a plan's JSON without whitespace, so that reformatting the file does not change it. */
     private static String computeChecksum(JsonNode content) {
-        return FileFacts.sha256(JsonMapperHolder.MAPPER
+        return Sha256.hashText(JsonMapperHolder.MAPPER
                 .writer()
                 .without(SerializationFeature.INDENT_OUTPUT)
                 .writeValueAsString(content));

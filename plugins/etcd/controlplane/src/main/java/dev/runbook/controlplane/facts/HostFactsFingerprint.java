@@ -1,6 +1,6 @@
 package dev.runbook.controlplane.facts;
 
-import dev.runbook.api.facts.FileFacts;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.controlplane.model.StartupRequirement;
 import dev.runbook.runtime.planfile.HostFingerprint;
 import java.util.Set;
@@ -21,7 +21,7 @@ public final class HostFactsFingerprint {
 
     public static HostFingerprint of(HostFacts facts) {
         var hashes = new TreeMap<String, String>();
-        collectFingerprintedFacts(facts).forEach((name, text) -> hashes.put(name, FileFacts.sha256(text)));
+        collectFingerprintedFacts(facts).forEach((name, text) -> hashes.put(name, Sha256.hashText(text)));
         return new HostFingerprint(hashes);
     }
 

@@ -1,6 +1,6 @@
 package dev.runbook.objects.browse;
 
-import dev.runbook.api.facts.FileFacts;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.formats.crypto.AgeDecryptionKeys;
 import dev.runbook.formats.crypto.AgeRecipients;
 import dev.runbook.formats.crypto.DecodingStreams;
@@ -26,7 +26,7 @@ import java.util.Optional;
  */
 public record SnapshotIndexCache(Path directory, AgeDecryptionKeys identities) {
     private Path resolveIndexFile(TimestampedSnapshot snapshot) {
-        return directory.resolve(FileFacts.sha256(snapshot.identity()) + ".1");
+        return directory.resolve(Sha256.hashText(snapshot.identity()) + ".1");
     }
 
     /** Reads a cached index. Returns empty if the index is missing or corrupt and must be rebuilt. */

@@ -13,6 +13,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
+import dev.runbook.api.model.Sha256;
 import dev.runbook.api.step.RunIdentity;
 import dev.runbook.api.step.StepPlan.FileDiff;
 import dev.runbook.controlplane.facts.ManifestDirectory;
@@ -328,7 +329,7 @@ public final class EtcdConfigEditor {
                 path,
                 after,
                 before.get().attributes(),
-                FileFacts.sha256(before.get().text()),
+                Sha256.hashText(before.get().text()),
                 findUnusedPath(retainedDirectory + "/" + RunDirectories.getFileName(path) + ".before")));
         diffs.add(new FileDiff(path, before.get().text(), after));
     }
