@@ -21,6 +21,9 @@ final class WalRecordReader {
     /** etcd never writes a record of this size. */
     private static final long MAX_LENGTH = Integer.MAX_VALUE / 4;
 
+    /** The most bytes that a record needs for its type, its checksum and the length of its data. */
+    private static final int MAX_OVERHEAD = 14;
+
     private static final long LENGTH_MASK = (1L << WalFrame.LENGTH_BITS) - 1;
 
     private final MemorySegment bytes;
@@ -60,7 +63,11 @@ final class WalRecordReader {
             boolean isValid = type == WalFrame.CRC
                     ? data.bytes().byteSize() == 0
                     : stored == Crc32c.extendChecksum(crc, data.bytes());
-            if (!isValid || type < WalFrame.METADATA || type > WalFrame.SNAPSHOT) {
+            // The checksum does not cover the header, whose length could extend over the following records.
+            if (!isValid
+                    || length - data.bytes().byteSize() > MAX_OVERHEAD
+                    || type < WalFrame.METADATA
+                    || type > WalFrame.SNAPSHOT) {
                 return Result.DAMAGED;
             }
             crc = stored;
@@ -101,7 +108,7 @@ final class WalRecordReader {
             long size = new ProtobufView(bytes.asSlice(start, Math.min(length, bytes.byteSize() - start)))
                     .getBytes(3)
                     .byteSize();
-            return size == 0 || length - size <= 2 * Long.BYTES;
+            return size == 0 || length - size <= MAX_OVERHEAD;
         } catch (CorruptPageException truncated) {
             return true;
         }
