@@ -2,16 +2,16 @@ package dev.runbook.etcd.client;
 
 import dev.runbook.etcd.wal.ReplayLogWriter;
 import dev.runbook.etcd.wal.WriteAheadLog;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
+import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,21 +20,25 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Sends requests to etcd's JSON gateway, so that etcd itself encodes the requests that end up in the log. */
 final class EtcdGateway {
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
     private EtcdGateway() {}
 
     /** Returns the response, which has no header if etcd refused the request. Byte arrays are sent as base64. */
-    static JsonNode call(LocalEtcd member, String path, Map<String, ?> request)
-            throws IOException, InterruptedException {
-        var post = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.clientPort + "/v3/" + path))
-                .timeout(Duration.ofSeconds(60))
-                .POST(HttpRequest.BodyPublishers.ofByteArray(JsonMapper.shared().writeValueAsBytes(request)))
-                .build();
-        return JsonMapper.shared()
-                .readTree(
-                        HTTP.send(post, HttpResponse.BodyHandlers.ofByteArray()).body());
+    static JsonNode call(LocalEtcd member, String path, Map<String, ?> request) throws IOException {
+        // HttpClient cannot read the trailers that etcd 3.4 appends to an error.
+        var post = (HttpURLConnection) URI.create("http://127.0.0.1:" + member.clientPort + "/v3/" + path)
+                .toURL()
+                .openConnection();
+        var body = JsonMapper.shared().writeValueAsBytes(request);
+        post.setReadTimeout(60_000);
+        post.setDoOutput(true);
+        post.setFixedLengthStreamingMode(body.length);
+        try (var target = post.getOutputStream()) {
+            target.write(body);
+        }
+        try (var response =
+                post.getResponseCode() == HttpURLConnection.HTTP_OK ? post.getInputStream() : post.getErrorStream()) {
+            return JsonMapper.shared().readTree(response.readAllBytes());
+        }
     }
 
     /** Reads all keys with a linearizable read, waiting for the member to start or to elect a leader. */
@@ -66,10 +70,16 @@ final class EtcdGateway {
         return file;
     }
 
-    /** Reads the part of the first segment that a test can fill. */
+    /** Reads the first segment up to the start of its preallocated space. */
     static byte[] readSegment(Path dataDirectory) throws IOException {
         try (var source = Files.newInputStream(dataDirectory.resolve("member/wal/" + ReplayLogWriter.SEGMENT))) {
-            return source.readNBytes(3 << 20);
+            var segment = new ByteArrayOutputStream();
+            byte[] chunk;
+            do {
+                chunk = source.readNBytes(8192);
+                segment.write(chunk);
+            } while (!Arrays.equals(chunk, new byte[chunk.length]));
+            return segment.toByteArray();
         }
     }
 

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -82,6 +84,7 @@ class ReplayPropertyTest {
     }
 
     @ParameterizedTest
+    @Execution(ExecutionMode.CONCURRENT)
     @ValueSource(strings = {"bookworm", "trixie"})
     void reproducesEveryCutExactlyOrRefuses(String release) throws Exception {
         etcd = LocalBinaries.fromDebian("etcd", release).resolve("etcd");
@@ -92,7 +95,9 @@ class ReplayPropertyTest {
         }
         startStoppedMembers();
         for (int history = 0; history < HISTORIES; history++) {
-            checkHistory(history % 40 == 4 ? Fault.MEMBER_FAR_BEHIND : Fault.values()[history % 4]);
+            // The gaps come last, because their entries slow down every later history.
+            int remaining = HISTORIES - history;
+            checkHistory(remaining < 20 && remaining % 5 == 2 ? Fault.MEMBER_FAR_BEHIND : Fault.values()[history % 4]);
         }
         System.out.println(release + ": " + HISTORIES + " histories were replayed exactly, and " + refusals
                 + " single logs with a gap or damage were refused");
@@ -200,8 +205,8 @@ class ReplayPropertyTest {
 
     private void setAlarm(String action) throws Exception {
         assertThat(call(member(), "maintenance/alarm", Map.of("action", action, "memberID", 1, "alarm", "NOSPACE"))
-                        .has("header"))
-                .isTrue();
+                        .path("alarms"))
+                .hasSize(1);
     }
 
     private void kill(boolean leader) throws Exception {
@@ -235,8 +240,7 @@ class ReplayPropertyTest {
                                 name,
                                 peers,
                                 "original",
-                                "--heartbeat-interval=40",
-                                "--election-timeout=400",
+                                "--election-timeout=500",
                                 "--pre-vote",
                                 "--snapshot-count=200"));
             }
