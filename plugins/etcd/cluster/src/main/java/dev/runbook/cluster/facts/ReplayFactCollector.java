@@ -114,7 +114,7 @@ public final class ReplayFactCollector {
                 .filter(backup -> switch (request.until()) {
                     case RecoveryTarget.Revision(var revision) -> backup.revision() <= revision;
                     case RecoveryTarget.Time(var time) -> !backup.taken().isAfter(time);
-                    case RecoveryTarget.Latest() -> true;
+                    case RecoveryTarget.Latest _, RecoveryTarget.TimeWithoutOffset _ -> true;
                 })
                 .map(BackupResolver.StoredSnapshot::local)
                 .toList();

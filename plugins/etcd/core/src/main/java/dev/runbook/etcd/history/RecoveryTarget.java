@@ -2,7 +2,8 @@ package dev.runbook.etcd.history;
 
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
 import java.util.Optional;
 
 /** The point up to which a write-ahead log is replayed. */
@@ -13,10 +14,13 @@ public sealed interface RecoveryTarget {
     /** The last state that is known to precede the given time. */
     record Time(Instant instant) implements RecoveryTarget {}
 
+    /** A time that could be in any zone. It is always refused, once the reachable times are known for the message. */
+    record TimeWithoutOffset(String text) implements RecoveryTarget {}
+
     /** The end of the log, including every write that may have been acknowledged. */
     record Latest() implements RecoveryTarget {}
 
-    /** Parses a revision, an RFC 3339 time or {@code latest}. A time without an offset is invalid. */
+    /** Parses a revision, an RFC 3339 time or {@code latest}. */
     static Optional<RecoveryTarget> parse(String text) {
         if (text.equals("latest")) {
             return Optional.of(new Latest());
@@ -27,7 +31,11 @@ public sealed interface RecoveryTarget {
         try {
             // Also accept the forms that date(1) and journalctl print, such as "2026-03-01 03:12:40 +0100".
             var normalized = text.replaceFirst("^(\\S{10}) ", "$1T").replaceFirst(" ?([+-]\\d\\d):?(\\d\\d)$", "$1:$2");
-            return Optional.of(new Time(OffsetDateTime.parse(normalized).toInstant()));
+            var time = DateTimeFormatter.ISO_DATE_TIME.parse(normalized);
+            return Optional.of(
+                    time.isSupported(ChronoField.OFFSET_SECONDS)
+                            ? new Time(Instant.from(time))
+                            : new TimeWithoutOffset(normalized));
         } catch (DateTimeException invalid) {
             return Optional.empty();
         }

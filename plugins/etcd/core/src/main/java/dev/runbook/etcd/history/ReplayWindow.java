@@ -115,6 +115,11 @@ public final class ReplayWindow implements ChangeHistory {
         return switch (target) {
             case RecoveryTarget.Revision(var revision) -> locateRevision(revision);
             case RecoveryTarget.Time(var time) -> locateTime(time);
+            case RecoveryTarget.TimeWithoutOffset(var time) ->
+                throw refuse(
+                        Reason.OUTSIDE_WINDOW,
+                        "the time " + time + " has no offset from UTC",
+                        "pass -e until=" + time + "Z if the time is in UTC, or append an offset such as +01:00");
             case RecoveryTarget.Latest() -> locateEnd();
         };
     }

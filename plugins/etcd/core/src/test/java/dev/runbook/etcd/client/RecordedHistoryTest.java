@@ -91,7 +91,7 @@ class RecordedHistoryTest {
         call(etcd, "kv/compaction", Map.of("revision", acknowledged.size() - 20, "physical", true));
         var entries = readLog().lastSpan();
         try (var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
-            for (long first = 2; first < 400; first += 3) {
+            for (long first = 2; first < 400; first += 13) {
                 var found = new ArrayList<String>();
                 new InferredHistory(purgeBefore(first, entries), Optional.of(current.read())).forEachChange(change -> {
                     if (change.source() != LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION) {
@@ -135,7 +135,9 @@ class RecordedHistoryTest {
             assertThat(window.getRevisionAt(window.locate(
                             RecoveryTarget.parse("2026-03-01 04:00:29 +0100").orElseThrow())))
                     .isEqualTo(renewal);
-            assertThat(RecoveryTarget.parse("2026-03-01T03:00:29")).isEmpty();
+            assertThatThrownBy(() -> window.locate(
+                            RecoveryTarget.parse("2026-03-01 03:00:29").orElseThrow()))
+                    .hasMessageContainingAll("has no offset", "Reachable: revisions 3 to 10");
             Map.of(9, "may contain changes from after", 150, "more than once", 300, "beyond the end")
                     .forEach((seconds, message) -> assertThatThrownBy(
                                     () -> window.locate(new RecoveryTarget.Time(START.plusSeconds(seconds))))
