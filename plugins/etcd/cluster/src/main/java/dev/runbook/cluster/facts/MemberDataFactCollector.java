@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /** Determines how recent an unreachable member's data is from its consistent index and the end of its WAL. */
 public final class MemberDataFactCollector {
     /** The number of 4 KiB file blocks to read per query, for a response of 4 MiB. */
-    static final int BLOCKS_PER_QUERY = 1024;
+    private static final int BLOCKS_PER_QUERY = 1024;
 
     /** Matches a WAL segment name: the sequence number and first index (etcd: server/storage/wal/util.go). */
     static final Pattern SEGMENT = Pattern.compile("[0-9a-f]{16}-([0-9a-f]{16})\\.wal");

@@ -10,6 +10,9 @@ import dev.runbook.etcd.wal.ReplayLogWriter;
 import dev.runbook.etcd.wal.WriteAheadLog;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.Node;
+import dev.runbook.transport.shell.NodeFileReader;
+import dev.runbook.transport.shell.RemoteShellNode;
+import dev.runbook.transport.shell.wire.ShellDisconnectedException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.time.Instant;
@@ -27,11 +30,16 @@ public final class RemoteWal implements MemberLog.Reader {
     /** A segment that grows during the download can look damaged, so the last segment is read again. */
     private static final int ATTEMPTS = 3;
 
+    /** More bytes than a request can hold, so that a chunk of zeros must be preallocated space. */
+    private static final int CHUNK_BYTES = 4 << 20;
+
+    private final Node node;
     private final CachingHostQueryClient host;
     private final String directory;
     private final Map<String, WriteAheadLog.Segment> downloaded = new HashMap<>();
 
     public RemoteWal(Node node, String directory) {
+        this.node = node;
         this.host = new CachingHostQueryClient(node);
         this.directory = directory;
     }
@@ -39,7 +47,7 @@ public final class RemoteWal implements MemberLog.Reader {
     /** Reads the start of the log. Returns empty if the directory has no readable segment. */
     public Optional<WalReach> readReach() throws NodeUnreachableException {
         for (var name : listSegments()) {
-            var head = readBlocks(name, 0, HEAD_BLOCKS).orElse(new byte[0]);
+            var head = readHead(name).orElse(new byte[0]);
             var log = new WriteAheadLog(List.of(new WriteAheadLog.Segment(name, MemorySegment.ofArray(head))));
             if (log.clusterId() != 0
                     && host.queryUncached(new HostQuery.FileStatQuery(directory + "/" + name))
@@ -92,20 +100,38 @@ public final class RemoteWal implements MemberLog.Reader {
         return new WriteAheadLog(names.stream().map(downloaded::get).toList());
     }
 
-    /** Downloads a segment up to its preallocated space, which is recognized by more zeros than a request can hold. */
+    /** Downloads a segment up to its preallocated space. */
     private WriteAheadLog.Segment download(String name) throws IOException, NodeUnreachableException {
-        int blocks = MemberDataFactCollector.BLOCKS_PER_QUERY;
-        var zeros = new byte[blocks * HostQuery.FileBlocksQuery.BLOCK_BYTES];
-        try (var file = new UnlinkedFile()) {
-            for (long first = 0; ; first += blocks) {
-                var chunk = readBlocks(name, first, blocks)
-                        .orElseThrow(() -> new IOException(name + " is unreadable or was just purged"));
-                file.output().write(chunk);
-                if (chunk.length < zeros.length || Arrays.equals(chunk, zeros)) {
-                    return new WriteAheadLog.Segment(name, file.map());
-                }
-            }
+        if (!(node instanceof RemoteShellNode real)) {
+            throw new IOException("a simulated host has no history");
         }
+        long size = readSize(name);
+        var chunk = new byte[CHUNK_BYTES];
+        var zeros = new byte[CHUNK_BYTES];
+        try (var source = NodeFileReader.open(real, directory + "/" + name);
+                var file = new UnlinkedFile()) {
+            int count;
+            do {
+                count = source.readNBytes(chunk, 0, CHUNK_BYTES);
+                file.output().write(chunk, 0, count);
+            } while (count == CHUNK_BYTES && !Arrays.equals(chunk, zeros));
+            var bytes = file.map();
+            // A lost connection would otherwise look like the end of the log.
+            if (count < CHUNK_BYTES && bytes.byteSize() < size) {
+                throw new IOException("the download of " + name + " ended early");
+            }
+            return new WriteAheadLog.Segment(name, bytes);
+        } catch (ShellDisconnectedException e) {
+            throw new IOException("the download of " + name + " failed: " + e.getMessage(), e);
+        }
+    }
+
+    private long readSize(String name) throws IOException, NodeUnreachableException {
+        if (host.queryUncached(new HostQuery.FileStatQuery(directory + "/" + name))
+                instanceof HostQueryResult.PathInfo file) {
+            return file.size();
+        }
+        throw new IOException(name + " is unreadable or was just purged");
     }
 
     private List<String> listSegments() throws NodeUnreachableException {
@@ -117,8 +143,8 @@ public final class RemoteWal implements MemberLog.Reader {
                 : List.of();
     }
 
-    private Optional<byte[]> readBlocks(String name, long first, int count) throws NodeUnreachableException {
-        return host.queryUncached(new HostQuery.FileBlocksQuery(directory + "/" + name, first, count))
+    private Optional<byte[]> readHead(String name) throws NodeUnreachableException {
+        return host.queryUncached(new HostQuery.FileBlocksQuery(directory + "/" + name, 0, HEAD_BLOCKS))
                         instanceof HostQueryResult.BinaryContent content
                 ? Optional.of(content.toByteArray())
                 : Optional.empty();

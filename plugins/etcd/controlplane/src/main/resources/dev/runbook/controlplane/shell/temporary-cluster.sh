@@ -95,8 +95,8 @@ rb_copy_database() { # directory path member-directory meta-bytes sha256 seconds
 rb_complete_snapshot() { # path
     # A database consists of whole pages. Anything after them is the checksum from an interrupted attempt.
     truncate -s /512 -- "$1.part"
-    rb_sum=$(sha256sum <"$1.part")
-    rb_remaining=${rb_sum%% *}
+    rb_compute_large_sha256 "$1.part"
+    rb_remaining=$rb_sum
     while [ -n "$rb_remaining" ]; do
         rb_rest=${rb_remaining#??}
         # shellcheck disable=SC2059 # the format string encodes the byte

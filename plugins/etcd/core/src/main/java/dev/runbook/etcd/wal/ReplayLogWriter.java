@@ -1,6 +1,5 @@
 package dev.runbook.etcd.wal;
 
-import com.google.protobuf.CodedOutputStream;
 import dev.runbook.etcd.bbolt.MappedMemoryReader;
 import dev.runbook.etcd.identity.ClusterId;
 import dev.runbook.etcd.identity.MemberId;
@@ -8,7 +7,6 @@ import dev.runbook.etcd.store.Crc32c;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.foreign.MemorySegment;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -38,12 +36,12 @@ public final class ReplayLogWriter {
         write(WalFrame.SNAPSHOT, WalFrame.encodeVarintFields(0, 0));
         append(MemorySegment.NULL);
         commit();
-        write(WalFrame.SNAPSHOT, encode(WalFrame.encodeVarintFields(member.value()), index, TERM));
+        write(WalFrame.SNAPSHOT, WalFrame.encodeMessage(WalFrame.encodeVarintFields(member.value()), index, TERM));
     }
 
     public void append(MemorySegment payload) throws IOException {
         index++;
-        write(WalFrame.ENTRY, encode(MappedMemoryReader.copyToByteArray(payload), 0, TERM, index));
+        write(WalFrame.ENTRY, WalFrame.encodeMessage(MappedMemoryReader.copyToByteArray(payload), 0, TERM, index));
     }
 
     /** Marks all entries so far as committed. */
@@ -52,16 +50,7 @@ public final class ReplayLogWriter {
     }
 
     private void write(int type, byte[] data) throws IOException {
-        target.write(WalFrame.encodeFrame(type, data, crc));
         crc = Crc32c.extendChecksum(crc, data);
-    }
-
-    /** Encodes a message with the numbers as its first fields and the bytes as its last field. */
-    private static byte[] encode(byte[] last, long... numbers) throws IOException {
-        var start = WalFrame.encodeVarintFields(numbers);
-        int size = CodedOutputStream.computeByteArraySize(numbers.length + 1, last);
-        var message = Arrays.copyOf(start, start.length + size);
-        CodedOutputStream.newInstance(message, start.length, size).writeByteArray(numbers.length + 1, last);
-        return message;
+        target.write(WalFrame.encodeFrameWithChecksum(type, data, crc));
     }
 }

@@ -1,8 +1,8 @@
 package dev.runbook.etcd.wal;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
+import com.google.protobuf.UnsafeByteOperations;
 import dev.runbook.etcd.store.Crc32c;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -25,19 +25,28 @@ public final class WalFrame {
 
     /** Encodes a complete WAL frame, given the checksum of all preceding data. */
     public static byte[] encodeFrame(int type, byte[] data, long crc) {
-        var dataField =
-                Field.newBuilder().addLengthDelimited(ByteString.copyFrom(data)).build();
-        var message = toVarintFields(type, Crc32c.extendChecksum(crc, data))
-                .addField(3, dataField)
-                .build();
-        int length = message.getSerializedSize();
-        int padding = -length & 7;
+        return encodeFrameWithChecksum(type, data, Crc32c.extendChecksum(crc, data));
+    }
 
-        return ByteBuffer.allocate(Long.BYTES + length + padding)
+    /** Encodes a complete WAL frame, given the checksum that includes its data. */
+    static byte[] encodeFrameWithChecksum(int type, byte[] data, long checksum) {
+        var message = encodeMessage(data, type, checksum);
+        return ByteBuffer.allocate(Long.BYTES + message.length + (-message.length & 7))
                 .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(encodeHeader(length))
-                .put(message.toByteArray())
+                .putLong(encodeHeader(message.length))
+                .put(message)
                 .array();
+    }
+
+    /** Encodes a message with the numbers as its first fields and the bytes as its last field. */
+    static byte[] encodeMessage(byte[] last, long... numbers) {
+        var field = Field.newBuilder()
+                .addLengthDelimited(UnsafeByteOperations.unsafeWrap(last))
+                .build();
+        return toVarintFields(numbers)
+                .addField(numbers.length + 1, field)
+                .build()
+                .toByteArray();
     }
 
     static long encodeHeader(long length) {
