@@ -93,7 +93,6 @@ class PointInTimeExternalTest {
                         "first change dropped: point/after-backup deleted");
         assertThat(listKeys(fleet)).containsExactly("point/after-backup", "point/in-backup");
 
-        System.out.println("" + diagnosis + refused + history + corrected); // SHOW
         assertThat(List.of(restored, history, corrected).toString()).doesNotContain("canary-value");
         assertThat(shell.run("find state -name '*.wal' -o -name '*.unverified'").stdout())
                 .isEmpty();

@@ -22,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Undoes the deletion of a namespace on a kubeadm cluster after a compaction, first without a backup and then with one. */
 @Tag("fleet")
 @Tag("kubernetes")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class PointInTimeStackedTest {
@@ -75,6 +76,8 @@ class PointInTimeStackedTest {
         var uids = shell.run(READ_UIDS).stdout();
         // Compact now, so that a compaction by an API server cannot change the hash before it is recorded.
         compact(cluster);
+        // The hash depends on the compaction, which a replay includes only if it precedes the last write.
+        shell.run("kubectl annotate namespace accident written=last");
         var deleted = fleet.sendApiRequest(first, "DELETE", "/api/v1/namespaces/accident", "")
                 .requireSuccess("delete the namespace");
         long before = JsonMapper.shared()
