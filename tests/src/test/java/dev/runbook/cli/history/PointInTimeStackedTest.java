@@ -90,11 +90,9 @@ class PointInTimeStackedTest {
         compact(cluster);
 
         var history = shell.run("runbook history HOSTS");
-        System.out.println(history); // SHOW
         assertThat(history.stdout())
                 .containsPattern("> +\\S+Z +" + (before + 1) + " +namespace accident deleted: \\d+ objects");
         var undeleted = shell.follow(history, "runbook undelete");
-        System.out.println(undeleted); // SHOW
         assertThat(undeleted.stdout())
                 .contains(
                         "from the write-ahead log, written",
@@ -103,7 +101,6 @@ class PointInTimeStackedTest {
 
         shell.define("BACKUPS", "backup.db");
         var restored = shell.follow(history, "runbook apply restore");
-        System.out.println(restored); // SHOW
         assertThat(restored.stdout())
                 .contains(
                         "point in time: revision " + before + ", between",
