@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Uses the jar of the example plugin with the packaged program and a real HAProxy. */
+@Tag("slow")
 @Tag("package")
 @ResourceLock(ControlPlanes.NO_FLEET)
 class ExternalPluginTest {
