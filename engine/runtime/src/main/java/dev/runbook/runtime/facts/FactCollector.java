@@ -132,7 +132,7 @@ public final class FactCollector {
                 return new HostResult.UnreachableHost(Problem.onHost(
                         host,
                         HOST_HANGS,
-                        "the host is reachable, but some queries did not complete: " + e.formatMessageWithoutHost(host),
+                        "the login worked, but some queries did not complete: " + e.formatMessageWithoutHost(host),
                         gatherer.adviseOnHangingHost()));
             }
         }
