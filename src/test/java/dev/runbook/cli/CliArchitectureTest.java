@@ -41,6 +41,7 @@ class CliArchitectureTest {
             Map.entry("backups", Set.of("options", "terminal", "inventory", "snapshot", "apply")),
             Map.entry("browse", Set.of("options", "terminal", "inventory", "snapshot", "apply")),
             Map.entry("doctor", Set.of("options", "terminal", "inventory", "snapshot")),
+            Map.entry("history", Set.of("options", "terminal", "inventory", "snapshot")),
             Map.entry("apply", Set.of("options", "terminal", "inventory", "snapshot", "doctor")),
             Map.entry("runs", Set.of("options", "terminal", "inventory", "apply")),
             Map.entry("prove", Set.of("options", "terminal", "inventory", "apply", "snapshot")),
@@ -73,11 +74,11 @@ class CliArchitectureTest {
     }
 
     @Test
-    void allowsOnlyMainClassInTopLevelPackage() {
+    void allowsOnlyEntryPointsInTopLevelPackage() {
         assertThat(CLASSES.stream()
                         .filter(type -> subpackageOf(type).isEmpty() && isHandwritten(type))
                         .map(JavaClass::getSimpleName))
-                .containsOnly("Main", "package-info");
+                .containsOnly("Main", "StartupTraining", "package-info");
     }
 
     @Test
