@@ -12,6 +12,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathState;
+import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
@@ -20,10 +21,11 @@ import dev.runbook.api.step.StepPlan;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether paths are up to date when the predicted state lacks their content, as for private files and
- * directory trees. The answers describe the host before the run, so they count only until the first planned change.
+ * directory trees. The answers describe the host before the run, so they count only until a planned change affects them.
  */
 final class PathComparisons {
     private static final ShellScript SCRIPT = ShellScript.of(PathComparisons.class, "comparisons.sh");
@@ -52,7 +54,7 @@ final class PathComparisons {
         }
 
         boolean isUpToDate(StepContext context, RequestedFileAttributes attributes) {
-            return hasMatch(context, this) && hasAttributes(context, path, attributes);
+            return hasMatch(context, this, path) && hasAttributes(context, path, attributes);
         }
     }
 
@@ -75,20 +77,20 @@ final class PathComparisons {
         boolean isUpToDate(StepContext context, RequestedFileAttributes attributes) {
             boolean isDirectory = PathResolution.resolve(context.predictedHostState(), path, true)
                     instanceof PathResolution.Resolved(var _, PathState.Directory _);
-            return hasMatch(context, this)
-                    && hasAttributes(context, isDirectory ? path + "/" + fileName.orElse("") : path, attributes);
+            var file = isDirectory ? path + "/" + fileName.orElse("") : path;
+            return hasMatch(context, this, file) && hasAttributes(context, file, attributes);
         }
     }
 
     /** Lists the distinct combinations of type, mode, owner and group below a directory. */
-    record TreeQuery(String path, ShellCall call) implements PluginQuery {
+    record TreeQuery(String path, Optional<String> source, ShellCall call) implements PluginQuery {
         // The file types of inode(7).
         private static final int TYPE_MASK = 0170000;
         private static final int LINK = 0120000;
         private static final int DIRECTORY = 0040000;
 
         static TreeQuery forDirectory(String path) {
-            return new TreeQuery(path, SCRIPT.call("system_print_tree_attributes", path));
+            return new TreeQuery(path, Optional.empty(), SCRIPT.call("system_print_tree_attributes", path));
         }
 
         /** Covers only the copies of the paths in the source, and has no valid answer if one of them differs. */
@@ -96,6 +98,7 @@ final class PathComparisons {
             var path = PathSteps.tidy(dest + "/" + name);
             return new TreeQuery(
                     path,
+                    Optional.of(source),
                     SCRIPT.call("system_print_copy_attributes", source, path, keepsExisting ? "keep" : "replace"));
         }
 
@@ -105,7 +108,9 @@ final class PathComparisons {
         }
 
         boolean isUpToDate(StepContext context, RequestedFileAttributes top, RequestedFileAttributes below) {
-            return findValidResult(context, this).orElse(null) instanceof HostQueryResult.TextResult(var text)
+            return context.findResult(this).orElse(null) instanceof HostQueryResult.TextResult(var text)
+                    && isUnaffected(context, path)
+                    && source.stream().allMatch(other -> isUnaffected(context, other))
                     && hasAttributes(context, path, top)
                     && text.lines().allMatch(line -> isSatisfied(line, below));
         }
@@ -129,19 +134,34 @@ final class PathComparisons {
         return StepPlan.PlannedActions.noOp(path + " already has the requested content, owner and mode");
     }
 
-    private static boolean hasMatch(StepContext context, ComparisonQuery query) {
-        return findValidResult(context, query).equals(Optional.of(ComparisonQuery.MATCH));
+    private static boolean hasMatch(StepContext context, ComparisonQuery query, String file) {
+        return context.findResult(query).equals(Optional.of(ComparisonQuery.MATCH)) && isUnaffected(context, file);
     }
 
-    private static Optional<HostQueryResult> findValidResult(StepContext context, PluginQuery query) {
+    /** Returns whether the earlier steps are certain to leave a file or a tree as it was before the run. */
+    private static boolean isUnaffected(StepContext context, String path) {
         var state = context.predictedHostState();
-        // The file actions of other plugins change the predicted paths without being counted.
-        return context.findResult(query)
-                .filter(_ -> PathSteps.hasInitialFiles(state)
-                        && state.paths()
-                                .equals(context.facts()
-                                        .createInitialState(context.host())
-                                        .paths()));
+        var initial = context.facts().createInitialState(context.host());
+        if (!state.hasReliableFiles()
+                || !(PathResolution.resolve(state, path, true) instanceof PathResolution.Resolved found)
+                || !found.equals(PathResolution.resolve(initial, path, true))) {
+            return false;
+        }
+        // The file actions of other plugins change the predicted paths without being listed.
+        var differing = state.paths().keySet().stream()
+                .filter(other -> !state.findPathState(other).equals(initial.findPathState(other)));
+        return Stream.concat(state.files().changedPaths().stream(), differing)
+                .noneMatch(changed -> overlaps(changed, found.path())
+                        || (found.state() instanceof PathState.Directory && mayShareInodes(initial, changed)));
+    }
+
+    private static boolean overlaps(String first, String second) {
+        return (first + "/").startsWith(second + "/") || second.startsWith(first + "/");
+    }
+
+    /** The plan does not know the hard links in a tree, through which a change of attributes may reach it. */
+    private static boolean mayShareInodes(PredictedHostState host, String path) {
+        return host.files().hardLinks().containsKey(path) || host.paths().get(path) instanceof PathState.Directory;
     }
 
     private static boolean hasAttributes(StepContext context, String path, RequestedFileAttributes attributes) {

@@ -102,6 +102,24 @@ class ConvergedFilesTest extends LocalShellsTestBase {
         assertThat(directory.resolve("key")).hasContent("tiger-lily");
     }
 
+    /** One drifted secret must not make the others look changed (compare databus23/helm-diff#103). */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+        true                   ; copy: {dest: DIR/ke, content: '${{ inputs.token }}', mode: '0600'} ; first
+        true                   ; copy: {dest: DIR/source/new, content: a}      ; first merge
+        ln tree/sub/file alias ; file: {path: DIR/alias, mode: '0644'}         ; first recurse merge
+        mv conf c && ln -s c conf ; file: {path: DIR/conf, src: key.j2, state: link} ; first line
+        """)
+    void plansOnlyStepsThatEarlierChangeMayAffect(String setup, String earlier, String expected) throws Exception {
+        runShell(setup);
+        try (var plan = prepare(HEADER + "- {name: first, " + earlier + "}\n" + STEPS)) {
+            assertThat(plan.plan().steps().stream()
+                            .filter(step -> !step.actionsOn("a").isEmpty())
+                            .map(step -> step.name()))
+                    .containsExactly(expected.split(" "));
+        }
+    }
+
     @Test
     void masksSecretsOfOmittedSteps() throws Exception {
         var result = apply(HEADER + STEPS

@@ -71,7 +71,8 @@ public sealed interface PathAction extends FileAction {
     @Override
     default PredictedHostState applyToPredictedState(PredictedHostState before) {
         var after = switch (predict(before)) {
-            case PathPrediction.Change change -> change.after();
+            case PathPrediction.Change change ->
+                change.after().withFileDetails(change.after().files().withChangedPath(change.path()));
             case PathPrediction.NoChange _, PathPrediction.Refusal _ -> before;
         };
         return after.withFileDetails(after.files().withChangeCount(number()));

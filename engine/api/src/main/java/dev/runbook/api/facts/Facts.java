@@ -118,7 +118,10 @@ public record Facts(
             }
         }
         var state = new PredictedHostState(
-                states, new TreeMap<>(), false, new PredictedFileDetails(hardLinks, mounts, Set.of(), 0, false));
+                states,
+                new TreeMap<>(),
+                false,
+                new PredictedFileDetails(hardLinks, mounts, Set.of(), 0, Set.of(), false));
         for (var facts : pluginFacts) {
             state = facts.addToInitialState(host, state);
         }

@@ -12,6 +12,7 @@ import java.util.Set;
  * @param mounts a mount point at or below the directory, for each directory that contains one
  * @param guessedAttributes the paths whose owner or mode only the host knows, for example because of a default ACL
  * @param changeCount the number of changes that the copy, template and file steps have planned so far
+ * @param changedPaths the resolved paths at or below which those changes apply
  * @param isStale whether an earlier action may have changed paths in ways that the plan cannot predict
  */
 public record PredictedFileDetails(
@@ -19,28 +20,37 @@ public record PredictedFileDetails(
         Map<String, String> mounts,
         Set<String> guessedAttributes,
         int changeCount,
+        Set<String> changedPaths,
         boolean isStale) {
-    public static final PredictedFileDetails NONE = new PredictedFileDetails(Map.of(), Map.of(), Set.of(), 0, false);
+    public static final PredictedFileDetails NONE =
+            new PredictedFileDetails(Map.of(), Map.of(), Set.of(), 0, Set.of(), false);
 
     public PredictedFileDetails {
         hardLinks = Map.copyOf(hardLinks);
         mounts = Map.copyOf(mounts);
         guessedAttributes = Set.copyOf(guessedAttributes);
+        changedPaths = Set.copyOf(changedPaths);
     }
 
     public PredictedFileDetails asStale() {
-        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changeCount, true);
+        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changeCount, changedPaths, true);
     }
 
     public PredictedFileDetails withChangeCount(int count) {
-        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, count, isStale);
+        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, count, changedPaths, isStale);
+    }
+
+    public PredictedFileDetails withChangedPath(String path) {
+        var changed = new HashSet<>(changedPaths);
+        changed.add(path);
+        return new PredictedFileDetails(hardLinks, mounts, guessedAttributes, changeCount, changed, isStale);
     }
 
     /** Returns the details after a path and everything below it have been removed or replaced. */
     public PredictedFileDetails withoutTree(String path) {
         var links = new HashMap<>(hardLinks);
         links.keySet().removeIf(other -> other.equals(path) || other.startsWith(path + "/"));
-        return new PredictedFileDetails(links, mounts, guessedAttributes, changeCount, isStale);
+        return new PredictedFileDetails(links, mounts, guessedAttributes, changeCount, changedPaths, isStale);
     }
 
     public PredictedFileDetails withGuessedAttributes(String path, boolean isGuessed) {
@@ -50,7 +60,7 @@ public record PredictedFileDetails(
         } else {
             guessed.remove(path);
         }
-        return new PredictedFileDetails(hardLinks, mounts, guessed, changeCount, isStale);
+        return new PredictedFileDetails(hardLinks, mounts, guessed, changeCount, changedPaths, isStale);
     }
 
     /** Returns the known names of a file, including the given path. */
