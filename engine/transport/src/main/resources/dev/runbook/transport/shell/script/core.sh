@@ -233,7 +233,7 @@ rb_check_exit_status() { # code seconds program
     if rb_is_cancelled; then rb_fail "cancelled while $3 was running"; fi
     case $1 in
         124 | 137) rb_fail "$3 timed out after $2 s" ;;
-        125 | 126 | 127) rb_fail "$3 could not be executed (is it installed?)" ;;
+        125 | 126 | 127) rb_fail "$3, or a program that it starts, could not be executed (is it installed?)" ;;
     esac
     rb_print_mark text
     printf '%s' "$3" >&4
