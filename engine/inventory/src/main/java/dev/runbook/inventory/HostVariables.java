@@ -42,8 +42,8 @@ public final class HostVariables {
     /** The names that Ansible may define without the inventory. Taking one as undefined could change a result. */
     private static final Pattern DEFINED_BY_ANSIBLE = Pattern.compile(
             "ansible_(?!(?:host|port|user|connection|private_key_file|password|python_interpreter|ssh_\\w+|become\\w*)$)\\w+"
-                + "|template_(?:host|path|mtime|uid|run_date|destpath|fullpath)|role_(?:name|names|path|uuid)"
-                + "|play_hosts|playbook_dir|environment|vars");
+                    + "|template_(?:host|path|mtime|uid|run_date|destpath|fullpath)|role_(?:name|names|path|uuid)"
+                    + "|play_hosts|playbook_dir|environment|vars");
 
     private static final int MAX_DEPTH = 40;
 

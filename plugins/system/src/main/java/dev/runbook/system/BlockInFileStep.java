@@ -91,7 +91,7 @@ public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Para
                 "blockinfile",
                 Parameters.class,
                 "Sets or removes the lines between two marker lines in a file, which an earlier step may have created"
-                    + " or changed. A rollback restores the file. See [File steps](file-steps.md) for the details.");
+                        + " or changed. A rollback restores the file. See [File steps](file-steps.md) for the details.");
     }
 
     @Override

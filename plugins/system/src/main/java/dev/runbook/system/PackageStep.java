@@ -96,7 +96,7 @@ public final class PackageStep extends SystemChangeStep<PackageStep.Parameters> 
                 "package",
                 Parameters.class,
                 "Installs, upgrades or removes packages with apt or dnf, without starting or restarting their"
-                    + " services. A rollback restores the previous versions, their configuration and the accounts.");
+                        + " services. A rollback restores the previous versions, their configuration and the accounts.");
     }
 
     @Override

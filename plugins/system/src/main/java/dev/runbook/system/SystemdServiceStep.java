@@ -78,9 +78,9 @@ public final class SystemdServiceStep extends AbstractStepType<SystemdServiceSte
                 "service",
                 Parameters.class,
                 "Starts, stops, restarts, reloads, enables or disables a systemd unit. The step fails unless a started"
-                    + " unit keeps running for three seconds, or is a oneshot unit that succeeded. A rollback returns"
-                    + " the unit to its previous state, with its previous files. etcd, the API server and the units"
-                    + " that they depend on are restarted on one host at a time.");
+                        + " unit keeps running for three seconds, or is a oneshot unit that succeeded. A rollback returns"
+                        + " the unit to its previous state, with its previous files. etcd, the API server and the units"
+                        + " that they depend on are restarted on one host at a time.");
     }
 
     @Override

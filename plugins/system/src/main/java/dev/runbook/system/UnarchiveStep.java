@@ -130,8 +130,8 @@ public final class UnarchiveStep extends AbstractStepType<UnarchiveStep.Paramete
                 "unarchive",
                 Parameters.class,
                 "Extracts a tar or zip archive into a directory, and never writes outside that directory. The host"
-                    + " needs GNU tar or unzip. A rollback restores every replaced path. The default timeout is 30m."
-                    + " See [Downloads, archives and files of other hosts](downloads-and-archives.md).");
+                        + " needs GNU tar or unzip. A rollback restores every replaced path. The default timeout is 30m."
+                        + " See [Downloads, archives and files of other hosts](downloads-and-archives.md).");
     }
 
     @Override

@@ -41,9 +41,9 @@ final class SecretScanner {
             new SecretFormat(
                     List.of(".", "-", "IA", "AIza", "gh", "github", "k_"),
                     "(?<![\\w.-])(eyJ[\\w-]{10,}+\\.[\\w-]{10,}+\\.[\\w-]*+"
-                        + "|[a-z0-9]{6}\\.(?=[a-z]{0,15}+\\d)[a-z0-9]{16}(?![\\w-]|\\.\\w)|A[KS]IA[A-Z2-7]{16}\\b"
-                        + "|(?:AGE-SECRET-KEY-1|gh[opsur]_|github_pat_|glpat-|xox[abeprs]-|hv[sb]\\.|[rs]k_(?:live|test)_"
-                        + "|sk-(?:proj|ant)-|AIza)[\\w-]{20,}+)"));
+                            + "|[a-z0-9]{6}\\.(?=[a-z]{0,15}+\\d)[a-z0-9]{16}(?![\\w-]|\\.\\w)|A[KS]IA[A-Z2-7]{16}\\b"
+                            + "|(?:AGE-SECRET-KEY-1|gh[opsur]_|github_pat_|glpat-|xox[abeprs]-|hv[sb]\\.|[rs]k_(?:live|test)_"
+                            + "|sk-(?:proj|ant)-|AIza)[\\w-]{20,}+)"));
 
     private static final Pattern ASSIGNMENT = Pattern.compile(
             NAME + "(?:\\\\?[\"']]?)?[ \\t]*+(?<sign>=>|[!=]=(?= ?[\"'])|(?::{1,3}|[?+.])?=(?!=)|:(?!//|:))[ \\t]*+");
