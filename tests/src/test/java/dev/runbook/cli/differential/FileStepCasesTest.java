@@ -76,6 +76,27 @@ class FileStepCasesTest {
     }
 
     @Test
+    void replacesFileWithLinkToItsNamesakeInTheParentDirectory() throws Exception {
+        shell(MEMORY, "echo own >conf");
+        var step = Step.of("file", "path", MEMORY + "/conf")
+                .with("state", "link")
+                .with("src", "../conf")
+                .with("force", true);
+
+        assertRollsBackExactly(step);
+        apply(step);
+
+        assertThat(shell(MEMORY, "readlink conf")).isEqualTo("../conf\n");
+    }
+
+    @Test
+    void restoresLinkToItsNamesakeInTheParentDirectory() throws Exception {
+        shell(MEMORY, "ln -s ../conf conf");
+
+        assertRollsBackExactly(write(MEMORY + "/conf"));
+    }
+
+    @Test
     void createsDestinationThatEndsWithSlashAsDirectory() throws Exception {
         apply(Step.of("copy", "src", "one").with("dest", DISK + "/new/"));
 

@@ -196,7 +196,7 @@ rb_install_staged_path() { # secret|public
     if [ ! -L "$rb_holding/new" ] && [ -r "$rb_holding/new" ]; then set -- "$@" "$rb_holding/new"; fi
     rb_write_path_record "$rb_change $rb_version" - "$@"
     rb_require_edited_version "$rb_path"
-    rb_rename "$rb_holding/new" "$rb_path"
+    rb_replace_path_with "$rb_holding/new" rb_rename
     # A write between the check and the rename has gone to the retained file.
     rb_require_edited_version "$rb_holding/original"
     rb_finish_path_change "$rb_parent"
@@ -473,7 +473,7 @@ rb_undo_recorded_change() {
         case $1 in
             attributes) rb_undo_attributes "$2" "$3" "$4" "$5" "$6" "$7" ;;
             directories) rb_undo_directories ;;
-            created | replaced) rb_exists "$rb_holding/new" || rb_undo_installation "$1" "$2" ;;
+            created | replaced) if rb_was_installed; then rb_undo_installation "$1" "$2"; fi ;;
             removed) rb_undo_removal ;;
             link-owner) rb_undo_link_owner "$2" "$3" ;;
             group) rb_undo_group ;;
@@ -485,6 +485,24 @@ rb_undo_recorded_change() {
     set +f
     [ -z "$rb_staging_prefix" ] || set -- "$@" "$rb_staging_prefix".*
     rm -rf --one-file-system -- "$@" "$rb_record.holding"
+}
+
+# mv refuses to replace a file with a link that leads to it. In a holding directory, that is true of an ordinary link
+# such as "conf -> ../conf". ln replaces the file atomically too, but leaves the old name.
+rb_replace_path_with() { # source rename-command...
+    rb_replacement=$1
+    shift
+    if [ -L "$rb_replacement" ] && [ -e "$rb_replacement" ] && [ -e "$rb_path" ] &&
+        [ "$(stat -L -c %d:%i -- "$rb_replacement")" = "$(stat -c %d:%i -- "$rb_path")" ]; then
+        ln -f -P -T -- "$rb_replacement" "$rb_path"
+        rm -f -- "$rb_replacement"
+    else
+        "$@" "$rb_replacement" "$rb_path"
+    fi
+}
+
+rb_was_installed() {
+    ! rb_exists "$rb_holding/new" || { [ -L "$rb_path" ] && rb_is_same_inode "$rb_path" "$rb_holding/new"; }
 }
 
 rb_require_holding() {
@@ -507,7 +525,7 @@ rb_undo_installation() { # created|replaced version
         rb_exists "$rb_path" || return 0
         rm -f -- "$rb_path"
     elif ! rb_exists "$rb_path" || ! rb_is_same_inode "$rb_path" "$rb_holding/original"; then
-        mv -f -T -- "$rb_holding/original" "$rb_path"
+        rb_replace_path_with "$rb_holding/original" mv -f -T --
     fi
     sync "$rb_parent"
 }
