@@ -13,6 +13,11 @@
   <name>runbook: etcd simulation</name>
   <description>Simulated etcd members, kubelets and API servers.</description>
 
+  <properties>
+    <!-- These tests compute for minutes, so they need the optimizing compiler. -->
+    <test.jvm/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.runbook</groupId>
