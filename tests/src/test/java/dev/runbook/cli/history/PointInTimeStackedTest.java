@@ -30,7 +30,7 @@ class PointInTimeStackedTest {
     private static final int WRITE_SECONDS = Integer.getInteger("writeSeconds", 2);
 
     private static final String READ_CONTENT =
-            "kubectl -n accident get configmaps,secrets,deployments,pods -l app=shop -o 'jsonpath={range"
+            "kubectl -n accident get configmaps,secrets,deployments,pods -l team=shop -o 'jsonpath={range"
                     + " .items[*]}{.kind} {.metadata.name} {.data} {.spec.replicas} {.spec.containers[*].image}{\"\\n"
                     + "\"}{end}'";
     private static final String READ_UIDS =
@@ -63,10 +63,10 @@ class PointInTimeStackedTest {
             k create deployment web --image "$image"
             k create secret generic password --from-literal value=canary-value
             for name in prices obsolete; do k create configmap $name --from-literal apple=0; done
-            k label deployment/web secret/password configmap/prices app=shop
+            k label deployment/web secret/password configmap/prices team=shop
             k delete configmap obsolete
             k wait --for create serviceaccount/default --timeout 3m
-            k run single --image "$image" --labels app=shop
+            k run single --image "$image" --labels team=shop
             for price in $(seq %d); do k patch configmap prices -p "data: {apple: '$price'}"; sleep 1; done
             if k create configmap prices --from-literal apple=refused; then exit 1; fi
             k wait --for condition=Available deployment/web --timeout 3m
