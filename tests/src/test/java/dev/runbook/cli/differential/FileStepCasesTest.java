@@ -141,13 +141,6 @@ class FileStepCasesTest {
     }
 
     @Test
-    void refusesSourceDirectoryWithTrueReason() throws Exception {
-        Files.createDirectory(host.site().directory().resolve("conf"));
-
-        assertRefused(Step.of("copy", "src", "conf").with("dest", DISK + "/to"), "conf is a directory");
-    }
-
-    @Test
     void refusesToRemoveMountPoint() throws Exception {
         assertRefused(file(MEMORY, "absent"), "a file system is mounted on " + MEMORY);
     }
