@@ -35,6 +35,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@Tag("thorough")
 class OffsiteStackedTest {
     @TempDir
     private Path directory;

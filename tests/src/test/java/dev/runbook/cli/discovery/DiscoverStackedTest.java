@@ -23,6 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@Tag("thorough")
 class DiscoverStackedTest {
     @TempDir
     private Path directory;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@Tag("thorough")
 class DrillStackedTest {
     @Test
     void runsRestoreDrillInContainersFromEtcdImage(@TempDir Path directory) {

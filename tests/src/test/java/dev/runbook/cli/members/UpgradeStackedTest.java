@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@Tag("thorough")
 class UpgradeStackedTest {
     private static final String IMAGES = "ctr -n k8s.io images ";
 
@@ -70,7 +71,6 @@ class UpgradeStackedTest {
     }
 
     @Test
-    @Tag("thorough")
     void restoresDataAndManifestsFromBeforeAnUpgrade() throws IOException, GeneralSecurityException {
         var members = ControlPlanes.stacked();
         members.awaitSettled();
@@ -112,7 +112,6 @@ class UpgradeStackedTest {
     }
 
     @Test
-    @Tag("thorough")
     void rollsBackEveryMemberWhenLastMemberFailsToStart() throws IOException, InterruptedException {
         var image = TestClusterImages.ensureEtcdImage(DebianSuite.FORKY, _ -> {});
         var members = ControlPlanes.stacked();

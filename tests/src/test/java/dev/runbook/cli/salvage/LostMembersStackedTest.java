@@ -21,12 +21,12 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@Tag("thorough")
 class LostMembersStackedTest {
     @TempDir
     private Path directory;
 
     @Test
-    @Tag("thorough")
     void rejoinsMemberThatLostItsData() {
         var cluster = ControlPlanes.stacked();
         cluster.awaitSettled();

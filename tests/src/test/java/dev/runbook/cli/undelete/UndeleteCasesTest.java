@@ -37,6 +37,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 @Tag("fleet")
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
+@Tag("thorough")
 class UndeleteCasesTest {
     private static final Path CASES = CliRunner.home().resolve("tests/src/test/resources/undelete/cases");
     private static final String READ_ALL_KINDS = "kubectl get -f all-kinds.yml --show-managed-fields -o json";
