@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@Tag("thorough")
 class UnmaintainedClusterStackedTest {
     /** A script that lowers the quota, and then restarts the processes as a reboot would. */
     private static final String RESTART_WITH_SMALL_QUOTA_SCRIPT = """

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("kubernetes")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
+@Tag("thorough")
 class NewSiteStackedTest {
     private static final String RESTORE_ELSEWHERE_RUNBOOK = "restore-elsewhere.yml";
 
@@ -73,7 +74,6 @@ class NewSiteStackedTest {
     }
 
     @Test
-    @Tag("thorough")
     void rollsBackOrResumesAfterFailureAtEveryStep() throws Exception {
         try (var sites = new SiteMigrationFixture(directory, 3)) {
             sites.destroyOldSite();
