@@ -55,6 +55,7 @@ class SystemStepsTest {
         dnf    | {'name': 'demo', 'state': 'latest'} | yum demo-1; echo edited >/etc/demo.conf
         sysctl | {'name': 'net.ipv4.ip_forward', 'value': 'yes', 'sysctl_file': '/etc/sysctl.d/a.conf'} | sysctl net.ipv4.conf.all.accept_redirects=0 net.ipv4.conf.lo.forwarding=1
         user   | {'name': 'app', 'groups': 'adm,mail', 'comment': 'An app', 'shell': '/bin/bash'} | :
+        group  | {'name': 'app', 'gid': 2000} | useradd app
         """)
     void matchesAnsible(String module, String parameters, String setup) throws Exception {
         var json = parameters.replace('\'', '"');
@@ -93,7 +94,6 @@ class SystemStepsTest {
         user   | {'name': 'app', 'groups': ['4'], 'append': true} | useradd -G mail app
         user   | {'name': 'app', 'state': 'absent'} | useradd -m -p hash -G mail app; useradd -G mail later
         group  | {'name': 'app', 'state': 'absent'} | groupadd -U ops,sre app; groupadd later
-        group  | {'name': 'app', 'gid': 2000} | useradd app
         group  | {'name': 'app', 'system': true} | :
         """)
     void alsoMatchesAnsible(String module, String parameters, String setup) throws Exception {
