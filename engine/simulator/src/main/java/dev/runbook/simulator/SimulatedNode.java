@@ -476,7 +476,7 @@ public final class SimulatedNode implements Node, SimulatedHost {
                 return failure.toFailedResult(found, Duration.ZERO);
             }
             if (cancelled) {
-                return createFailedResult("cancelled; last status: " + found);
+                return failure.toFailedResult("cancelled; last status: " + found, Duration.ZERO);
             }
             idlePolls = simulation.progress() == seen ? idlePolls + 1 : 0;
             seen = simulation.progress();
