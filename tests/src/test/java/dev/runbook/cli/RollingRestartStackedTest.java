@@ -15,11 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tests that the API stays available while etcd flags are changed on a kubeadm cluster. */
 @Tag("fleet")
 @Tag("kubernetes")
+@Isolated("measures response times, which other tests on the same CPU cores would distort")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class RollingRestartStackedTest {

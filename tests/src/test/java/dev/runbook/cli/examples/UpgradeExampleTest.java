@@ -18,12 +18,14 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Upgrades a kubeadm cluster with the example runbook, with a failure of kubeadm on the second host. */
 @Tag("thorough")
 @Tag("fleet")
 @Tag("kubernetes")
+@Isolated("measures response times, which other tests on the same CPU cores would distort")
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class UpgradeExampleTest {
     private static final String FROM = "1.33.4";
