@@ -101,6 +101,17 @@ class ApplyOutputTest {
                 .contains("Recap: 1 changed (web1), 2 unchanged, 1 failed (web2), 1 rolled back (web2)");
     }
 
+    @Test
+    void doesNotCountUnfinishedRollbackInRecap() throws Exception {
+        assertThat(apply("""
+            hosts: web1,web2
+            steps:
+              - command: {argv: ["true"], undo: [test, "${{ host.name }}", "=", web1]}
+              - copy: {dest: "DIR/${{ host.name }}.conf", content: "port 80"}
+              - command: {argv: ["false"], read_only: true}
+            """, CONFIRMED, ExitCode.STUCK)).contains("Recap: 1 changed (web2),", "1 rolled back (web1)");
+    }
+
     /** See https://github.com/ansible/ansible/issues/27160. */
     @Test
     void countsIgnoredFailureInRecap() throws Exception {

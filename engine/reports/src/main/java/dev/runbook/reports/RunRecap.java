@@ -46,6 +46,11 @@ public record RunRecap(List<String> changed, List<String> unchanged, List<String
                         }
                     }
                 }));
+        if (outcome instanceof RunOutcome.ManualInterventionOutcome stuck) {
+            // A partial rollback must not look like a finished one.
+            stuck.unresolvedActions().forEach(action -> rolledBack.remove(action.host()));
+            rolledBack.removeAll(stuck.unreachable());
+        }
         var history = RunHistory.of(events);
         var failed = findFailedHosts(history, state);
         var hosts = history.timelinesByHost().keySet();
