@@ -5,19 +5,34 @@ import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunJournal;
 import dev.runbook.runtime.journal.RunState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/** An in-memory journal that uses the journal file format but avoids disk I/O. */
+/**
+ * An in-memory journal that uses the journal file format but avoids disk I/O. The plan is not encoded, because crash
+ * tests journal the same plan thousands of times. They check its stored form once, in their reference run.
+ */
 final class MemoryJournal implements RunJournal {
     private final StringBuilder text = new StringBuilder();
+    private final SortedMap<Integer, RunEvent> plansByPosition = new TreeMap<>();
+    private int size;
 
     @Override
     public void append(RunEvent event) {
-        text.append(JournalFile.serializeEvent(List.of(event)));
+        if (event instanceof RunEvent.RunPlanned) {
+            plansByPosition.put(size, event);
+        } else {
+            text.append(JournalFile.serializeEvent(List.of(event)));
+        }
+        size++;
     }
 
     /** Returns the run state that another controller would read from this journal. */
     RunState state() throws IOException {
-        return JournalFile.replayEvents(JournalFile.parseEvents(text.toString()));
+        var events = new ArrayList<>(JournalFile.parseEvents(text.toString()));
+        plansByPosition.forEach(events::add);
+        return JournalFile.replayEvents(events);
     }
 }

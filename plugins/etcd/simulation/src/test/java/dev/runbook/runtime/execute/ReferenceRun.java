@@ -2,9 +2,11 @@ package dev.runbook.runtime.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.simulation.SimulatedControlPlane;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +14,11 @@ import java.util.TreeMap;
 
 /** The events and the final host state of a run without faults, for comparison in tests. */
 record ReferenceRun(List<RunEvent> events, Map<String, String> finalState) {
-    static ReferenceRun of(RestoreScenario setting, Plan plan) {
+    static ReferenceRun of(RestoreScenario setting, Plan plan) throws IOException {
         var fleet = new MemoryFleet(setting.facts());
         var events = new ArrayList<RunEvent>();
         assertThat(fleet.apply(plan, events::add, _ -> {})).isEqualTo(new RunOutcome.SuccessOutcome());
+        assertThat(JournalFile.parseEvents(JournalFile.serializeEvent(events))).isEqualTo(events);
         return new ReferenceRun(events, captureState(fleet));
     }
 
