@@ -8,7 +8,8 @@
 #   * The other members must be healthy and have a leader. If quorum is lost, use `runbook apply restore-lost-quorum`.
 #   * The plan is rejected if the member is healthy or only needs to be started.
 #   * Any failure before the commit step rolls back every host. Pressing Ctrl-C once also rolls back.
-#   * Nothing is deleted. The host retains its old data in <data-dir>.runbook-<run>/old.
+#   * Writes that only this member has accepted, as after --force-new-cluster, are lost.
+#   * No file is deleted. The host retains its old data in <data-dir>.runbook-<run>/old.
 name: Rejoin a member to the cluster
 hosts: etcd
 
@@ -35,4 +36,9 @@ steps:
   - include: parts/join-member.yml
     with:
       initial_cluster: ${{ steps.joined.initial_cluster }}
+  # The API server's cache may hold objects that only the replaced data had, and no watch event would remove them.
+  - name: Restart the API server, controller-manager and scheduler on the member's host
+    when: host.name == inputs.member && "kube_control_plane" in host.groups
+    if_present: true
+    restart-apiserver:
   - include: parts/verify-service.yml

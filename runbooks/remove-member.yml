@@ -7,6 +7,7 @@
 #   * If the host is permanently lost, remove it from the inventory first.
 #   * The plan is rejected if the remaining members would not have quorum.
 #   * The member is stopped before the commit step, so the run rolls back if the cluster cannot work without it.
+#   * If only this member has raised the NOSPACE alarm, the alarm is disarmed.
 #   * The member's data is retained, and its unit or manifest stays disabled. To add the member again, use `runbook apply rejoin`.
 name: Remove a member from the cluster
 hosts: etcd

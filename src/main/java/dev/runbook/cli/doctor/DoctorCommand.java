@@ -128,11 +128,13 @@ public final class DoctorCommand implements Callable<Integer> {
             var history = new HealthHistory(intervals, session.clock());
             while (true) {
                 var evidence = session.collectEvidence(List.of(), !watch).withBackup(backup);
-                if (intervals > 0 && evidence.canMeasureLatency()) {
+                if (intervals > 0 && evidence.canMeasureLatency() && !session.needsConfirmation(evidence)) {
                     evidence = evidence.withMeasurements(
                             measureMemberHealth(session, evidence, history, watch ? 0 : intervals));
                 }
-                var diagnosis = session.diagnose(evidence, expiryWarning);
+                var examination = session.diagnose(evidence, expiryWarning);
+                evidence = examination.evidence();
+                var diagnosis = examination.diagnosis();
                 printDiagnosis(terminal, evidence, diagnosis, history);
                 if (!watch) {
                     return determineExitCode(evidence, diagnosis).number();

@@ -90,8 +90,23 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
         }
     }
 
-    Diagnosis diagnose(Evidence evidence, Duration expiryWarning) {
-        return Diagnoser.diagnose(evidence, commands, expiryWarning);
+    /** A diagnosis with the latest evidence on which it rests. */
+    record Examination(Evidence evidence, Diagnosis diagnosis) {}
+
+    boolean needsConfirmation(Evidence evidence) {
+        return Diagnoser.needsConfirmation(evidence, commands);
+    }
+
+    /** Diagnoses the evidence. If the conclusion needs confirmation, pauses and examines all hosts again. */
+    Examination diagnose(Evidence evidence, Duration expiryWarning) throws InterruptedException {
+        if (!needsConfirmation(evidence)) {
+            return new Examination(evidence, Diagnoser.diagnose(evidence, Optional.empty(), commands, expiryWarning));
+        }
+        terminal.printNote("Examining the hosts again in " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
+                + " s to confirm the diagnosis.");
+        Thread.sleep(Diagnoser.CONFIRMATION_PAUSE);
+        var repeated = collectEvidence(List.of(), false).withBackup(evidence.backup());
+        return new Examination(repeated, Diagnoser.diagnose(repeated, Optional.of(evidence), commands, expiryWarning));
     }
 
     @Override

@@ -36,6 +36,8 @@ public final class RefusedRunDiagnosis {
         }
         try {
             diagnose(terminal, problems, options, connections);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (UsageException | IOException | RuntimeException e) {
             // A failed diagnosis must not change the exit status, which reports that the run was refused.
             terminal.printNote("The cluster could not be diagnosed: " + e);
@@ -44,7 +46,7 @@ public final class RefusedRunDiagnosis {
 
     private static void diagnose(
             Terminal terminal, List<Problem> problems, RunbookOptions options, ConnectionOptions connections)
-            throws UsageException, IOException {
+            throws UsageException, IOException, InterruptedException {
         var inventories = options.targetOptions().inventories();
         if (inventories.isEmpty() || !hasRealEtcdHosts(inventories, connections)) {
             return;
@@ -56,7 +58,8 @@ public final class RefusedRunDiagnosis {
         }
         try (var session = opened.get()) {
             var evidence = session.collectEvidence(problems, false);
-            var diagnosis = session.diagnose(evidence, DoctorSession.DEFAULT_EXPIRY_WARNING);
+            var diagnosis = session.diagnose(evidence, DoctorSession.DEFAULT_EXPIRY_WARNING)
+                    .diagnosis();
             if (evidence.facts().members().isEmpty()
                     || diagnosis.causes().stream().noneMatch(Cause::isError)) {
                 return;

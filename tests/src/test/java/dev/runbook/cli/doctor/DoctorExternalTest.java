@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -28,6 +27,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Breaks an etcd cluster under systemd, checks the diagnosis, and follows the printed commands. */
 @Tag("fleet")
@@ -430,13 +431,7 @@ class DoctorExternalTest {
     @Test
     @Tag("thorough")
     void replacesMemberNamedInCorruptAlarm() throws IOException {
-        var id = Long.toUnsignedString(Long.parseUnsignedLong(
-                Objects.requireNonNull(cluster.memberIds().get("etcd2")), 16));
-        run(etcd1, """
-            cd /etc/etcd/pki
-            curl -fsS --cacert ca.crt --cert peer.crt --key peer.key https://127.0.0.1:2379/v3/maintenance/alarm \\
-              -d '{"action":"ACTIVATE","alarm":"CORRUPT","memberID":"%s"}'\
-            """.formatted(id));
+        raiseAlarm(etcd1, "CORRUPT", findMemberId("etcd2"));
         operator.followFirstStep(
                 operator.expectCause("etcd2: the member's data differs from the data of the other members"));
         expectDataAndReuseCluster();
@@ -582,6 +577,117 @@ class DoctorExternalTest {
         run(etcd1, "for number in 1 2 3; do sleep 0.2; " + ETCDCTL + " put noisy x; done");
         report = new Operator.Report(operator.runDoctor().stdout());
         assertThat(report.listScripts().getFirst()).contains("apply maintain");
+        operator.followFirstStep(report);
+    }
+
+    @Test
+    @Tag("thorough")
+    void pointsMembersBackToTheirDataInsteadOfRestoring() throws IOException {
+        var change = "sed -i /^ETCD_DATA_DIR/s,default,other, /etc/default/etcd";
+        var title = "etcd2, etcd3: etcd is configured with a different data directory .*";
+        List.of(etcd2, etcd3).forEach(node -> run(node, change));
+        operator.followFirstStep(operator.expectCause(title));
+
+        List.of(etcd2, etcd3).forEach(node -> breakStart(node, change));
+        awaitNoLeader(etcd1);
+        var report = operator.expectCause(title);
+
+        assertThat(report.text()).doesNotContain("runbook apply");
+        operator.followFirstStep(report);
+        List.of(etcd2, etcd3).forEach(node -> run(node, "rm -rf /var/lib/etcd/other"));
+        expectDataAndReuseCluster();
+    }
+
+    /** Runs etcd1 with --force-new-cluster, so that each side has a write that the other side lacks. */
+    private void forceNewCluster() {
+        run(etcd1, "systemctl stop etcd");
+        awaitSuccess(etcd2, ETCDCTL + " put majority-" + object + " yes");
+        run(
+                etcd1,
+                "echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd; systemctl start etcd;"
+                        + " sed -i /FORCE_NEW/d /etc/default/etcd");
+        awaitSuccess(etcd1, ETCDCTL + " put forced-" + object + " yes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("thorough")
+    void losesOnlyStatedWritesAfterForceNewCluster(boolean keepsForcedMember) throws IOException {
+        forceNewCluster();
+        List.of(etcd2, etcd3).forEach(node -> awaitSuccess(node, "! systemctl is-active etcd"));
+
+        var report = operator.expectCause("etcd1: the member leads a separate cluster, .*");
+
+        assertThat(report.text())
+                .contains("--force-new-cluster", "Observed twice", "writes that only etcd1 has accepted are lost")
+                .doesNotContain("no data loss");
+        operator.paste(report.listScripts().get(keepsForcedMember ? 0 : 1));
+        operator.expectHealthy();
+        assertThat(cluster.fleet().getValue(etcd3, "forced-" + object).isPresent())
+                .isEqualTo(keepsForcedMember);
+        assertThat(cluster.fleet().getValue(etcd1, "majority-" + object).isPresent())
+                .isEqualTo(!keepsForcedMember);
+        expectDataAndReuseCluster();
+    }
+
+    private static void raiseAlarm(TestClusterNode node, String type, String memberId) {
+        run(node, """
+            cd /etc/etcd/pki
+            curl -fsS --cacert ca.crt --cert peer.crt --key peer.key https://127.0.0.1:2379/v3/maintenance/alarm \\
+              -d '{"action":"ACTIVATE","alarm":"%s","memberID":"%s"}'\
+            """.formatted(type, Long.toUnsignedString(Long.parseUnsignedLong(memberId, 16))));
+    }
+
+    @Test
+    @Tag("thorough")
+    void clearsAlarmOfRemovedMember() throws IOException {
+        var id = findMemberId("etcd3");
+        raiseAlarm(etcd1, "NOSPACE", id);
+        operator.program()
+                .run(cluster.applyArguments(Path.of("remove-member"), LoginAccount.OPS, "member=etcd3"))
+                .expect(ExitCode.DONE);
+        run(etcd1, ETCDCTL + " put accepted yes");
+        assertThat(operator.runDoctor("--json").stdout()).contains("\"loses_data\":true", "\"source\":\"peers\"");
+        operator.followFirstStep(operator.expectCause("etcd3: the host is in the etcd group, but is not a member .*"));
+
+        raiseAlarm(etcd1, "NOSPACE", id);
+        var report = operator.expectCause("a stale alarm blocks writes");
+
+        assertThat(report.text()).contains(id + " names a member that is no longer in the cluster");
+        operator.followFirstStep(report);
+        run(etcd1, ETCDCTL + " put accepted again");
+        expectDataAndReuseCluster();
+    }
+
+    @Test
+    @Tag("thorough")
+    void doesNotConcludeOutageFromTimeouts() throws IOException {
+        cluster.fleet().nodes().forEach(node -> run(node, "systemctl kill -s STOP etcd"));
+
+        var report = operator.expectCause("etcd1, etcd2, etcd3: etcd did not answer in time, .*");
+
+        assertThat(report.text()).startsWith("Unknown: ").doesNotContain("runbook apply", "systemctl restart");
+        cluster.fleet().nodes().forEach(node -> run(node, "systemctl kill -s CONT etcd"));
+        operator.followFirstStep(report);
+        expectDataAndReuseCluster();
+    }
+
+    @Test
+    @Tag("thorough")
+    void deletesFilesThatEtcdNeverRemoves() throws IOException {
+        run(etcd3, """
+            systemctl stop etcd
+            cp -a /var/lib/etcd/default /root/data
+            mount -t tmpfs -o size=300m tmpfs /var/lib/etcd
+            cp -a /root/data /var/lib/etcd/default
+            systemctl start etcd
+            cd /var/lib/etcd/default/member/snap
+            for index in 1 2; do head -c 70m /dev/zero >0000000000000002-000000000000000$index.snap.broken; done
+            """);
+
+        var report = operator.expectCause("etcd3: the file system /var/lib/etcd is full");
+
+        assertThat(report.text()).contains("etcd never removes " + DATA + "/member/snap/*.snap.broken: 2 files");
         operator.followFirstStep(report);
     }
 

@@ -8,6 +8,7 @@ import dev.runbook.simulation.files.SimulatedMemberFiles;
 import dev.runbook.simulator.SimulatedFileSystem;
 import dev.runbook.simulator.SimulatedNode;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,6 +44,8 @@ final class ControlPlaneQuerySimulator {
             case ControlPlaneQuery.ContainerLogQuery _ -> NOT_FOUND;
             case ControlPlaneQuery.KubeadmConfigQuery _ ->
                 cluster.kubeadmConfig().read(host);
+            // A simulated member holds no files open.
+            case ControlPlaneQuery.OpenWalFilesQuery() -> new HostQueryResult.NameList(List.of());
             case ControlPlaneQuery.StartupRequirementQuery(var need) ->
                 new HostQueryResult.RequirementCheckResult(host.findMissingPrerequisiteReason(need));
             case ControlPlaneQuery.RunningContainersQuery() -> listContainers();

@@ -193,7 +193,8 @@ public final class MemberDataFactCollector {
         return facts.withHost(host.withMemberDataOnDisk(all));
     }
 
-    static MemberDataOnDisk readMemberDataOnHost(
+    /** Reads the member data in a directory. A failed connection is reported as unrecoverable data. */
+    public static MemberDataOnDisk readMemberDataOnHost(
             NodeSet fleet, HostFacts host, String directory, Optional<String> walDirectory) {
         try {
             return new MemberDataFactCollector(

@@ -126,6 +126,7 @@ record FakeHost(
                     HostQuery.FileSystemQuery _,
                     HostQuery.MountStateQuery _,
                     HostQuery.UnitLogQuery _,
+                    ControlPlaneQuery.OpenWalFilesQuery _,
                     ControlPlaneQuery.ContainerLogQuery _,
                     HostQuery.ServingCertificatesQuery _,
                     ControlPlaneQuery.KubeadmConfigQuery _ -> new HostQueryResult.NotFoundResult();

@@ -31,6 +31,12 @@ public sealed interface ControlPlaneQuery extends PluginQuery {
      */
     record ContainerLogQuery(String container) implements ControlPlaneQuery {}
 
+    /**
+     * Lists the WAL files that etcd processes hold open, as a {@link HostQueryResult.NameList}. The path of a deleted
+     * file ends in {@code " (deleted)"}. The list is empty if the user may not inspect the processes.
+     */
+    record OpenWalFilesQuery() implements ControlPlaneQuery {}
+
     /** Checks a component's startup requirement. The result is {@link HostQueryResult.RequirementCheckResult}. */
     record StartupRequirementQuery(StartupRequirement requirement) implements ControlPlaneQuery {}
 

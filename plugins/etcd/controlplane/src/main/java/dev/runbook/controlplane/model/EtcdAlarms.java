@@ -14,6 +14,11 @@ public final class EtcdAlarms {
         return parseType(alarm).equals(NO_SPACE);
     }
 
+    /** Returns the ID of the member that an alarm names. etcd keeps the alarm when that member is removed. */
+    public static String parseMemberId(String alarm) {
+        return alarm.substring(alarm.indexOf(' ') + 1);
+    }
+
     /** Returns the active alarms that are not in the accepted list. An entry without a member ID matches any member. */
     public static List<String> findUnexpected(Collection<String> raised, Collection<String> accepted) {
         return raised.stream()

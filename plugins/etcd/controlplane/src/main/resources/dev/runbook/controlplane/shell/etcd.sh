@@ -165,3 +165,10 @@ rb_change_keys() { # container transaction command...
     rb_out=$(printf %s "$rb_transaction" | timeout -k 5 30 "$@" --command-timeout=20s txn 2>&1 3<&- 4>&- 9>&-) ||
         rb_fail "etcdctl txn exited with status $?: $rb_out"
 }
+
+# Errors are ignored, because processes exit and close files while they are listed.
+rb_list_open_wal_files() {
+    grep -lsx etcd /proc/[0-9]*/comm | while read -r rb_name_file; do
+        find "${rb_name_file%/comm}/fd" -type l -exec readlink {} + 2>/dev/null || :
+    done | grep -E '[.]wal( [(]deleted[)])?$' || :
+}

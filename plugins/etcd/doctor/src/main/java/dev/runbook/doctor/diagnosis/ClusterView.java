@@ -15,7 +15,11 @@ import dev.runbook.doctor.evidence.ComponentLog;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.HostEvidence;
+import dev.runbook.doctor.evidence.MemberStorage;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.steps.shared.MemberDiagnostics;
+import dev.runbook.steps.shared.RecoverySource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Interprets the evidence as one etcd cluster: which hosts belong to it, which have its data, and whether it works. */
 final class ClusterView {
@@ -35,6 +40,8 @@ final class ClusterView {
         DAMAGED,
         /** The data belongs to another cluster. */
         FOREIGN,
+        /** The data exists, but the member is configured with another directory. */
+        DISPLACED,
         /** The data could not be examined, and may be intact. */
         UNKNOWN
     }
@@ -57,6 +64,11 @@ final class ClusterView {
     private static final Pattern REJECTED_CONNECTION =
             Pattern.compile("(?i)host key|algorithm|no matching|forwarding|prohibited|permission denied");
 
+    private static final Pattern REMOVED = Pattern.compile("member has been permanently removed from the cluster");
+
+    /** The age from which data is taken for an old copy. With quorum, a rejoin is safer than a start with such data. */
+    private static final Duration MAX_DISPLACED_AGE = Duration.ofDays(1);
+
     private final Evidence evidence;
     private final Optional<ClusterIdentity> identity;
 
@@ -64,7 +76,15 @@ final class ClusterView {
         this.evidence = evidence;
         var hostsByCluster = new LinkedHashMap<ClusterIdentity, List<HostFacts>>();
         for (var host : evidence.facts().hosts().values()) {
+            // A member that was pointed to an empty directory still counts for the cluster whose data it has left.
             findIdentity(host)
+                    .or(() -> evidence.storage().getOrDefault(host.host(), MemberStorage.EMPTY).dataElsewhere().stream()
+                            .filter(_ -> evidence.facts().hosts().values().stream()
+                                    .allMatch(other -> findIdentity(other)
+                                            .map(ClusterIdentity::alone)
+                                            .orElse(true)))
+                            .map(copy -> new ClusterIdentity(copy.data().clusterId(), false))
+                            .findFirst())
                     .ifPresent(found -> hostsByCluster
                             .computeIfAbsent(found, _ -> new ArrayList<>())
                             .add(host));
@@ -107,6 +127,10 @@ final class ClusterView {
 
     HostEvidence evidenceOf(HostFacts host) {
         return evidence.of(host);
+    }
+
+    MemberStorage storageOf(HostFacts host) {
+        return evidence.storage().getOrDefault(host.host(), MemberStorage.EMPTY);
     }
 
     ClusterFacts facts() {
@@ -207,6 +231,48 @@ final class ClusterView {
         return !healthyHosts().isEmpty();
     }
 
+    /** Returns whether the query of a member has timed out, which does not show that the member is down. */
+    static boolean hasTimedOut(HostFacts host) {
+        return MemberDiagnostics.isMemberHanging(host);
+    }
+
+    /** Returns whether no member has answered, although enough members may be running to form a quorum. */
+    boolean isQuorumUnknown() {
+        long timedOut = etcdHosts().stream().filter(ClusterView::hasTimedOut).count();
+        return respondingHosts().isEmpty()
+                && timedOut > 0
+                && timedOut
+                                + failedHosts().stream()
+                                        .filter(etcdHostNames()::contains)
+                                        .count()
+                        >= quorumSize();
+    }
+
+    /** Returns whether etcd has stopped because a peer answered that the member was removed. */
+    boolean wasToldOfRemoval(HostFacts host) {
+        return etcdLogOf(host).findLastMessage(REMOVED).isPresent();
+    }
+
+    /**
+     * Returns the host that has removed all other members from its own member list, as --force-new-cluster does, if the
+     * other members have stopped for that reason.
+     */
+    Optional<HostFacts> findHostThatRemovedPeers() {
+        if (hasQuorum() || etcdHostsWithData(MemberDataState.INTACT).stream().noneMatch(this::wasToldOfRemoval)) {
+            return Optional.empty();
+        }
+        return etcdHostsWithData(MemberDataState.FOREIGN).stream()
+                .filter(host -> host.isLeader()
+                        && findIdentity(host).map(ClusterIdentity::id).equals(clusterId()))
+                .findFirst();
+    }
+
+    boolean isMajorityWithEqualHashes(List<HostFacts> hosts) {
+        var hashes =
+                hosts.stream().flatMap(host -> storageOf(host).hash().stream()).toList();
+        return hashes.size() >= quorumSize() && hashes.stream().distinct().count() == 1;
+    }
+
     /** Returns the status of the member with the highest revision, preferring members that have a leader. */
     Optional<ReachableMemberStatus> status() {
         return (hasQuorum() ? healthyHosts() : respondingHosts())
@@ -291,13 +357,74 @@ final class ClusterView {
                 || (host.memberStatus().isEmpty() && hasConnectionFailedDuringDataRead(host))) {
             return MemberDataState.UNKNOWN;
         }
-        if (findIdentity(host).isPresent() && !findIdentity(host).equals(identity)) {
+        if (findDisplacedData(host).isPresent()) {
+            return MemberDataState.DISPLACED;
+        }
+        if (belongsToOtherCluster(host)) {
             return MemberDataState.FOREIGN;
         }
         if (!hasDataFiles(host.member().get())) {
-            return MemberDataState.MISSING;
+            return host.memberStatus().isPresent() && storageOf(host).holdsExistingLog()
+                    ? MemberDataState.DISPLACED
+                    : MemberDataState.MISSING;
         }
         return describeDamage(host).isPresent() ? MemberDataState.DAMAGED : MemberDataState.INTACT;
+    }
+
+    boolean belongsToOtherCluster(HostFacts host) {
+        return findIdentity(host).isPresent() && !findIdentity(host).equals(identity);
+    }
+
+    static boolean hasUnreadableData(HostFacts host) {
+        return findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class).isPresent();
+    }
+
+    /** Returns the member's current data, if that data is outside the configured directory. */
+    Optional<MemberDataOnDisk.DataCopy> findDisplacedData(HostFacts host) {
+        if (storageOf(host).holdsDeletedLog()) {
+            return Optional.empty();
+        }
+        return streamDataElsewhere(host)
+                .filter(copy -> isAheadOfConfiguredDirectory(host, copy.data()))
+                .max(Comparator.comparingLong(copy -> copy.data().index()))
+                .filter(copy -> hasQuorum()
+                        ? copy.modified().isAfter(evidence.time().minus(MAX_DISPLACED_AGE))
+                        : !isDataElsewhereOutdated());
+    }
+
+    private Stream<MemberDataOnDisk.DataCopy> streamDataElsewhere(HostFacts host) {
+        return storageOf(host).dataElsewhere().stream()
+                .filter(copy -> clusterId().equals(Optional.of(copy.data().clusterId())))
+                .filter(copy -> members().isEmpty()
+                        || findEntry(host)
+                                .map(ClusterMember::id)
+                                .equals(Optional.of(copy.data().memberId())));
+    }
+
+    private static boolean isAheadOfConfiguredDirectory(HostFacts host, MemberDataOnDisk.RecoverableData data) {
+        long revision = data.revision().orElse(1L);
+        return !hasDataFiles(host.member().orElseThrow())
+                || (host.memberStatus().stream().allMatch(status -> status.revision() < revision)
+                        && findRecoverableData(host).stream()
+                                .allMatch(own -> own.revision().orElse(1L) < revision));
+    }
+
+    /**
+     * Returns whether a member or the backup has committed writes that all data in other directories lacks. Members
+     * that start with such data could elect a leader among themselves, and would lose those writes.
+     */
+    private boolean isDataElsewhereOutdated() {
+        long reach = etcdHosts().stream()
+                .flatMap(host -> streamDataElsewhere(host)
+                        .map(copy -> new RecoverySource.Directory(host.host(), copy.data(), false, Optional.empty())))
+                .mapToLong(RecoverySource::highestRevision)
+                .max()
+                .orElse(0);
+        return evidence.backup().filter(backup -> backup.revision() > reach).isPresent()
+                || status().filter(status -> status.revision() > reach).isPresent()
+                || etcdHosts().stream()
+                        .flatMap(host -> findRecoverableData(host).stream())
+                        .anyMatch(data -> data.revision().orElse(1L) > reach);
     }
 
     /**
@@ -312,7 +439,7 @@ final class ClusterView {
 
     /** Describes why a member that has exited cannot start with its data. Returns empty if there is no such evidence. */
     Optional<String> describeDamage(HostFacts host) {
-        if (ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess()) {
+        if (ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess() || hasTimedOut(host)) {
             return Optional.empty();
         }
         return ComponentExitReason.of(etcdLogOf(host))
@@ -331,7 +458,7 @@ final class ClusterView {
     boolean hasLostData(HostFacts host) {
         return switch (dataStateOf(host)) {
             case MISSING, DAMAGED, FOREIGN -> true;
-            case INTACT, UNKNOWN -> false;
+            case INTACT, DISPLACED, UNKNOWN -> false;
         };
     }
 

@@ -15,6 +15,9 @@ import java.util.Optional;
 record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private static final double NEARLY_FULL_RATIO = 0.8;
 
+    /** The default of --max-request-bytes. etcd raises NOSPACE if a request would not fit in the quota. */
+    private static final long MAX_REQUEST_BYTES = 1_572_864;
+
     /** The ratio of used pages below which the maintain runbook defragments a member. */
     private static final double FRAGMENTED_RATIO = 0.6;
 
@@ -22,6 +25,9 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
             "each member pauses while it is defragmented; old revisions are discarded, but no key is lost";
 
     List<Cause> findCauses() {
+        if (!cluster.alarms().isEmpty() && cluster.alarms().stream().allMatch(this::isStale)) {
+            return List.of(describeStaleAlarms());
+        }
         var causes = new ArrayList<Cause>();
         var corruptions = cluster.alarms().stream()
                 .filter(alarm -> !EtcdAlarms.isNoSpace(alarm))
@@ -29,12 +35,59 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (!corruptions.isEmpty()) {
             causes.add(describeCorruption(corruptions));
         }
-        cluster.healthyHosts().stream()
-                .max(Comparator.comparingDouble(
-                        host -> (double) databaseSizeOf(host).size() / backendQuotaOf(host)))
-                .flatMap(this::checkSize)
-                .ifPresent(causes::add);
+        findFullestMember().flatMap(this::checkSize).ifPresent(causes::add);
         return causes;
+    }
+
+    /** Returns whether a second observation contradicts an alarm. etcd never clears an alarm by itself. */
+    private boolean isStale(String alarm) {
+        if (EtcdAlarms.isNoSpace(alarm)) {
+            return cluster.healthyHosts().stream()
+                    .allMatch(host -> databaseSizeOf(host).size() + MAX_REQUEST_BYTES
+                            < NEARLY_FULL_RATIO * (double) backendQuotaOf(host));
+        }
+        return namesNoMember(alarm)
+                && cluster.healthyHosts().size() == cluster.members().size()
+                && cluster.healthyHosts().stream()
+                        .allMatch(host -> cluster.storageOf(host).hash().isPresent())
+                && cluster.isMajorityWithEqualHashes(cluster.healthyHosts());
+    }
+
+    private boolean namesNoMember(String alarm) {
+        return cluster.members().stream().noneMatch(entry -> entry.id().equals(EtcdAlarms.parseMemberId(alarm)));
+    }
+
+    private Cause describeStaleAlarms() {
+        var evidence = new ArrayList<String>();
+        for (var alarm : cluster.alarms()) {
+            evidence.add("The alarm " + alarm
+                    + (namesNoMember(alarm) ? " names a member that is no longer in the cluster" : " is active")
+                    + (EtcdAlarms.isNoSpace(alarm)
+                            ? ", and no responding member is close to its quota."
+                            : ", and all members have the same hash."));
+        }
+        var fullest = findFullestMember().orElseThrow();
+        evidence.add(describeSize(fullest));
+        return Cause.inCluster(
+                CauseKind.STALE_ALARM,
+                "a stale alarm blocks writes",
+                evidence,
+                NextStep.createHarmlessStep(
+                        "Disarm the alarm. A member whose database is full raises the alarm again.",
+                        commands.formatEtcdctl(fullest, "alarm", "disarm")));
+    }
+
+    private Optional<HostFacts> findFullestMember() {
+        return cluster.healthyHosts().stream()
+                .max(Comparator.comparingDouble(
+                        host -> (double) databaseSizeOf(host).size() / backendQuotaOf(host)));
+    }
+
+    private static String describeSize(HostFacts host) {
+        var size = databaseSizeOf(host);
+        return "The database on " + host.host() + " has " + ByteSizeFormatter.format(size.size())
+                + ", of which " + ByteSizeFormatter.format(size.inUse()) + " is in use. The quota is "
+                + ByteSizeFormatter.format(backendQuotaOf(host)) + ".";
     }
 
     private static DatabaseSize databaseSizeOf(HostFacts host) {
@@ -52,10 +105,8 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private Optional<Cause> checkSize(HostFacts fullest) {
         var size = databaseSizeOf(fullest);
         long quota = backendQuotaOf(fullest);
-        var figures = "The database on " + fullest.host() + " has " + ByteSizeFormatter.format(size.size())
-                + ", of which " + ByteSizeFormatter.format(size.inUse()) + " is in use. The quota is "
-                + ByteSizeFormatter.format(quota) + ".";
-        if (cluster.alarms().stream().anyMatch(EtcdAlarms::isNoSpace)) {
+        var figures = describeSize(fullest);
+        if (cluster.alarms().stream().anyMatch(alarm -> EtcdAlarms.isNoSpace(alarm) && !isStale(alarm))) {
             return Optional.of(describeFullDatabase(figures, size, quota));
         }
         if (size.size() <= NEARLY_FULL_RATIO * (double) quota) {
@@ -138,7 +189,7 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 commands.formatEtcdctl(cluster.healthyHosts().getFirst(), "endpoint", "hashkv", "--cluster");
         var named = cluster.etcdHosts().stream()
                 .filter(host -> cluster.findEntry(host)
-                        .filter(entry -> alarms.getFirst().endsWith(" " + entry.id()))
+                        .filter(entry -> entry.id().equals(EtcdAlarms.parseMemberId(alarms.getFirst())))
                         .isPresent())
                 .findFirst();
         var other = cluster.healthyHosts().stream()
@@ -161,13 +212,15 @@ record DatabaseChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 "the member's data differs from the data of the other members",
                 evidence,
                 new NextStep(
-                        "Compare the hashes first, because a corrupt leader can blame a healthy member. If only this"
-                                + " member differs, remove it, clear the alarm, and rejoin it.",
-                        List.of(
-                                compareHashes,
-                                commands.formatApply("remove-member", member),
-                                commands.formatEtcdctl(other.get(), "alarm", "disarm"),
-                                commands.formatApply("rejoin", member)),
-                        "writes are rejected until the alarm is cleared; the member's old files are kept"));
+                                "Compare the hashes first, because a corrupt leader can blame a healthy member. If"
+                                        + " only this member differs, remove it, clear the alarm, and rejoin it.",
+                                List.of(
+                                        compareHashes,
+                                        commands.formatApply("remove-member", member),
+                                        commands.formatEtcdctl(other.get(), "alarm", "disarm"),
+                                        commands.formatApply("rejoin", member)),
+                                "writes are rejected until the alarm is cleared; keys that only this member has are"
+                                        + " lost, but its old files are kept")
+                        .withDataLoss(List.of(new PremiseBuilder(cluster).buildOthersAreRight(named.get()))));
     }
 }

@@ -35,6 +35,9 @@ public final class Diagnoser {
             CauseKind.NOT_A_MEMBER,
             CauseKind.UNKNOWN);
 
+    /** The minimum time between two examinations that confirm each other. It covers several leader elections. */
+    public static final Duration CONFIRMATION_PAUSE = Duration.ofSeconds(5);
+
     private final ClusterView cluster;
     private final ShellCommandBuilder commands;
     private final CertificateChecks certificates;
@@ -50,10 +53,32 @@ public final class Diagnoser {
     /**
      * Diagnoses a control plane. The result depends only on the arguments.
      *
+     * @param earlier the evidence from before a pause, without which no step that loses data is suggested
      * @param expiryWarningPeriod how long before its expiry a certificate is reported
      */
-    public static Diagnosis diagnose(Evidence evidence, ShellCommandBuilder commands, Duration expiryWarningPeriod) {
-        return new Diagnoser(evidence, commands, expiryWarningPeriod).buildDiagnosis();
+    public static Diagnosis diagnose(
+            Evidence evidence, Optional<Evidence> earlier, ShellCommandBuilder commands, Duration expiryWarningPeriod) {
+        var guard = new DataLossGuard(
+                earlier.map(before -> listUnconfirmedCauses(before, commands)).orElse(List.of()), commands);
+        var diagnosis = new Diagnoser(evidence, commands, expiryWarningPeriod).buildDiagnosis();
+        return diagnosis.withCauses(
+                diagnosis.causes().stream().map(guard::review).toList());
+    }
+
+    /**
+     * Returns whether the evidence must be gathered again after {@link #CONFIRMATION_PAUSE}, because it suggests a step
+     * that loses data, or because an outage would be concluded from timeouts.
+     */
+    public static boolean needsConfirmation(Evidence evidence, ShellCommandBuilder commands) {
+        var cluster = new ClusterView(evidence);
+        return (!cluster.hasQuorum() && cluster.etcdHosts().stream().anyMatch(ClusterView::hasTimedOut))
+                || listUnconfirmedCauses(evidence, commands).stream()
+                        .flatMap(cause -> cause.steps().stream())
+                        .anyMatch(NextStep::losesData);
+    }
+
+    private static List<Cause> listUnconfirmedCauses(Evidence evidence, ShellCommandBuilder commands) {
+        return new Diagnoser(evidence, commands, Duration.ZERO).buildDiagnosis().causes();
     }
 
     private Diagnosis buildDiagnosis() {
@@ -277,6 +302,7 @@ public final class Diagnoser {
 
     private boolean isMemberImpossibleToQuery(HostFacts host) {
         return host.identity().uid() != 0
+                || ClusterView.hasTimedOut(host)
                 || MemberDiagnostics.hasUnreadableMember(host)
                 || (ComponentState.of(host, ETCD).hasProcess()
                         && !certificates.blocksComponents()
@@ -303,7 +329,9 @@ public final class Diagnoser {
 
     private String describeOutage() {
         if (!cluster.hasQuorum()) {
-            return "etcd has no quorum";
+            return cluster.findHostThatRemovedPeers().isPresent()
+                    ? "etcd has split into two clusters"
+                    : "etcd has no quorum";
         }
         return cluster.alarms().isEmpty() ? "no API server is ready" : "etcd rejects writes";
     }

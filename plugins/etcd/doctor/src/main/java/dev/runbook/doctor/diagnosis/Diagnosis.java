@@ -28,4 +28,8 @@ public record Diagnosis(
         causes = List.copyOf(causes);
         notes = List.copyOf(notes);
     }
+
+    Diagnosis withCauses(List<Cause> others) {
+        return new Diagnosis(status, verdict, hosts, others, notes);
+    }
 }

@@ -1,6 +1,7 @@
 package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.api.model.ByteSizeFormatter;
+import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.HostQueryResult.FileSystemInfo;
 import dev.runbook.api.model.MissingMount;
 import dev.runbook.api.model.Problem;
@@ -14,9 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks the layers of a host that all its components depend on: the login, the disks, the clock and the runtime. */
@@ -165,17 +170,66 @@ record HostChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts h
         var du = Stream.of(List.of("du", "-x"), duOptions, List.of(disk.mountPoint()))
                 .flatMap(List::stream)
                 .toList();
+        var unused = new TreeMap<>(cluster.storageOf(host).leftovers());
+        unused.keySet().removeIf(path -> !findDiskOf(path).equals(Optional.of(disk)));
         return Cause.onHost(
-                CauseKind.DISK_FULL,
-                host,
-                "the file system " + disk.mountPoint() + " " + state,
-                Stream.of(Stream.of(figures), leftover.stream(), quoteFatalMessage())
-                        .flatMap(Function.identity())
-                        .toList(),
-                NextStep.createInspectionStep(
+                        CauseKind.DISK_FULL,
+                        host,
+                        "the file system " + disk.mountPoint() + " " + state,
+                        Stream.of(
+                                        Stream.of(figures),
+                                        describeUnusedFiles(unused),
+                                        leftover.stream(),
+                                        quoteFatalMessage())
+                                .flatMap(Function.identity())
+                                .toList(),
+                        buildCleanupStep(unused.keySet()).stream().toArray(NextStep[]::new))
+                .withAlternative(NextStep.createInspectionStep(
                         "Find what fills the disk, then delete it or grow the file system. Do not delete etcd's"
                                 + " database or WAL files, or a directory that contains ONLY-COPY.",
                         commands.formatPipeline(host, du, "sort -rh | head -n 20")));
+    }
+
+    private Optional<FileSystemInfo> findDiskOf(String path) {
+        return hostEvidence().fileSystems().stream()
+                .filter(disk -> disk.mountPoint().equals("/") || path.startsWith(disk.mountPoint() + "/"))
+                .max(Comparator.comparingInt(disk -> disk.mountPoint().length()));
+    }
+
+    private static Stream<String> describeUnusedFiles(Map<String, Long> sizes) {
+        return sizes.entrySet().stream()
+                .collect(Collectors.groupingBy(
+                        file -> file.getKey()
+                                .replaceFirst("[^/.]*((?:\\.\\w+)?\\.broken)$", "*$1")
+                                .replaceFirst("/tmp\\d+$", "/tmp*"),
+                        TreeMap::new,
+                        Collectors.summarizingLong(Map.Entry::getValue)))
+                .entrySet()
+                .stream()
+                .map(group -> "etcd never removes " + group.getKey() + ": "
+                        + CountFormatter.format(group.getValue().getCount(), "file") + " with "
+                        + ByteSizeFormatter.format(group.getValue().getSum()) + ".");
+    }
+
+    private Optional<NextStep> buildCleanupStep(Set<String> unused) {
+        if (unused.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!cluster.hasQuorum()) {
+            return Optional.of(NextStep.createManualStep(
+                    "Move the files that etcd never removes to another disk. Keep them until etcd has quorum again."));
+        }
+        var find = new ArrayList<>(List.of("find"));
+        unused.stream()
+                .map(path -> path.substring(0, path.lastIndexOf('/')))
+                .distinct()
+                .forEach(find::add);
+        // A recent temporary file may be a database that the member is receiving right now.
+        find.addAll(List.of(
+                "-maxdepth 1 -type f ( -name *.broken -o -name tmp[0-9]* -mmin +10 ) -print -delete".split(" ")));
+        return Optional.of(NextStep.createHarmlessStep(
+                "Delete the files that etcd never removes, then run doctor again. etcd does not read them.",
+                commands.formatSequence(host.host(), List.of(find))));
     }
 
     private Stream<String> quoteFatalMessage() {

@@ -11,6 +11,7 @@ import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.steps.rolling.MemberWithOutdatedVersion;
+import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.EtcdServerBinary;
 import dev.runbook.steps.shared.LiveEtcdCluster;
 import dev.runbook.steps.shared.MemberDiagnostics;
@@ -28,10 +29,16 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
 
     /** Returns the cause that the evidence identifies for the member. */
     Optional<Cause> findCause() {
+        if (isPartOfForcedSplit()) {
+            return checkForceNewCluster();
+        }
         var startup = createEtcdComponentChecks().findCause();
         // Wrong data or a wrong version takes precedence over a stopped member, because starting the member fixes
         // neither. Other startup errors come earlier still, because they would also prevent the member from rejoining.
         return checkForceNewCluster()
+                .or(() -> cluster.dataStateOf(host) == ClusterView.MemberDataState.DISPLACED
+                        ? checkMemberData()
+                        : Optional.empty())
                 .or(() -> startup.filter(cause -> cause.isError()
                         && cause.kind() != CauseKind.COMPONENT_STOPPED
                         && cause.kind() != CauseKind.MEMBER_VERSION))
@@ -39,6 +46,11 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 .or(this::checkMemberData)
                 .or(() -> startup)
                 .or(this::checkConfigurationReadable);
+    }
+
+    /** Returns whether the member's state follows from a split that {@link QuorumChecks} reports for the whole cluster. */
+    private boolean isPartOfForcedSplit() {
+        return cluster.findHostThatRemovedPeers().isPresent();
     }
 
     private ComponentChecks createEtcdComponentChecks() {
@@ -102,6 +114,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
         var path = host.member().get().data().path();
         return switch (cluster.dataStateOf(host)) {
             case FOREIGN -> Optional.of(describeForeignMember());
+            case DISPLACED -> Optional.of(new DataDirectoryChecks(cluster, commands, host).describeChangedDirectory());
             case MISSING ->
                 isOutsideMemberList()
                         ? Optional.of(describeNonMember())
@@ -126,12 +139,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
     }
 
     private Cause describeLostData(String summary, String evidence) {
-        return Cause.onHost(
-                CauseKind.MEMBER_DATA_LOST,
-                host,
-                summary,
-                List.of(evidence),
-                buildRejoinStep("no downtime, no data loss; the old files are kept"));
+        return Cause.onHost(CauseKind.MEMBER_DATA_LOST, host, summary, List.of(evidence), buildRejoinStep());
     }
 
     private Cause describeForeignMember() {
@@ -151,8 +159,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 ? NextStep.createManualStep(
                         "The other cluster has further members. Check that ansible_host in the inventory names the"
                                 + " right machine.")
-                : buildRejoinStep(
-                        "no downtime; keys that only this host has are not merged, but its old files are kept");
+                : buildRejoinStep();
         return Cause.onHost(
                 CauseKind.FOREIGN_MEMBER, host, "the member belongs to a different cluster", evidence, step);
     }
@@ -168,7 +175,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                                 "replace-member",
                                 "old_member=" + lost.getFirst().id(),
                                 "member=" + host.host()))
-                : buildRejoinStep("no downtime, no data loss; the old files are kept");
+                : buildRejoinStep();
         return Cause.onHost(
                         CauseKind.NOT_A_MEMBER,
                         host,
@@ -183,8 +190,28 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                         "If the member was removed on purpose, remove the host from the inventory."));
     }
 
-    private NextStep buildRejoinStep(String cost) {
+    String formatBackupName() {
+        return host.host() + "-r" + host.memberStatus().orElseThrow().revision() + ".db";
+    }
+
+    String formatBackupCommand() {
+        return commands.formatSubcommand(
+                List.of("apply", "backup"), List.of("--limit", host.host(), "-e", "to=" + formatBackupName()));
+    }
+
+    /**
+     * Builds the step that replaces the member's data. Only a current member is known to have no acknowledged write that
+     * the cluster lacks. Revisions prove nothing, because both sides of a split count them separately.
+     */
+    private NextStep buildRejoinStep() {
+        boolean mayHaveOwnWrites = cluster.belongsToOtherCluster(host)
+                || (isOutsideMemberList()
+                        && ClusterView.findRecoverableData(host).isPresent());
+        boolean savesData = mayHaveOwnWrites && host.isLeader();
         var sequence = new ArrayList<String>();
+        if (savesData) {
+            sequence.add(formatBackupCommand());
+        }
         // etcd adds no member while another voting member is down, so the other lost members are removed first.
         cluster.etcdHosts().stream()
                 .dropWhile(other -> !other.equals(host))
@@ -192,26 +219,33 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 .filter(other -> cluster.findEntry(other).isPresent())
                 .forEach(other -> sequence.add(commands.formatApply("remove-member", "member=" + other.host())));
         sequence.add(commands.formatApply("rejoin", "member=" + host.host()));
+        var action = cluster.hasQuorum() ? "Rejoin" : "Once etcd has quorum again, rejoin";
+        var downtime = ApiServerAddress.of(host).isPresent() ? "the API server on the host restarts" : "no downtime";
+        if (!mayHaveOwnWrites) {
+            return new NextStep(
+                    action + " the member, which copies the data from the others.",
+                    sequence,
+                    downtime + ", no data loss; the old files are kept");
+        }
         return new NextStep(
-                (cluster.hasQuorum() ? "Rejoin" : "Once etcd has quorum again, rejoin")
-                        + " the member, which copies the data from the others.",
-                sequence,
-                cost);
+                        action + " " + host.host() + ", which replaces its data with the data of the others."
+                                + (savesData ? " The first command saves its data in a snapshot." : ""),
+                        sequence,
+                        downtime + "; any writes that only " + host.host()
+                                + " has accepted are lost, but its old files are kept")
+                .withDataLoss(List.of(new PremiseBuilder(cluster).buildSeparateData(host)));
     }
 
     /** Returns whether the rejoin runbook would reject the member because the member is healthy or only stopped. */
     private boolean isRejectedByRejoinRunbook() {
-        return host.findMemberStatusIfLeaderKnown()
-                        .map(MemberStatusResult.ReachableMemberStatus::clusterId)
-                        .filter(id -> cluster.clusterId().equals(Optional.of(id)))
-                        .isPresent()
+        return cluster.healthyHosts().contains(host)
                 || (ComponentState.of(host, ETCD) == ComponentState.STOPPED
                         && ClusterView.hasDataFiles(host.member().orElseThrow()));
     }
 
     /** Reports what is wrong with a member for which no cause was identified. */
     Optional<Cause> describeSymptom() {
-        if (host.findMemberStatusIfLeaderKnown().isPresent() || host.member().isEmpty()) {
+        if (host.findMemberStatusIfLeaderKnown().isPresent() || host.member().isEmpty() || isPartOfForcedSplit()) {
             return Optional.empty();
         }
         if (!ComponentState.of(host, ETCD).hasProcess()) {
@@ -264,6 +298,10 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
     }
 
     private Optional<Cause> describeUnresponsiveMember() {
+        if (cluster.isQuorumUnknown()) {
+            // The members may be working, in which case restarting them would cause an outage.
+            return Optional.empty();
+        }
         if (isReachableOnPeerPort() || host.memberStatus().isPresent()) {
             // Without quorum, no member has a leader, and a member that has restarted does not respond to clients.
             return Optional.of(createEtcdComponentChecks()

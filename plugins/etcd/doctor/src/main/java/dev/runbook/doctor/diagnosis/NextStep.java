@@ -11,14 +11,34 @@ import java.util.List;
  * @param commands the shell commands to run on the controller, in order. The list is empty if no command can do the
  *     job.
  * @param cost the downtime and the loss of data that the commands cause, or an empty string if there are no commands
+ * @param premises the statements that justify a loss of data, or an empty list if the step loses no data
  */
-public record NextStep(String description, List<String> commands, String cost) {
+public record NextStep(String description, List<String> commands, String cost, List<Premise> premises) {
     static final String NO_COST = "no downtime, no data loss";
 
     public NextStep {
         // Escape control characters, because file names and member names come from the hosts and are untrusted.
         description = escapeControlCharacters(description);
         commands = commands.stream().map(NextStep::escapeControlCharacters).toList();
+        premises = List.copyOf(premises);
+    }
+
+    public NextStep(String description, List<String> commands, String cost) {
+        this(description, commands, cost, List.of());
+    }
+
+    /**
+     * Returns whether the step may discard acknowledged writes. A restore counts even without premises, so that {@link
+     * DataLossGuard} withholds a restore for which a check gives no reason.
+     */
+    public boolean losesData() {
+        return !premises.isEmpty()
+                || commands.stream().anyMatch(command -> command.matches("runbook apply restore(?!-pki).*"));
+    }
+
+    /** Marks the step as one that loses data. Its cost must state which writes are lost. */
+    NextStep withDataLoss(List<Premise> reasons) {
+        return new NextStep(description, commands, cost, reasons);
     }
 
     private static String escapeControlCharacters(String text) {
@@ -47,10 +67,10 @@ public record NextStep(String description, List<String> commands, String cost) {
 
     /** Returns a copy whose description starts with a condition or a precaution. */
     NextStep withPrefix(String prefix) {
-        return new NextStep(prefix + " " + description, commands, cost);
+        return new NextStep(prefix + " " + description, commands, cost, premises);
     }
 
     NextStep withCommands(List<String> others) {
-        return new NextStep(description, others, cost);
+        return new NextStep(description, others, cost, premises);
     }
 }

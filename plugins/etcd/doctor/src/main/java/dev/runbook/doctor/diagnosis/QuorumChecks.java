@@ -10,6 +10,7 @@ import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.steps.shared.LiveEtcdCluster;
+import dev.runbook.steps.shared.MemberDiagnostics;
 import dev.runbook.steps.shared.RecoverySource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -47,6 +48,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
      * Returns a cluster-wide root cause only if repairs on individual hosts cannot recover the cluster and its data.
      */
     Optional<Cause> findCause() {
+        if (cluster.findHostThatRemovedPeers().isPresent()) {
+            return Optional.empty();
+        }
         return checkDeletedFiles().or(() -> cluster.hasQuorum() ? checkRevisionAgainstBackup() : checkLostQuorum());
     }
 
@@ -66,6 +70,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var down = listEtcdHostsThatMayBeDown();
         boolean hasUnexaminedData =
                 !cluster.etcdHostsWithData(MemberDataState.UNKNOWN).isEmpty()
+                        || !cluster.etcdHostsWithData(MemberDataState.DISPLACED).isEmpty()
                         || cluster.membersWithoutReachableHost().stream().anyMatch(cluster::respondsToPeers)
                         || !cluster.listUnexaminedPeerUrls().isEmpty()
                         || cluster.failedHosts().stream()
@@ -87,7 +92,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         || (cluster.dataStateOf(host) == MemberDataState.DAMAGED
                                 && ClusterView.findRecoverableData(host).isPresent()))
                 .toList();
-        var steps = prependCheckOfAbsentMembers(buildRecoverySteps(survivors, intact));
+        var steps =
+                prependCheckOfAbsentMembers(justify(buildRecoverySteps(survivors, intact), listPremisesOfLostQuorum()));
         return Optional.of(new Cause(
                 survivors.isEmpty() && down.isEmpty() ? CauseKind.ALL_DATA_LOST : CauseKind.QUORUM_LOST,
                 Severity.ERROR,
@@ -98,6 +104,24 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 + intact.size() + (intact.size() == 1 ? " is" : " are") + " available",
                 describeMemberData(down),
                 steps));
+    }
+
+    private List<Premise> listPremisesOfLostQuorum() {
+        var premises = new PremiseBuilder(cluster);
+        return Stream.of(
+                        cluster.etcdHosts().stream()
+                                .filter(cluster::hasLostData)
+                                .map(premises::buildLostData),
+                        listEtcdHostsThatMayBeDown().stream().map(premises::buildHostDown),
+                        listMembersOutsideInventory().stream().map(premises::buildMemberDown))
+                .flatMap(each -> each)
+                .toList();
+    }
+
+    private static List<NextStep> justify(List<NextStep> steps, List<Premise> premises) {
+        return steps.stream()
+                .map(step -> step.losesData() ? step.withDataLoss(premises) : step)
+                .toList();
     }
 
     private List<ClusterMember> listMembersOutsideInventory() {
@@ -169,6 +193,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
             case MISSING -> host.member().orElseThrow().data().path() + " contains no write-ahead log";
             case DAMAGED -> cluster.describeDamage(host).orElseThrow();
             case FOREIGN -> "the data belongs to a different cluster";
+            case DISPLACED -> "the data is outside the configured directory";
             case UNKNOWN -> "the data could not be examined";
         };
     }
@@ -258,7 +283,7 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return new NextStep(
                 description,
                 List.of((command + " " + CommandText.formatCommandLine(keyOptions)).strip()),
-                RESTORE_DOWNTIME + "; no write in the log is lost");
+                RESTORE_DOWNTIME + "; writes that never reached the surviving log are lost");
     }
 
     /** Describes the data of a host's member. The status is used if the files of a running member were not readable. */
@@ -353,7 +378,9 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 deleted.stream()
                         .map(host -> host.host() + ": " + describeMemberData(host))
                         .toList(),
-                step));
+                step.withDataLoss(deleted.stream()
+                        .map(new PremiseBuilder(cluster)::buildLostData)
+                        .toList())));
     }
 
     /** Reports a working cluster that is behind its own backup, as after a start with empty data directories. */
@@ -363,9 +390,10 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .backup()
                 .filter(backup -> backup.revision() > revision)
                 .filter(this::isOfThisCluster)
-                // The missing data may be on the disk that is not mounted, which is reported as the cause.
+                // The missing data may be on an unmounted disk or in another directory, which is reported instead.
                 .filter(_ -> cluster.etcdHosts().stream()
-                        .allMatch(host -> ClusterView.findMissingMount(host).isEmpty()))
+                        .allMatch(host -> ClusterView.findMissingMount(host).isEmpty()
+                                && cluster.dataStateOf(host) != MemberDataState.DISPLACED))
                 .map(backup -> new Cause(
                         CauseKind.ALL_DATA_LOST,
                         Severity.ERROR,
@@ -392,7 +420,8 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         + " changes.",
                 backup,
                 SHORT_DOWNTIME));
-        return prependCheckOfAbsentMembers(steps);
+        return prependCheckOfAbsentMembers(
+                justify(steps, List.of(new PremiseBuilder(cluster).buildBehindBackup(backup))));
     }
 
     /**
@@ -409,37 +438,96 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .filter(host -> host.memberStatus().orElseThrow().members().size() <= foreign.size())
                 .filter(host -> host.memberStatus().orElseThrow().revision() > revision)
                 .findFirst()
+                .or(cluster::findHostThatRemovedPeers)
                 .map(this::describeSplitCluster);
     }
 
     private Cause describeSplitCluster(HostFacts leader) {
-        var status = leader.memberStatus().orElseThrow();
-        var file = leader.host() + "-r" + status.revision() + ".db";
+        var member = new MemberStateChecks(cluster, commands, leader);
+        var newestOther =
+                cluster.etcdHostsWithData(MemberDataState.INTACT).stream().max(BY_LOG);
+        boolean removedPeers = cluster.findHostThatRemovedPeers().isPresent();
+        var evidence = new ArrayList<>(List.of("The separate cluster is at revision "
+                + leader.memberStatus().orElseThrow().revision() + ", and the other hosts are at "
+                + newestOther
+                        .flatMap(QuorumChecks::toSource)
+                        .map(RecoverySource::describeRevision)
+                        .orElse("an unknown revision")
+                + "."));
+        var steps = new ArrayList<>(List.of(
+                NextStep.createManualStep(
+                        "Decide which data to keep before you change anything, because two clusters cannot be"
+                                + " merged."
+                                + (removedPeers
+                                        ? ""
+                                        : " To keep the data of the other hosts, continue with the next" + " cause.")),
+                new NextStep(
+                        "To keep the data of " + leader.host() + ", restore that data on every host.",
+                        List.of(
+                                member.formatBackupCommand(),
+                                commands.formatApply("restore", "snapshot=" + member.formatBackupName())),
+                        SHORT_DOWNTIME
+                                + "; writes that only the other hosts have accepted are lost, but their old"
+                                + " files are kept")));
+        if (removedPeers) {
+            var other = newestOther.orElseThrow();
+            evidence.add("The other members stop because " + leader.host()
+                    + " has removed them, as a start with --force-new-cluster does.");
+            steps.add(new NextStep(
+                    "To keep the data of the other hosts, save the data of " + leader.host()
+                            + ", and restore the cluster from " + other.host() + ".",
+                    List.of(
+                            member.formatBackupCommand(),
+                            commands.formatApply(
+                                    "restore-lost-quorum",
+                                    "survivor=" + other.host(),
+                                    formatDataDirectoryInput(other))),
+                    SHORT_DOWNTIME + "; writes that only " + leader.host()
+                            + " has accepted are lost, but remain in the snapshot"));
+        }
         return Cause.onHost(
                 CauseKind.SPLIT_CLUSTER,
                 leader,
                 "the member leads a separate cluster, which may have newer data than the other hosts",
-                List.of("The separate cluster is at revision " + status.revision() + ", and the other hosts are at "
-                        + cluster.status()
-                                .map(other -> "revision " + other.revision())
-                                .orElse("an unknown revision")
-                        + "."),
-                NextStep.createManualStep(
-                        "Decide which data to keep before you change anything, because two clusters cannot be"
-                                + " merged. To keep the data of the other hosts, continue with the next cause."),
-                new NextStep(
-                        "To keep the data of " + leader.host() + ", restore that data on every host.",
-                        List.of(
-                                commands.formatSubcommand(
-                                        List.of("apply", "backup"),
-                                        List.of("--limit", leader.host(), "-e", "to=" + file)),
-                                commands.formatApply("restore", "snapshot=" + file)),
-                        SHORT_DOWNTIME
-                                + "; keys that only the other hosts have are lost, but their old files are kept"));
+                evidence,
+                justify(steps, List.of(new PremiseBuilder(cluster).buildSeparateData(leader)))
+                        .toArray(NextStep[]::new));
+    }
+
+    /** Reports timeouts as what they are, because an overloaded host or controller causes them too. */
+    private Optional<Cause> checkTimeouts() {
+        if (!cluster.isQuorumUnknown()) {
+            return Optional.empty();
+        }
+        var hosts =
+                cluster.etcdHosts().stream().filter(ClusterView::hasTimedOut).toList();
+        return Optional.of(Cause.onHosts(
+                CauseKind.NO_RESPONSE,
+                ClusterView.toNames(hosts),
+                "etcd did not answer in time, so it is unknown whether the cluster has quorum",
+                hosts.stream()
+                        .flatMap(host ->
+                                MemberDiagnostics.describeUnreachableReason(host)
+                                        .map(reason -> host.host() + ": " + reason)
+                                        .stream())
+                        .toList(),
+                NextStep.createInspectionStep(
+                                "Do not restart or restore etcd yet. Check the load of the hosts and of this machine,"
+                                        + " and run doctor again. If the load is normal, read the logs of etcd.",
+                                "")
+                        .withCommands(hosts.stream()
+                                .flatMap(host -> Stream.of(
+                                        commands.formatAsLoginUser(host.host(), "cat", "/proc/loadavg"),
+                                        commands.formatShowLog(host, ControlPlaneComponent.ETCD)))
+                                .toList())));
     }
 
     /** Reports that the cluster has no leader although no other check has found a reason. */
     Cause describeUnexplainedOutage() {
+        return checkTimeouts().orElseGet(this::describeMissingLeader);
+    }
+
+    private Cause describeMissingLeader() {
         var hosts = cluster.etcdHosts().stream()
                 .filter(host -> host.member().isPresent())
                 .toList();

@@ -21,6 +21,7 @@ import java.util.SequencedMap;
  * @param addresses the SSH address of every examined host by name, in inventory order
  * @param facts the facts of the reachable hosts, including their certificates
  * @param hosts the additional evidence from each reachable host
+ * @param storage the evidence about the data of each member, by host
  * @param connectionFailures the reason why each of the other hosts could not be examined
  * @param liveData the estimated size of the current keys, which is measured only under the NOSPACE alarm
  * @param measurements the latencies of the members, or an empty list if they were not measured
@@ -31,6 +32,7 @@ public record Evidence(
         SequencedMap<String, String> addresses,
         ClusterFacts facts,
         Map<String, HostEvidence> hosts,
+        Map<String, MemberStorage> storage,
         Map<String, Problem> connectionFailures,
         Optional<LiveDataEstimate> liveData,
         List<MemberHealth> measurements,
@@ -38,6 +40,7 @@ public record Evidence(
     public Evidence {
         addresses = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(addresses));
         hosts = Map.copyOf(hosts);
+        storage = Map.copyOf(storage);
         connectionFailures = Map.copyOf(connectionFailures);
         measurements = List.copyOf(measurements);
     }
@@ -47,11 +50,11 @@ public record Evidence(
     }
 
     public Evidence withMeasurements(List<MemberHealth> measured) {
-        return new Evidence(time, addresses, facts, hosts, connectionFailures, liveData, measured, backup);
+        return new Evidence(time, addresses, facts, hosts, storage, connectionFailures, liveData, measured, backup);
     }
 
     public Evidence withBackup(Optional<LatestBackup> latest) {
-        return new Evidence(time, addresses, facts, hosts, connectionFailures, liveData, measurements, latest);
+        return new Evidence(time, addresses, facts, hosts, storage, connectionFailures, liveData, measurements, latest);
     }
 
     /** Returns the certificates that the control plane and the kubelets use, with the earliest expiry first. */

@@ -19,11 +19,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /**
@@ -52,10 +54,19 @@ public record EvidenceCollector(
         var facts = collectFacts(failures, onHostFinished);
         var peerUrls = listPeerUrls(facts);
         var hosts = new ConcurrentHashMap<String, HostEvidence>();
+        var storage = new ConcurrentHashMap<String, MemberStorage>();
         var reached = new LinkedHashMap<>(NodeSet.runInParallel(facts.hosts().keySet(), name -> {
             var host = facts.of(name);
             try {
                 hosts.put(name, new HostEvidenceCollector(nodes, host, clock).collect(peerUrls, localRuns));
+                if (host.member().isPresent()) {
+                    storage.put(
+                            name,
+                            new MemberStorageCollector(
+                                            nodes, facts, host, host.member().get())
+                                    .collect(Objects.requireNonNull(hosts.get(name))
+                                            .fileSystems()));
+                }
             } catch (NodeUnreachableException e) {
                 failures.put(
                         name,
@@ -74,6 +85,7 @@ public record EvidenceCollector(
                 addresses,
                 complete,
                 hosts,
+                storage,
                 failures,
                 estimateLiveDataSize(complete),
                 List.of(),
@@ -105,7 +117,7 @@ public record EvidenceCollector(
     }
 
     /** Returns one peer URL of each member that is running, or whose state is unknown because it has no known host. */
-    private static List<String> listPeerUrls(ClusterFacts facts) {
+    private List<String> listPeerUrls(ClusterFacts facts) {
         var running = facts.hosts().values().stream()
                 .filter(host ->
                         ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess())
@@ -115,7 +127,7 @@ public record EvidenceCollector(
         return Stream.concat(
                         Stream.concat(running, elsewhere)
                                 .flatMap(urls -> urls.stream().limit(1)),
-                        listInitialPeerUrls(facts))
+                        Stream.concat(listInitialPeerUrls(facts), guessPeerUrlsOfFailedHosts(facts)))
                 .distinct()
                 .toList();
     }
@@ -135,6 +147,25 @@ public record EvidenceCollector(
                 .map(entry -> entry.strip().split("=", 2))
                 .filter(entry -> entry.length == 2 && !examined.contains(entry[0]))
                 .map(entry -> entry[1]);
+    }
+
+    /**
+     * Combines the SSH address of each etcd host that failed with the peer port of another member, if no member list is
+     * available. With kubeadm, --initial-cluster omits the members that joined later.
+     */
+    private Stream<String> guessPeerUrlsOfFailedHosts(ClusterFacts facts) {
+        if (facts.memberStatuses().findAny().isPresent()) {
+            return Stream.empty();
+        }
+        return facts.members().stream()
+                .flatMap(member -> member.peerUrls().stream())
+                .limit(1)
+                .flatMap(url -> facts.hostsInGroup("etcd").stream()
+                        .filter(host -> !facts.hosts().containsKey(host))
+                        .map(host -> addresses.getOrDefault(host, host))
+                        .filter(address -> !address.matches("localhost|127\\..*|::1"))
+                        .map(address -> address.contains(":") ? "[" + address + "]" : address)
+                        .map(address -> url.replaceFirst("(?<=://).*(?=:\\d+)", Matcher.quoteReplacement(address))));
     }
 
     private Optional<LiveDataEstimate> estimateLiveDataSize(ClusterFacts facts) {

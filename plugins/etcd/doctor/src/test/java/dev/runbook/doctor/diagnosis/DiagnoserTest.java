@@ -193,10 +193,9 @@ class DiagnoserTest {
 
     @Test
     void suggestsCopyingOpenDatabaseWhenFilesOfRunningMembersWereDeleted() {
-        var deleteFiles = FactEdits.editData(FactEdits::asMissing);
-        var withQuorum = stacked().editFacts("cp1", deleteFiles).editFacts("cp2", deleteFiles);
+        var withQuorum = stacked().deleteFilesOfRunningMember("cp1").deleteFilesOfRunningMember("cp2");
         var lastMember = stacked()
-                .editFacts("cp1", deleteFiles)
+                .deleteFilesOfRunningMember("cp1")
                 .eraseData("cp2")
                 .eraseData("cp3")
                 .loseLeader();
@@ -304,6 +303,7 @@ class DiagnoserTest {
               runbook apply backup -i prod.yml --limit cp3 -e to=cp3-r90000.db
               runbook apply restore -i prod.yml -e snapshot=cp3-r90000.db
             cp3: the member belongs to a different cluster
+              runbook apply backup -i prod.yml --limit cp3 -e to=cp3-r90000.db
               runbook apply rejoin -i prod.yml -e member=cp3
             """);
     }
@@ -323,7 +323,10 @@ class DiagnoserTest {
         var cluster = stacked().setStatus("alarms", List.of("CORRUPT a2", "CORRUPT a3"));
         assertThat(listKinds(cluster)).containsExactly(CauseKind.CORRUPT_ALARM);
         assertThat(findFirstStep(cluster).commands()).singleElement().asString().contains("endpoint hashkv");
-        assertThat(findFirstStep(stacked().setStatus("alarms", List.of("CORRUPT a2")))
+        assertThat(findFirstStep(stacked()
+                                .setHash("cp1", 7)
+                                .setHash("cp3", 7)
+                                .setStatus("alarms", List.of("CORRUPT a2")))
                         .commands()
                         .getFirst())
                 .contains("endpoint hashkv");
@@ -451,6 +454,7 @@ class DiagnoserTest {
     void suggestsRejoiningMemberThatWasRestoredIntoSeparateCluster() {
         assertCauses(stacked().runAlone("cp3", "c2", 300), ClusterStatus.DEGRADED, """
             cp3: the member belongs to a different cluster
+              runbook apply backup -i prod.yml --limit cp3 -e to=cp3-r300.db
               runbook apply rejoin -i prod.yml -e member=cp3
             """);
     }
@@ -468,6 +472,7 @@ class DiagnoserTest {
                   ssh etcd1 'systemctl start --no-block etcd.service'
                   ssh etcd2 'systemctl start --no-block etcd.service'
                 etcd3: the member belongs to a different cluster
+                  runbook apply backup -i prod.yml --limit etcd3 -e to=etcd3-r300.db
                   runbook apply rejoin -i prod.yml -e member=etcd3
                 """);
     }

@@ -11,6 +11,7 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.cluster.facts.WalReach;
 import dev.runbook.cluster.health.HealthIndicator;
 import dev.runbook.cluster.health.MemberHealth;
+import dev.runbook.controlplane.client.EtcdMemberClient;
 import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.FactEdits;
@@ -27,6 +28,7 @@ import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.HostEvidence;
 import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.doctor.evidence.LiveDataEstimate;
+import dev.runbook.doctor.evidence.MemberStorage;
 import dev.runbook.transport.NodeLockRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ final class SampleCluster {
 
     private final SequencedMap<String, String> addresses = new LinkedHashMap<>();
     private final Map<String, HostEvidence> hosts = new HashMap<>();
+    private final Map<String, MemberStorage> storage = new HashMap<>();
     private final Map<String, Problem> failures = new HashMap<>();
     private final List<CertificateFile> certificates = new ArrayList<>();
     private final List<MemberHealth> measurements = new ArrayList<>();
@@ -90,25 +93,64 @@ final class SampleCluster {
         return new SampleCluster(SampleFacts.stacked(size));
     }
 
+    /** Diagnoses a state that has not changed during the pause. */
     Diagnosis diagnose() {
+        return diagnoseAfter(Optional.of(this));
+    }
+
+    Diagnosis diagnoseAfter(Optional<SampleCluster> earlier) {
+        return Diagnoser.diagnose(
+                buildEvidence(), earlier.map(SampleCluster::buildEvidence), createCommands(), Duration.ofDays(30));
+    }
+
+    boolean needsConfirmation() {
+        return Diagnoser.needsConfirmation(buildEvidence(), createCommands());
+    }
+
+    private Evidence buildEvidence() {
         var reachable = new LinkedHashMap<>(facts.hosts());
         reachable.keySet().removeAll(failures.keySet());
-        var evidence = new Evidence(
+        return new Evidence(
                 SampleFacts.NOW,
                 addresses,
                 new ClusterFacts(reachable, facts.groups())
                         .withOnDemandFacts(OnDemandFacts.NONE.withCertificates(certificates)),
                 hosts,
+                storage,
                 failures,
                 liveData,
                 measurements,
                 backup);
+    }
+
+    ShellCommandBuilder createCommands() {
         var connections = new HashMap<String, HostConnectionConfig>();
         addresses.keySet().forEach(host -> connections.put(host, new HostConnectionConfig.SimulatedConnection()));
-        return Diagnoser.diagnose(
-                evidence,
-                new ShellCommandBuilder(List.of("-i", "prod.yml"), List.of(), false, connections),
-                Duration.ofDays(30));
+        return new ShellCommandBuilder(List.of("-i", "prod.yml"), List.of(), false, connections);
+    }
+
+    /** Replaces a component of a host's {@link MemberStorage}. */
+    SampleCluster setStorage(String host, String component, Object value) {
+        storage.put(host, copy(storage.getOrDefault(host, MemberStorage.EMPTY), Map.of(component, value)));
+        return this;
+    }
+
+    SampleCluster deleteFilesOfRunningMember(String host) {
+        return editFacts(host, FactEdits.editData(FactEdits::asMissing))
+                .setStorage(host, "openLogs", List.of("/var/lib/etcd/member/wal/0.wal (deleted)"));
+    }
+
+    /** Gives a host member data in /srv/etcd, which the member is not configured to use. */
+    SampleCluster addDataElsewhere(String host, String clusterId, long revision) {
+        var data = createData(host, "/srv/etcd", clusterId, 2, revision + 400, revision + 400, revision);
+        return setStorage(
+                host,
+                "dataElsewhere",
+                List.of(new MemberDataOnDisk.DataCopy(data, SampleFacts.NOW, false, Optional.empty())));
+    }
+
+    SampleCluster setHash(String host, long hash) {
+        return setStorage(host, "hash", Optional.of(new EtcdMemberClient.HashKvResult(hash, -1, 500)));
     }
 
     SampleCluster editFacts(String host, UnaryOperator<HostFacts> edit) {

@@ -5,6 +5,7 @@ import dev.runbook.cluster.health.MemberHealth;
 import dev.runbook.doctor.diagnosis.Cause;
 import dev.runbook.doctor.diagnosis.Diagnosis;
 import dev.runbook.doctor.diagnosis.HostSummary;
+import dev.runbook.doctor.diagnosis.NextStep;
 import dev.runbook.doctor.evidence.Evidence;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,10 +57,18 @@ public final class DiagnosisJsonMapper {
                 cause.hosts(),
                 cause.summary(),
                 cause.evidence(),
-                cause.steps().stream()
-                        .map(step ->
-                                new HealthJsonOutput.SuggestedStep(step.description(), step.commands(), step.cost()))
-                        .toList());
+                cause.steps().stream().map(DiagnosisJsonMapper::toJson).toList());
+    }
+
+    private static HealthJsonOutput.SuggestedStep toJson(NextStep step) {
+        var observations = new ArrayList<HealthJsonOutput.SupportingObservation>();
+        for (var premise : step.premises()) {
+            premise.observations()
+                    .forEach((source, detail) -> observations.add(
+                            new HealthJsonOutput.SupportingObservation(premise.statement(), source, detail)));
+        }
+        return new HealthJsonOutput.SuggestedStep(
+                step.description(), step.commands(), step.cost(), step.losesData(), observations);
     }
 
     private static HealthJsonOutput toJsonLine(MemberHealth member) {

@@ -3,6 +3,7 @@ package dev.runbook.reporting.json;
 import dev.runbook.api.step.Doc;
 import dev.runbook.doctor.diagnosis.CauseKind;
 import dev.runbook.doctor.diagnosis.Diagnosis;
+import dev.runbook.doctor.diagnosis.Premise;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +92,17 @@ public sealed interface HealthJsonOutput extends EtcdJsonOutput {
             List<String> commands,
 
             @Doc("The downtime and the loss of data that the commands cause.")
-            String cost) {}
+            String cost,
+
+            @Doc("Whether the commands may discard acknowledged writes. The cost states which writes.")
+            boolean losesData,
+
+            @Doc("The observations that justify the loss of data. Each statement has at least two sources, and was"
+                    + " confirmed after a pause.")
+            List<SupportingObservation> observations) {}
+
+    @Doc("An observation that supports a statement about the cluster.")
+    record SupportingObservation(String statement, Premise.ObservationSource source, String detail) {}
 
     @Doc("The state of the whole cluster. This is the last line of a diagnosis.")
     record Verdict(Diagnosis.ClusterStatus status, String summary, List<String> notes) implements HealthJsonOutput {}

@@ -141,8 +141,7 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                             + " and --initial-cluster-state=existing manually, and plan again");
         }
         var endpoint = cluster.buildConnection(member, etcdctl);
-        membersToRemove.forEach(removed -> actions.add(
-                new MembershipAction.RemoveMember(endpoint, removed.id(), LiveEtcdCluster.formatMemberName(removed))));
+        cluster.buildRemoval(membersToRemove, endpoint).forEach(actions::add);
         actions.add(new MembershipAction.AddLearner(endpoint, member.name(), member.peerUrls()));
         return StepPlan.PlannedActions.builder()
                 .actions(actions.toList())
@@ -268,7 +267,9 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
     private static Optional<Problem> checkAlreadyRunningMember(
             ControlPlaneContext context, ReachableMemberStatus status, Parameters parameters, LiveEtcdCluster cluster) {
         var host = context.host();
-        if (status.clusterId().equals(cluster.id())) {
+        // A member that was started with --force-new-cluster keeps the ID of the cluster that it has left.
+        boolean alone = status.members().size() == 1;
+        if (!alone && status.clusterId().equals(cluster.id())) {
             return Optional.of(Problem.onHost(
                     host,
                     "member-healthy",
@@ -276,7 +277,6 @@ public final class AddMemberStep extends ControlPlaneStep<AddMemberStep.Paramete
                             + " on this host is already serving requests in the cluster, so it does not need to join",
                     buildRemovalHint(context, cluster)));
         }
-        boolean alone = status.members().size() == 1;
         return alone && parameters.oldData() == ExistingDataPolicy.MOVE
                 ? Optional.empty()
                 : Optional.of(Problem.onHost(

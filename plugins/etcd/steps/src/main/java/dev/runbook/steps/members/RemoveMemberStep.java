@@ -10,7 +10,6 @@ import dev.runbook.api.step.StepExecutionRole;
 import dev.runbook.api.step.StepOutputDeclaration;
 import dev.runbook.api.step.StepPlan;
 import dev.runbook.api.step.ValueType;
-import dev.runbook.controlplane.action.MembershipAction;
 import dev.runbook.controlplane.facts.EtcdctlHints;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberConfigSource;
@@ -188,14 +187,12 @@ public final class RemoveMemberStep extends ControlPlaneStep<RemoveMemberStep.Pa
                 return buildPlan(List.of(), List.of("runs once, on " + chosen.get()), cluster);
             }
             var after = adjustQuorumForAddedMember(cluster.computeQuorumWithoutMembers(removed::equals));
-            var name = LiveEtcdCluster.formatMemberName(removed);
             return buildPlan(
-                    List.of(new MembershipAction.RemoveMember(
+                    cluster.buildRemoval(
+                            List.of(removed),
                             cluster.buildConnection(
                                     context.facts().member().orElseThrow(),
-                                    findEtcdctl(chosen.get()).orElseThrow()),
-                            removed.id(),
-                            name)),
+                                    findEtcdctl(chosen.get()).orElseThrow())),
                     buildPlanNotes(removed, cluster, after),
                     cluster);
         }

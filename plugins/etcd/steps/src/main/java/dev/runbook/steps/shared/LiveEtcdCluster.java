@@ -1,13 +1,17 @@
 package dev.runbook.steps.shared;
 
+import dev.runbook.api.action.Action;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.StepPlan;
+import dev.runbook.controlplane.action.MaintenanceAction;
+import dev.runbook.controlplane.action.MembershipAction;
 import dev.runbook.controlplane.action.MembershipAction.EtcdctlConnection;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.MemberFacts;
 import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
 import dev.runbook.controlplane.facts.MemberStatusResult.ReachableMemberStatus;
+import dev.runbook.controlplane.model.EtcdAlarms;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.model.EtcdTool;
 import dev.runbook.etcd.identity.InitialCluster;
@@ -93,6 +97,31 @@ public record LiveEtcdCluster(
                         member.name(),
                         member.peerUrls().stream().map(PeerUrl::new).toList()));
         return new InitialCluster(urls);
+    }
+
+    /**
+     * Returns the actions that remove members. etcd keeps the NOSPACE alarm of a removed member and continues to reject
+     * writes (etcd issue 14379), so the alarm is disarmed unless another alarm would be disarmed with it.
+     */
+    public List<Action> buildRemoval(List<ClusterMember> removed, EtcdctlConnection connection) {
+        var actions = new ArrayList<Action>();
+        removed.forEach(member ->
+                actions.add(new MembershipAction.RemoveMember(connection, member.id(), formatMemberName(member))));
+        var remaining = members.stream()
+                .filter(member -> !removed.contains(member))
+                .map(ClusterMember::id)
+                .toList();
+        var alarms = serving.values().stream()
+                .flatMap(host -> host.memberStatus().stream())
+                .flatMap(status -> status.alarms().stream())
+                .toList();
+        if (!alarms.isEmpty()
+                && alarms.stream()
+                        .allMatch(alarm ->
+                                EtcdAlarms.isNoSpace(alarm) && !remaining.contains(EtcdAlarms.parseMemberId(alarm)))) {
+            actions.add(new MaintenanceAction.DisarmNoSpaceAlarm(connection));
+        }
+        return actions;
     }
 
     public boolean isServing(ClusterMember member) {

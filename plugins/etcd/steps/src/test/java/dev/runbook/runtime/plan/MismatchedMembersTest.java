@@ -23,6 +23,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests members whose member list entry or cluster does not match the configuration of their host. */
 class MismatchedMembersTest {
@@ -161,6 +163,48 @@ class MismatchedMembersTest {
         for (var host : List.of("etcd1", "etcd2", "etcd3")) {
             assertThat(plan.steps().get(1).actionsOn(host)).as(host).hasSize(1);
         }
+    }
+
+    @Test
+    void rejoinsMemberThatLeftWithSameClusterId() throws IOException {
+        var facts = editAllHosts(EXTERNAL, FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16"));
+        var result = new SamplePlans(directory, editHost(facts, "etcd3", asSingleMemberCluster("c1", 900)))
+                .planBundled("rejoin.yml", "member=etcd3");
+        assertThat(problems(result)).noneMatch(Problem::isError);
+    }
+
+    @Test
+    void restartsOnlyApiServerOfRejoinedHost() throws IOException {
+        var facts = editAllHosts(SampleFacts.stacked(3), FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16"));
+        var plan = SamplePlans.requirePlan(
+                new SamplePlans(directory, editHost(facts, "cp3", asSingleMemberCluster("c1", 900)))
+                        .planBundled("rejoin.yml", "member=cp3"));
+        assertThat(List.of("cp1", "cp2", "cp3"))
+                .filteredOn(host -> plan.steps().stream()
+                        .flatMap(step -> step.actionsOn(host).stream())
+                        .anyMatch(action -> action.toString().matches("(?s).*StopContainers.*kube-apiserver.*")))
+                .containsExactly("cp3");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "remove-member, NOSPACE a3, true",
+        "rejoin, NOSPACE a3, true",
+        "remove-member, NOSPACE a3;NOSPACE a1, false",
+        "remove-member, CORRUPT a3, false"
+    })
+    void disarmsOnlyNoSpaceAlarmOfRemovedMember(String runbook, String alarms, boolean disarms) throws IOException {
+        var facts = editAllHosts(
+                editAllHosts(EXTERNAL, FactEdits.withTool("etcdctl", "etcdctl version: 3.5.16")),
+                FactEdits.editLiveStatus(
+                        status -> FactEdits.copy(status, Map.of("alarms", List.of(alarms.split(";"))))));
+        var lost = editHost(
+                editHost(facts, "etcd3", FactEdits.withUnreachableMember()),
+                "etcd3",
+                FactEdits.editData(FactEdits::asMissing));
+        var plan =
+                SamplePlans.requirePlan(new SamplePlans(directory, lost).planBundled(runbook + ".yml", "member=etcd3"));
+        assertThat(plan.steps().toString().contains("DisarmNoSpaceAlarm")).isEqualTo(disarms);
     }
 
     @Test

@@ -71,6 +71,7 @@ public final class ControlPlaneExecutions {
                     case ControlPlaneQuery.KubeadmConfigQuery(var server) -> List.of("rb_print_kubeadm_config", server);
                     case ControlPlaneQuery.ContainerLogQuery(var container) ->
                         List.of("rb_read_container_log", container);
+                    case ControlPlaneQuery.OpenWalFilesQuery() -> List.of("rb_list_open_wal_files");
                     case ControlPlaneQuery.StartupRequirementQuery(var need) ->
                         concatArguments(
                                 List.of("rb_print_prerequisite_problem"), PrerequisiteScriptRenderer.render(need));
@@ -86,6 +87,8 @@ public final class ControlPlaneExecutions {
             case ControlPlaneQuery.StartupRequirementQuery(var need) ->
                 new HostQueryResult.RequirementCheckResult(
                         Optional.of(text.strip()).filter(why -> !why.isEmpty()));
+            case ControlPlaneQuery.OpenWalFilesQuery() ->
+                new HostQueryResult.NameList(text.lines().toList());
             case ControlPlaneQuery.RunningContainersQuery() ->
                 new HostQueryResult.ContainerList(ContainerListParser.parse(QueryResultParser.splitFields(text)));
         };

@@ -360,6 +360,7 @@ final class ScriptExamples {
                 new HostQuery.FileSystemQuery("/a"),
                 new HostQuery.MountStateQuery("/a"),
                 new HostQuery.UnitLogQuery("etcd.service"),
+                new ControlPlaneQuery.OpenWalFilesQuery(),
                 new ControlPlaneQuery.ContainerLogQuery("etcd"),
                 new HostQuery.DirectorySizeQuery("/a"),
                 new HostQuery.FileBlocksQuery("/a", 2, 3),

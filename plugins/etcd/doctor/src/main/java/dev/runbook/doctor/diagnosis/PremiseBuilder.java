@@ -1,0 +1,118 @@
+package dev.runbook.doctor.diagnosis;
+
+import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.BACKUP;
+import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.FILES;
+import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.LOG;
+import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.MEMBER;
+import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.PEERS;
+import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.PROCESS;
+import static dev.runbook.doctor.diagnosis.Premise.ObservationSource.SSH;
+
+import dev.runbook.api.action.ProbeResult;
+import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.controlplane.facts.MemberStatusResult.ClusterMember;
+import dev.runbook.controlplane.model.EtcdAlarms;
+import dev.runbook.doctor.diagnosis.ClusterView.MemberDataState;
+import dev.runbook.doctor.evidence.ComponentState;
+import dev.runbook.doctor.evidence.LatestBackup;
+import dev.runbook.steps.shared.ControlPlaneComponent;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Collects the observations for each statement on which advice that loses data can rest. */
+record PremiseBuilder(ClusterView cluster) {
+    /** States that a member's data is missing, damaged or from another cluster. */
+    Premise buildLostData(HostFacts host) {
+        if (cluster.dataStateOf(host) == MemberDataState.FOREIGN) {
+            return buildSeparateData(host);
+        }
+        boolean hasExited =
+                !ComponentState.of(host, ControlPlaneComponent.ETCD).hasProcess() && !ClusterView.hasTimedOut(host);
+        return Premise.of(host.host() + " has no usable data on disk")
+                .supportIf(cluster.dataStateOf(host) == MemberDataState.MISSING, FILES, "no write-ahead log was found")
+                .supportIf(ClusterView.hasUnreadableData(host), FILES, "the files cannot be parsed")
+                .supportIf(hasExited, PROCESS, "etcd is not running")
+                .supportIf(cluster.storageOf(host).holdsDeletedLog(), PROCESS, "etcd holds deleted files open")
+                .supportIf(
+                        ComponentExitReason.of(cluster.etcdLogOf(host))
+                                .equals(Optional.of(ComponentExitReason.DAMAGED_DATA)),
+                        LOG,
+                        "etcd rejects its data");
+    }
+
+    /** States that a host has readable data with which it cannot take part in the cluster of the other hosts. */
+    Premise buildSeparateData(HostFacts host) {
+        return Premise.of("the data on " + host.host() + " is separate from the cluster")
+                .supportIf(host.memberStatus().isPresent(), MEMBER, "the member reports its own membership")
+                .supportIf(ClusterView.findRecoverableData(host).isPresent(), FILES, "its files record a membership")
+                .supportIf(cluster.wasToldOfRemoval(host), LOG, "etcd logs that the member was removed")
+                .supportIf(
+                        cluster.etcdHostsWithData(MemberDataState.INTACT).stream()
+                                        .anyMatch(other -> !other.equals(host))
+                                || !cluster.etcdHostsWithData(MemberDataState.DAMAGED)
+                                        .isEmpty(),
+                        PEERS,
+                        "the other hosts record a different membership");
+    }
+
+    Premise buildHostDown(String host) {
+        var urls =
+                cluster.findEntryOfFailedHost(host).map(ClusterMember::peerUrls).orElse(List.of());
+        return buildAbsent(host, url -> urls.contains(url) || cluster.isUrlOfHost(url, host))
+                .supportIf(cluster.hostsThatMayBeDown().contains(host), SSH, "the SSH connection fails");
+    }
+
+    Premise buildMemberDown(ClusterMember entry) {
+        return buildAbsent("the member " + entry.id(), entry.peerUrls()::contains);
+    }
+
+    private Premise buildAbsent(String name, Predicate<String> isPeerUrl) {
+        var probes = cluster.reachableHosts().stream()
+                .flatMap(from -> cluster.evidenceOf(from).peerProbes().entrySet().stream())
+                .filter(probe -> isPeerUrl.test(probe.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+        return Premise.of(name + " is unavailable")
+                .supportIf(
+                        !probes.isEmpty() && probes.stream().allMatch(ProbeResult.ProbeFailure.class::isInstance),
+                        PEERS,
+                        "no host reaches its peer port")
+                .supportIf(
+                        !cluster.hasQuorum() && !cluster.respondingHosts().isEmpty(),
+                        MEMBER,
+                        "the remaining members have no leader");
+    }
+
+    Premise buildBehindBackup(LatestBackup backup) {
+        return Premise.of("the cluster lacks writes that the backup has")
+                .supportIf(
+                        // A member that does not answer may be the one that is up to date.
+                        cluster.healthyHosts().stream().anyMatch(HostFacts::isLeader),
+                        MEMBER,
+                        "the leader reports a lower revision")
+                .supportIf(
+                        backup.taken().isBefore(cluster.evidence().time()),
+                        BACKUP,
+                        "an earlier backup of these members has a higher revision");
+    }
+
+    /** States that the members other than the one named in a CORRUPT alarm have the right data. */
+    Premise buildOthersAreRight(HostFacts blamed) {
+        return Premise.of("the members other than " + blamed.host() + " have the right data")
+                .supportIf(
+                        cluster.alarms().stream()
+                                        .filter(alarm -> !EtcdAlarms.isNoSpace(alarm))
+                                        .count()
+                                == 1,
+                        MEMBER,
+                        "the alarm names no other member")
+                .supportIf(
+                        cluster.isMajorityWithEqualHashes(cluster.healthyHosts().stream()
+                                .filter(host -> !host.equals(blamed))
+                                .toList()),
+                        PEERS,
+                        "they form a majority with equal hashes");
+    }
+}
