@@ -128,6 +128,9 @@ public final class DoctorCommand implements Callable<Integer> {
             var history = new HealthHistory(intervals, session.clock());
             while (true) {
                 var evidence = session.collectEvidence(List.of(), !watch).withBackup(backup);
+                if (!watch) {
+                    evidence = session.awaitSettled(evidence);
+                }
                 if (intervals > 0 && evidence.canMeasureLatency() && !session.needsConfirmation(evidence)) {
                     evidence = evidence.withMeasurements(
                             measureMemberHealth(session, evidence, history, watch ? 0 : intervals));

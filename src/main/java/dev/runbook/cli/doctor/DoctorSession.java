@@ -15,6 +15,7 @@ import dev.runbook.doctor.diagnosis.ShellCommandBuilder;
 import dev.runbook.doctor.evidence.Evidence;
 import dev.runbook.doctor.evidence.EvidenceCollector;
 import dev.runbook.doctor.evidence.LocalRunRecords;
+import dev.runbook.doctor.evidence.ServiceEvidence;
 import dev.runbook.inventory.source.SudoPasswordAvailability;
 import dev.runbook.runner.LockOwnerName;
 import dev.runbook.runner.ProgressTracker;
@@ -88,6 +89,14 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
                 showsProgress ? FactGatheringProgress.start(terminal, nodes(), clock()) : ProgressTracker.NONE) {
             return collector.collect(known, progress::onHostFinished);
         }
+    }
+
+    /** Returns newer evidence if the given evidence shows a state that is about to change. */
+    Evidence awaitSettled(Evidence evidence) throws InterruptedException {
+        return collector.awaitSettled(
+                evidence,
+                reason -> terminal.printNote("Watching the cluster for up to "
+                        + ServiceEvidence.STARTUP_PERIOD.toSeconds() + " s, because " + reason + "."));
     }
 
     /** A diagnosis with the latest evidence on which it rests. */

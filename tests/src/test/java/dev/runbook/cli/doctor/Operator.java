@@ -91,10 +91,10 @@ record Operator(ControlPlane cluster, LoginAccount login, Path directory) {
         expectHealthy();
     }
 
-    /** Asserts a healthy diagnosis. A kubelet may need more time to start the controller manager and the scheduler. */
+    /** Asserts a healthy diagnosis. After a repair, Kubernetes needs time to elect leaders and to report ready pods. */
     void expectHealthy() {
         cluster.awaitHealthy();
-        var deadline = Instant.now().plusSeconds(cluster.isStacked() ? 90 : 0);
+        var deadline = Instant.now().plusSeconds(cluster.isStacked() ? 180 : 0);
         var result = runDoctor();
         while (result.exitCode() != 0 && Instant.now().isBefore(deadline)) {
             result = runDoctor();

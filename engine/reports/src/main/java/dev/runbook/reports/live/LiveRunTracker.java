@@ -3,6 +3,7 @@ package dev.runbook.reports.live;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.model.CountFormatter;
 import dev.runbook.api.model.SecretMasker;
+import dev.runbook.formats.text.MessageShortener;
 import dev.runbook.reports.DowntimeForecast;
 import dev.runbook.reports.DowntimeTracker;
 import dev.runbook.runtime.execute.RunObserver;
@@ -199,7 +200,7 @@ public final class LiveRunTracker implements RunObserver, LiveProgress {
     static String toSanitizedLine(String text) {
         var line = SecretMasker.maskSecrets(
                 text.replaceAll("[\\p{Cntrl}\\p{Cf}\\s]+", " ").strip());
-        return line.length() <= MAX_MESSAGE_LENGTH ? line : line.substring(0, MAX_MESSAGE_LENGTH) + "…";
+        return MessageShortener.shorten(line, MAX_MESSAGE_LENGTH);
     }
 
     private Stream<ActiveOperation> streamActiveOperations() {

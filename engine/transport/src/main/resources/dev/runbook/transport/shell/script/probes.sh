@@ -90,7 +90,13 @@ rb_print_unit_log() { # unit
     rb_log_line=$(printf '%s\n' "$rb_log" | grep -E '"level":"(error|panic|fatal)"|^(panic|fatal|error): | [CE] [|] ' | tail -n 1)
     [ -n "$rb_log_line" ] || rb_log_line=$(printf '%s\n' "$rb_log" | tail -n 1)
     [ -n "$rb_log_line" ] || return 0
-    printf '; unit log: %s' "$(printf '%s' "$rb_log_line" | sed 's/,"stacktrace":.*/}/' | cut -c 1-400)"
+    printf '; unit log: %s' "$(rb_shorten_log_line "$rb_log_line")"
+}
+
+# Removes the stack trace and the middle of a long line. In a chain of wrapped errors, the reason is at the end. The gap
+# ends at a space, because the rest of a secret would not be recognized and masked.
+rb_shorten_log_line() { # line
+    printf '%s\n' "$1" | sed -e 's/,"stacktrace":.*/}/' -e 's/^\(.\{150\}\).\{50,\} \(.\{250,\}\)$/\1 [...] \2/'
 }
 
 rb_is_unit_inactive() {

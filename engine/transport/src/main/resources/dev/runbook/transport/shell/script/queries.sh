@@ -248,9 +248,9 @@ rb_read_unit_log() { # unit
     [ -n "$rb_invocation" ] || rb_exit_not_found
     # If a service writes directly to the journal, only the priority of an entry shows that the message is fatal.
     timeout 5 journalctl -q --no-pager -o cat -p crit -n 1 "_SYSTEMD_INVOCATION_ID=$rb_invocation" | sed 's/^[^{]/critical: &/' |
-        cut -c 1-1000
+        tail -c 500000
     timeout 5 journalctl -q --no-pager -o cat -n 500 "_SYSTEMD_INVOCATION_ID=$rb_invocation" + "INVOCATION_ID=$rb_invocation" |
-        cut -c 1-1000
+        tail -c 500000
 }
 
 rb_print_directory_size() { # path seconds

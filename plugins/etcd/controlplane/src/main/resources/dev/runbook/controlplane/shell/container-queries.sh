@@ -53,7 +53,7 @@ rb_read_container_log() { # name
     # shellcheck disable=SC2012 # the kubelet generates these file names, and ls sorts them by time
     rb_log=$(ls -t /var/log/pods/kube-system_*/"$1"/*.log 2>/dev/null | head -n 1)
     [ -n "$rb_log" ] || rb_exit_not_found
-    tail -n 500 -- "$rb_log" | cut -c 1-1000
+    tail -n 500 -- "$rb_log" | tail -c 500000
 }
 
 rb_list_running_containers() {

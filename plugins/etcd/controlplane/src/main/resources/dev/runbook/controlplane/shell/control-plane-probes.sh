@@ -20,8 +20,8 @@ rb_print_last_log_line() { # name
     [ -n "$rb_log" ] || return 0
     # shellcheck disable=SC3013 # -nt is in dash, bash and busybox, and in POSIX since 2024
     [ -n "${rb_with_diagnostics:-}" ] || [ "$rb_log" -nt "$rb_run/journal" ] || return 0
-    rb_log_line=$(tail -n 1 "$rb_log" 2>/dev/null | cut -c 1-400) || return 0
-    printf '; last line of %s: %s' "$rb_log" "$rb_log_line"
+    rb_log_line=$(tail -n 1 "$rb_log" 2>/dev/null) || return 0
+    printf '; last line of %s: %s' "$rb_log" "$(rb_shorten_log_line "$rb_log_line")"
 }
 
 # Prints the last line of a container's log after a wait that the controller performed has timed out.

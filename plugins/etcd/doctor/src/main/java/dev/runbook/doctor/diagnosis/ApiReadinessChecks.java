@@ -112,11 +112,19 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
     /** Reports an API server that is not ready, regardless of the state of etcd. */
     Optional<Cause> describeUnexplainedFailure() {
         var symptom = ComponentState.of(host, API_SERVER).hasProcess() ? "is running but not ready" : "is not running";
+        var details = cluster.evidence().services().findSymptom(host.host(), API_SERVER).stream()
+                .flatMap(found -> found.evidence().stream())
+                .toList();
         return cluster.evidenceOf(host)
                 .apiServerFailure()
-                .map(failure ->
-                        Stream.concat(Stream.of("/readyz: " + failure), createApiServerChecks().quoteLog().stream()))
-                .map(evidence -> createApiServerChecks().describeUnknownCause(symptom, evidence.toList()));
+                .map(failure -> Stream.of(
+                                List.of("/readyz: " + failure),
+                                details,
+                                createApiServerChecks().quoteLog())
+                        .flatMap(List::stream)
+                        .distinct()
+                        .toList())
+                .map(evidence -> createApiServerChecks().describeUnknownCause(symptom, evidence));
     }
 
     private boolean isServingClients(HostFacts backend) {

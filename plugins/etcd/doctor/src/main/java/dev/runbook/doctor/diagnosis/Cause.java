@@ -4,12 +4,15 @@ import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretMasker;
 import dev.runbook.api.model.Severity;
 import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.formats.text.MessageShortener;
 import dev.runbook.formats.text.OutputStyle;
 import dev.runbook.runtime.text.ControlCharacterEscaper;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,14 +34,23 @@ public record Cause(
         String summary,
         List<String> evidence,
         List<NextStep> steps) {
-    private static final int MAX_EVIDENCE_LENGTH = 300;
+    private static final int MAX_EVIDENCE_LENGTH = 600;
+
+    /** The kinds whose summary fits many different faults, so that only the evidence tells the faults apart. */
+    private static final Set<CauseKind> IDENTIFIED_BY_EVIDENCE = EnumSet.of(
+            CauseKind.RUNTIME_DOWN,
+            CauseKind.KUBELET_DOWN,
+            CauseKind.MISSING_FILE,
+            CauseKind.INVALID_CONFIGURATION,
+            CauseKind.CERTIFICATE_REJECTED,
+            CauseKind.UNKNOWN);
 
     public Cause {
         hosts = List.copyOf(hosts);
         summary = maskSecretsAndEscape(summary);
         evidence = evidence.stream()
                 .map(Cause::maskSecretsAndEscape)
-                .map(Cause::truncateEvidence)
+                .map(line -> MessageShortener.shorten(line, MAX_EVIDENCE_LENGTH))
                 .toList();
         steps = List.copyOf(steps);
     }
@@ -92,7 +104,7 @@ public record Cause(
         return hosts.isEmpty() ? summary : String.join(", ", hosts) + ": " + summary;
     }
 
-    /** Merges the root causes that differ only in their hosts, evidence and commands. */
+    /** Merges the root causes that describe the same fault on different hosts. */
     static List<Cause> mergeAcrossHosts(List<Cause> causes) {
         var groups = causes.stream()
                 .collect(Collectors.groupingBy(
@@ -100,6 +112,7 @@ public record Cause(
                                 cause.kind,
                                 cause.severity,
                                 cause.summary,
+                                cause.computeFingerprint(),
                                 cause.steps.stream().map(NextStep::description).toList()),
                         LinkedHashMap::new,
                         Collectors.toList()));
@@ -131,11 +144,16 @@ public record Cause(
         return new Cause(first.kind, first.severity, hosts, first.summary, evidence, steps);
     }
 
-    private static String maskSecretsAndEscape(String text) {
+    static String maskSecretsAndEscape(String text) {
         return ControlCharacterEscaper.escapeLine(SecretMasker.maskSecrets(text), OutputStyle.PLAIN);
     }
 
-    private static String truncateEvidence(String text) {
-        return text.length() <= MAX_EVIDENCE_LENGTH ? text : text.substring(0, MAX_EVIDENCE_LENGTH - 3) + "...";
+    /** Returns the evidence without the host names and the numbers, which differ even if the fault is the same. */
+    private List<String> computeFingerprint() {
+        return evidence.stream()
+                .filter(_ -> IDENTIFIED_BY_EVIDENCE.contains(kind))
+                .map(line -> hosts.stream().reduce(line, (text, host) -> text.replace(host, "")))
+                .map(line -> line.replaceAll("[0-9a-f]{8,}|\\d+", ""))
+                .toList();
     }
 }

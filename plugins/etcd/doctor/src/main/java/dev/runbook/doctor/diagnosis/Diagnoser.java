@@ -41,12 +41,14 @@ public final class Diagnoser {
     private final ClusterView cluster;
     private final ShellCommandBuilder commands;
     private final CertificateChecks certificates;
+    private final ServiceChecks services;
     private final List<Cause> partitions;
 
     private Diagnoser(Evidence evidence, ShellCommandBuilder commands, Duration expiryWarningPeriod) {
         this.cluster = new ClusterView(evidence);
         this.commands = commands.withUnreachableHosts(cluster.hostsThatMayBeDown());
         this.certificates = new CertificateChecks(cluster, this.commands, expiryWarningPeriod);
+        this.services = new ServiceChecks(cluster, this.commands);
         this.partitions = new NetworkChecks(cluster, this.commands).findPartitions();
     }
 
@@ -92,7 +94,9 @@ public final class Diagnoser {
         new WalChecks(cluster).findCause().ifPresent(found::add);
         found.addAll(new DatabaseChecks(cluster, commands).findCauses());
         cluster.reachableHosts().forEach(host -> found.addAll(new HostChecks(cluster, commands, host).findCauses()));
-        var serviceCauses = diagnoseServices();
+        var serviceCauses = new ArrayList<>(diagnoseServices());
+        serviceCauses.addAll(services.findCauses(
+                Stream.concat(found.stream(), serviceCauses.stream()).toList()));
         found.addAll(runs.findCauses(serviceCauses.stream().anyMatch(Cause::isError)));
         // An unfinished run may have stopped, removed or replaced members on purpose, so only that run may undo these
         // changes.
@@ -209,6 +213,7 @@ public final class Diagnoser {
                 .or(() -> checks.describeUnexplainedFailure()
                         .filter(_ -> canStart
                                 && apiServerReady
+                                && !services.isRequestPathBroken()
                                 && cluster.alarms().isEmpty()
                                 && !checks.hasLostLeadershipToOtherHost()));
     }
@@ -291,6 +296,7 @@ public final class Diagnoser {
                     : Diagnosis.ClusterStatus.OUTAGE;
         }
         if (!cluster.alarms().isEmpty()
+                || services.describeOutage().isPresent()
                 || (countApiServers() > 0 && countReadyApiServers() == 0 && !hasUncheckedApiServer())) {
             return Diagnosis.ClusterStatus.OUTAGE;
         }
@@ -317,7 +323,11 @@ public final class Diagnoser {
                         : cluster.members().size()) + "."
                 + (countApiServers() == 0
                         ? ""
-                        : " API servers ready: " + countReadyApiServers() + " of " + countApiServers() + ".");
+                        : " API servers ready: " + countReadyApiServers() + " of " + countApiServers() + ".")
+                + services.describeSkippedChecks()
+                        .filter(_ -> status != Diagnosis.ClusterStatus.OUTAGE)
+                        .map(text -> " " + text)
+                        .orElse("");
         return switch (status) {
             case HEALTHY -> "Healthy: no problem was found. " + counts;
             case AT_RISK -> "At risk: the cluster works, but needs attention. " + counts;
@@ -333,6 +343,8 @@ public final class Diagnoser {
                     ? "etcd has split into two clusters"
                     : "etcd has no quorum";
         }
-        return cluster.alarms().isEmpty() ? "no API server is ready" : "etcd rejects writes";
+        return cluster.alarms().isEmpty()
+                ? services.describeOutage().orElse("no API server is ready")
+                : "etcd rejects writes";
     }
 }

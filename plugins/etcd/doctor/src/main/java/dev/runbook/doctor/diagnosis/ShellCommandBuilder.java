@@ -1,5 +1,6 @@
 package dev.runbook.doctor.diagnosis;
 
+import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.HostConnectionConfig;
 import dev.runbook.controlplane.facts.HostFacts;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -131,7 +133,10 @@ public record ShellCommandBuilder(
     /** Returns the command that shows the end of a component's log. */
     String formatShowLog(HostFacts host, String component) {
         return ComponentState.findUnit(host, component)
-                .map(unit -> formatOnHost(host, "journalctl", "--no-pager", "-n", "50", "-u", unit.unit()))
+                .map(SystemdUnitFacts::unit)
+                .or(() -> Optional.of(ControlPlaneComponent.KUBELET_UNIT)
+                        .filter(_ -> component.equals(ComponentState.KUBELET)))
+                .map(unit -> formatOnHost(host, "journalctl", "--no-pager", "-n", "50", "-u", unit))
                 .orElseGet(() -> formatOnHost(
                         host, "sh", "-c", "tail -n 30 /var/log/pods/kube-system_*/" + component + "/*.log"));
     }

@@ -1,5 +1,6 @@
 package dev.runbook.doctor.evidence;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -11,7 +12,7 @@ import java.util.regex.Pattern;
 public record ComponentLog(List<String> lines) {
     public static final ComponentLog EMPTY = new ComponentLog(List.of());
 
-    private static final Pattern RUNTIME_PREFIX = Pattern.compile("^\\S+ std(?:out|err) [FP] ");
+    private static final Pattern RUNTIME_PREFIX = Pattern.compile("^\\S+ std(?:out|err) ([FP]) ");
 
     private static final Pattern FATAL = Pattern.compile("\"level\":\"(?:fatal|panic)\"|^\\S+ \\S+ C \\| |^F\\d{4} "
             + "|^(?:critical|panic|fatal error|Error|containerd): |^flag provided but not defined|^invalid \\w* ?value "
@@ -31,10 +32,29 @@ public record ComponentLog(List<String> lines) {
         lines = List.copyOf(lines);
     }
 
-    /** Parses the output of journalctl, or the log file that a container runtime has written. */
+    /**
+     * Parses the output of journalctl, or the log file that a container runtime has written. Joins a line that the
+     * runtime has split, and a message whose reason follows on indented lines.
+     */
     public static ComponentLog parse(String text) {
-        return new ComponentLog(text.lines()
-                .map(line -> RUNTIME_PREFIX.matcher(line).replaceFirst(""))
+        var messages = new ArrayList<String>();
+        boolean isPartial = false;
+        boolean hasDetails = false;
+        for (var entry : text.lines().toList()) {
+            var prefix = RUNTIME_PREFIX.matcher(entry);
+            boolean hasPrefix = prefix.find();
+            var line = hasPrefix ? entry.substring(prefix.end()) : entry;
+            if (isPartial) {
+                messages.add(messages.removeLast() + line);
+            } else if (hasDetails && (line.startsWith(" ") || line.startsWith("\t"))) {
+                messages.add(messages.removeLast() + " " + line.strip());
+            } else {
+                messages.add(line);
+                hasDetails = line.endsWith(":") || line.endsWith("=<");
+            }
+            isPartial = hasPrefix && prefix.group(1).equals("P");
+        }
+        return new ComponentLog(messages.stream()
                 .filter(line -> !line.isBlank() && !PROBE_NOISE.matcher(line).find())
                 .toList());
     }
@@ -64,12 +84,13 @@ public record ComponentLog(List<String> lines) {
         return extractJsonField(line, "msg")
                 .map(message -> message
                         + extractJsonField(line, "error")
+                                .or(() -> extractJsonField(line, "err"))
                                 .map(error -> ": " + error)
                                 .orElse(""))
                 .orElseGet(() -> TEXT_PREFIX.matcher(line).replaceFirst("").strip());
     }
 
-    /** Extracts a string field without a JSON parser, because the host truncates long lines. */
+    /** Extracts a string field without a JSON parser, because the journal splits long lines. */
     private static Optional<String> extractJsonField(String line, String name) {
         var field =
                 Pattern.compile("\"" + name + "\":\"((?:[^\"\\\\]++|\\\\.)*+)").matcher(line);

@@ -26,6 +26,7 @@ import java.util.SequencedMap;
  * @param liveData the estimated size of the current keys, which is measured only under the NOSPACE alarm
  * @param measurements the latencies of the members, or an empty list if they were not measured
  * @param backup the newest backup in the store that the user named
+ * @param services the observations of whether the control plane does its job
  */
 public record Evidence(
         Instant time,
@@ -36,7 +37,8 @@ public record Evidence(
         Map<String, Problem> connectionFailures,
         Optional<LiveDataEstimate> liveData,
         List<MemberHealth> measurements,
-        Optional<LatestBackup> backup) {
+        Optional<LatestBackup> backup,
+        ServiceEvidence services) {
     public Evidence {
         addresses = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(addresses));
         hosts = Map.copyOf(hosts);
@@ -50,11 +52,18 @@ public record Evidence(
     }
 
     public Evidence withMeasurements(List<MemberHealth> measured) {
-        return new Evidence(time, addresses, facts, hosts, storage, connectionFailures, liveData, measured, backup);
+        return new Evidence(
+                time, addresses, facts, hosts, storage, connectionFailures, liveData, measured, backup, services);
     }
 
     public Evidence withBackup(Optional<LatestBackup> latest) {
-        return new Evidence(time, addresses, facts, hosts, storage, connectionFailures, liveData, measurements, latest);
+        return new Evidence(
+                time, addresses, facts, hosts, storage, connectionFailures, liveData, measurements, latest, services);
+    }
+
+    Evidence withServices(ServiceEvidence observed) {
+        return new Evidence(
+                time, addresses, facts, hosts, storage, connectionFailures, liveData, measurements, backup, observed);
     }
 
     /** Returns the certificates that the control plane and the kubelets use, with the earliest expiry first. */

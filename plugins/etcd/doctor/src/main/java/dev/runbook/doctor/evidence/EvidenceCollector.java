@@ -15,6 +15,8 @@ import dev.runbook.steps.certificates.CertificateFileCollector;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +45,8 @@ public record EvidenceCollector(
     private static final Set<String> CONNECTION_CODES =
             Set.of("unreachable", FactCollector.LOGIN_REFUSED, FactCollector.HOST_HANGS);
 
+    private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
+
     /**
      * Gathers the evidence.
      *
@@ -53,12 +57,17 @@ public record EvidenceCollector(
         var failures = new ConcurrentHashMap<>(findConnectionFailures(known));
         var facts = collectFacts(failures, onHostFinished);
         var peerUrls = listPeerUrls(facts);
+        var services = new ServiceCollector(nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))
+                .collect();
         var hosts = new ConcurrentHashMap<String, HostEvidence>();
         var storage = new ConcurrentHashMap<String, MemberStorage>();
         var reached = new LinkedHashMap<>(NodeSet.runInParallel(facts.hosts().keySet(), name -> {
             var host = facts.of(name);
+            if (failures.containsKey(name)) {
+                return host;
+            }
             try {
-                hosts.put(name, new HostEvidenceCollector(nodes, host, clock).collect(peerUrls, localRuns));
+                hosts.put(name, new HostEvidenceCollector(nodes, host, clock).collect(peerUrls, localRuns, services));
                 if (host.member().isPresent()) {
                     storage.put(
                             name,
@@ -68,9 +77,7 @@ public record EvidenceCollector(
                                             .fileSystems()));
                 }
             } catch (NodeUnreachableException e) {
-                failures.put(
-                        name,
-                        Problem.onHost(name, FactCollector.HOST_HANGS, e.formatMessageWithoutHost(name), e.advice()));
+                failures.put(name, describeLostHost(name, e));
                 return host;
             }
             return host.findMemberStatusIfLeaderKnown().isEmpty()
@@ -89,7 +96,49 @@ public record EvidenceCollector(
                 failures,
                 estimateLiveDataSize(complete),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                services);
+    }
+
+    /**
+     * Watches a control plane whose state is changing, to tell a start from a restart loop, and a late renewal from a
+     * lost Lease. Returns the given evidence at once if the state is stable, or if etcd is down and Kubernetes must fail.
+     *
+     * @param onWatch receives the reason before the watch begins, which lasts up to {@link ServiceEvidence#STARTUP_PERIOD}
+     */
+    public Evidence awaitSettled(Evidence evidence, Consumer<String> onWatch) throws InterruptedException {
+        var services = evidence.services();
+        var reason = services.findReasonToWatch();
+        if (reason.isEmpty()
+                || evidence.facts()
+                        .memberStatuses()
+                        .allMatch(status -> status.leaderId().isEmpty())) {
+            return evidence;
+        }
+        onWatch.accept(reason.get());
+        var lost = new ConcurrentHashMap<String, Problem>();
+        var collector =
+                new ServiceCollector(nodes, evidence.facts(), (name, e) -> lost.put(name, describeLostHost(name, e)));
+        var exits = new ArrayList<ServiceObservation>();
+        var deadline = clock.instant().plus(ServiceEvidence.STARTUP_PERIOD);
+        while (exits.isEmpty()
+                && lost.isEmpty()
+                && services.findReasonToWatch().isPresent()
+                && clock.instant().isBefore(deadline)) {
+            Thread.sleep(WATCH_INTERVAL);
+            var later = collector.collect();
+            services.findEarlyExits(later).stream()
+                    .filter(process -> process.restarts() > 0 && !lost.containsKey(process.host()))
+                    .forEach(process -> exits.addAll(collector.describeExit(process, clock)));
+            services = later;
+        }
+        lost.putAll(evidence.connectionFailures());
+        var settled = collect(List.copyOf(lost.values()), _ -> {});
+        return settled.withServices(settled.services().prepend(exits)).withBackup(evidence.backup());
+    }
+
+    private static Problem describeLostHost(String name, NodeUnreachableException failure) {
+        return Problem.onHost(name, FactCollector.HOST_HANGS, failure.formatMessageWithoutHost(name), failure.advice());
     }
 
     private ClusterFacts collectFacts(Map<String, Problem> failures, Consumer<String> onHostFinished) {

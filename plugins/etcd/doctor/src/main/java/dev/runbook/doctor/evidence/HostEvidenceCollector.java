@@ -51,14 +51,15 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     /** A placeholder run ID that matches no run. It is used to query only the holder of the lock. */
     private static final String NO_RUN = "none";
 
-    HostEvidence collect(List<String> peerUrls, LocalRunRecords localRuns) throws NodeUnreachableException {
+    HostEvidence collect(List<String> peerUrls, LocalRunRecords localRuns, ServiceEvidence services)
+            throws NodeUnreachableException {
         var fileSystems = readFileSystems();
         var apiServerFailure = probeApiServer();
         return new HostEvidence(
                 measureClockOffset(),
                 fileSystems,
                 checkRuntime(),
-                readLogs(apiServerFailure.isPresent()),
+                readLogs(apiServerFailure.isPresent(), services),
                 apiServerFailure,
                 probePeers(peerUrls),
                 findStrayManifests(),
@@ -141,7 +142,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 new HostEvidence.RuntimeFailure(failure.get().reason(), Optional.empty(), ComponentLog.EMPTY));
     }
 
-    private Map<String, ComponentLog> readLogs(boolean apiServerFails) throws NodeUnreachableException {
+    private Map<String, ComponentLog> readLogs(boolean apiServerFails, ServiceEvidence services)
+            throws NodeUnreachableException {
         var unhealthy = new ArrayList<String>();
         for (var component : ControlPlaneComponent.ALL) {
             var state = ComponentState.of(host, component);
@@ -150,23 +152,30 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 case API_SERVER -> !apiServerFails;
                 default -> state.hasProcess();
             };
-            if (state != ComponentState.NOT_CONFIGURED && !healthy) {
+            if (state != ComponentState.NOT_CONFIGURED
+                    && (!healthy || services.findSymptom(host.host(), component).isPresent())) {
                 unhealthy.add(component);
             }
         }
         if (ComponentState.hasStaticPods(host)
                 && (!unhealthy.isEmpty()
+                        || services.findSymptom(host.host(), ComponentState.KUBELET)
+                                .isPresent()
                         || !ComponentState.of(host, ComponentState.KUBELET).hasProcess())) {
             unhealthy.add(ComponentState.KUBELET);
         }
         var logs = new HashMap<String, ComponentLog>();
         for (var component : unhealthy) {
-            var query = ComponentState.findUnit(host, component)
-                    .<HostQuery>map(unit -> new HostQuery.UnitLogQuery(unit.unit()))
-                    .orElseGet(() -> new ControlPlaneQuery.ContainerLogQuery(component));
-            logs.put(component, ComponentLog.parse(queryHostForText(query)));
+            logs.put(component, readLog(component));
         }
         return logs;
+    }
+
+    ComponentLog readLog(String component) throws NodeUnreachableException {
+        var query = ComponentState.findUnit(host, component)
+                .<HostQuery>map(unit -> new HostQuery.UnitLogQuery(unit.unit()))
+                .orElseGet(() -> new ControlPlaneQuery.ContainerLogQuery(component));
+        return ComponentLog.parse(queryHostForText(query));
     }
 
     private Optional<String> probeApiServer() throws NodeUnreachableException {

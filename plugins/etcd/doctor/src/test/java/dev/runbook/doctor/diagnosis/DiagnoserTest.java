@@ -763,7 +763,7 @@ class DiagnoserTest {
         assertThat(cause.formatTitle()).isEqualTo("etcd2: etcd is not running, and the cause is unknown");
         assertThat(cause.evidence().getFirst())
                 .startsWith("etcd log: panic: \\u001b[31mlogin failed with password=******** x")
-                .hasSize(300);
+                .hasSize(600);
     }
 
     @Test

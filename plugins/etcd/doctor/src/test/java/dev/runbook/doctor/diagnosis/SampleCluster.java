@@ -29,6 +29,8 @@ import dev.runbook.doctor.evidence.HostEvidence;
 import dev.runbook.doctor.evidence.LatestBackup;
 import dev.runbook.doctor.evidence.LiveDataEstimate;
 import dev.runbook.doctor.evidence.MemberStorage;
+import dev.runbook.doctor.evidence.ServiceEvidence;
+import dev.runbook.doctor.evidence.ServiceObservation;
 import dev.runbook.transport.NodeLockRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +55,7 @@ final class SampleCluster {
     private final Map<String, Problem> failures = new HashMap<>();
     private final List<CertificateFile> certificates = new ArrayList<>();
     private final List<MemberHealth> measurements = new ArrayList<>();
+    private final List<ServiceObservation> observations = new ArrayList<>();
     private ClusterFacts facts;
     private Optional<LiveDataEstimate> liveData = Optional.empty();
     private Optional<LatestBackup> backup = Optional.empty();
@@ -120,7 +123,8 @@ final class SampleCluster {
                 failures,
                 liveData,
                 measurements,
-                backup);
+                backup,
+                new ServiceEvidence(observations));
     }
 
     ShellCommandBuilder createCommands() {
@@ -151,6 +155,11 @@ final class SampleCluster {
 
     SampleCluster setHash(String host, long hash) {
         return setStorage(host, "hash", Optional.of(new EtcdMemberClient.HashKvResult(hash, -1, 500)));
+    }
+
+    SampleCluster observe(ServiceObservation... observed) {
+        observations.addAll(List.of(observed));
+        return this;
     }
 
     SampleCluster editFacts(String host, UnaryOperator<HostFacts> edit) {

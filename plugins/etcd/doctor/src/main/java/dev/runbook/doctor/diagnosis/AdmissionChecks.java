@@ -1,0 +1,116 @@
+package dev.runbook.doctor.diagnosis;
+
+import dev.runbook.doctor.evidence.ServiceEvidence;
+import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
+import dev.runbook.doctor.evidence.ServiceObservation.EndpointRequest;
+import dev.runbook.doctor.evidence.ServiceObservation.RequiredWebhook;
+import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Finds out why the API servers reject writes although they are ready. */
+record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
+    /** Matches the decision of a policy that works, and that may well accept the objects of the cluster's users. */
+    private static final Pattern POLICY_DECISION =
+            Pattern.compile("denied the request|denied request|violates PodSecurity|(?:exceeded|failed) quota|usage per"
+                    + " (?:Container|Pod)|limit to request ratio|does not support dry run|image policy webhook backend"
+                    + " denied");
+
+    private static final Pattern TIMEOUT = Pattern.compile("(?i)deadline exceeded|timeout exceeded|i/o timeout");
+
+    private ServiceEvidence services() {
+        return cluster.evidence().services();
+    }
+
+    /** Returns the failed writes, except for those that a policy has rejected on all API servers. */
+    List<DryRunWrite> listFailedWrites() {
+        return services().stream(DryRunWrite.class)
+                .filter(write -> write.error().isPresent() && !isRejectedByPolicy(write))
+                .toList();
+    }
+
+    boolean isRejectedByPolicy(DryRunWrite write) {
+        return write.error().filter(POLICY_DECISION.asPredicate()).isPresent() && !isAcceptedAnywhere(write);
+    }
+
+    boolean isAcceptedAnywhere(DryRunWrite write) {
+        return services().stream(DryRunWrite.class)
+                .anyMatch(other ->
+                        other.kind().equals(write.kind()) && other.error().isEmpty());
+    }
+
+    List<Cause> findWebhookCauses() {
+        return services().stream(RequiredWebhook.class)
+                .flatMap(webhook -> checkWebhook(webhook).stream())
+                .toList();
+    }
+
+    private Optional<Cause> checkWebhook(RequiredWebhook webhook) {
+        var mention = "failed calling webhook \"" + webhook.name() + "\"";
+        var writes = listFailedWrites().stream()
+                .filter(write -> write.error().orElseThrow().contains(mention))
+                .toList();
+        var error = Stream.concat(
+                        writes.stream().map(AdmissionChecks::describe),
+                        services().stream(Symptom.class)
+                                .flatMap(symptom -> symptom.evidence().stream())
+                                .filter(line -> line.replace("\\", "").contains(mention)))
+                .findFirst();
+        if (error.isEmpty() && webhook.serviceProblem().isEmpty()) {
+            return Optional.empty();
+        }
+        var evidence = new ArrayList<>(error.stream().toList());
+        webhook.serviceProblem().ifPresent(evidence::add);
+        evidence.add(webhook.configuration() + " has failurePolicy Fail for these resources: "
+                + String.join(", ", webhook.resources()));
+        var hosts = writes.stream()
+                .filter(this::isAcceptedAnywhere)
+                .map(DryRunWrite::host)
+                .distinct()
+                .toList();
+        var bypass =
+                buildBypassStep(webhook, error.filter(TIMEOUT.asPredicate()).isPresent());
+        var summary = "the admission webhook " + webhook.name() + " cannot be called, and blocks writes";
+        if (!hosts.isEmpty()) {
+            return Optional.of(Cause.onHosts(
+                    CauseKind.ADMISSION_WEBHOOK,
+                    hosts,
+                    summary,
+                    evidence,
+                    NextStep.createManualStep(
+                            "Other API servers can call the webhook. Check kube-proxy, the network plugin"
+                                    + " and the firewall on this host, and each replica of the webhook."),
+                    bypass));
+        }
+        var cause = Cause.inCluster(CauseKind.ADMISSION_WEBHOOK, summary, evidence, bypass);
+        // Without a failed request, it is not known whether the selectors of the webhook match any object.
+        return Optional.of(error.isPresent() ? cause : cause.asWarning());
+    }
+
+    /** Builds the patch of a webhook configuration, which is possible because no webhook can intercept it. */
+    private NextStep buildBypassStep(RequiredWebhook webhook, boolean timesOut) {
+        var clients = services().stream(EndpointRequest.class).toList();
+        var client = clients.stream()
+                .filter(request -> request.error().isEmpty())
+                .findFirst()
+                .orElse(clients.getFirst());
+        // A leader gives up the renewal of its Lease after 5 s, which is less than the default timeout of a webhook.
+        var patch = "webhooks: [{name: " + webhook.name() + ", failurePolicy: Ignore"
+                + (timesOut ? ", timeoutSeconds: 1" : "") + "}]";
+        var command = new ArrayList<>(client.kubectl());
+        command.addAll(List.of("patch", webhook.configuration(), "-p", patch));
+        return new NextStep(
+                "Repair the backend of the webhook. If that needs writes or takes too long, let requests pass without"
+                        + " the webhook, and undo this change afterwards.",
+                List.of(commands.formatSequence(client.host(), List.of(command))),
+                "objects are admitted without the webhook's checks and changes while it is down; no data loss");
+    }
+
+    static String describe(DryRunWrite write) {
+        return "Creating a " + write.kind() + " as a dry run failed: "
+                + write.error().orElseThrow();
+    }
+}

@@ -1,0 +1,160 @@
+package dev.runbook.doctor.evidence;
+
+import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
+import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
+import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
+
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.facts.SystemdUnitFacts;
+import dev.runbook.api.model.HostQueryResult;
+import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
+import dev.runbook.doctor.evidence.ServiceObservation.EndpointRequest;
+import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
+import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
+import dev.runbook.steps.shared.ApiServerAddress;
+import dev.runbook.steps.shared.ControlPlaneComponent;
+import dev.runbook.transport.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Asks the components of one host for their health, and sends the requests of a user from that host. */
+final class HostServiceCollector {
+    private static final String METADATA = """
+        "metadata": {"generateName": "runbook-doctor-", "labels": {"app": "runbook-doctor"}}\
+        """;
+
+    /** Meets the restricted Pod Security Standard, and has the limits that a ResourceQuota requires. */
+    private static final String POD = METADATA + """
+        , "spec": {"containers": [{"name": "check", "image": "registry.k8s.io/pause:3.10",
+          "resources": {"limits": {"cpu": "100m", "memory": "64Mi"}},
+          "securityContext": {"runAsNonRoot": true, "allowPrivilegeEscalation": false,
+            "capabilities": {"drop": ["ALL"]}, "seccompProfile": {"type": "RuntimeDefault"}}}]}\
+        """;
+
+    private static final String DEPLOYMENT = METADATA + """
+        , "spec": {"selector": {"matchLabels": {"app": "runbook-doctor"}}, "template": {%s}}\
+        """.formatted(POD);
+
+    private final Node node;
+    private final HostFacts host;
+    private final List<ServiceObservation> found = new ArrayList<>();
+    private Optional<Kubectl> ownServer = Optional.empty();
+
+    HostServiceCollector(Node node, HostFacts host) {
+        this.node = node;
+        this.host = host;
+    }
+
+    /** Returns a client for the host's API server, if {@link #collect} has found that the server is ready. */
+    Optional<Kubectl> ownServer() {
+        return ownServer;
+    }
+
+    List<ServiceObservation> collect() throws NodeUnreachableException {
+        if (ComponentState.hasStaticPods(host)) {
+            sampleProcess(KUBELET);
+        }
+        for (var component : ControlPlaneComponent.ALL) {
+            var sample = sampleProcess(component);
+            if (component.equals(API_SERVER)
+                    && sample.isPresent()
+                    && !sample.get().failsHealthCheck()) {
+                sendRequests(sample.get().passesHealthCheck());
+            }
+        }
+        return found;
+    }
+
+    private Optional<ProcessSample> sampleProcess(String component) throws NodeUnreachableException {
+        var unit = ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
+        // Static pods need a kubelet, even if its unit is masked or has another name.
+        if (unit.isEmpty() && host.manifest(component).isEmpty() && !component.equals(KUBELET)) {
+            return Optional.empty();
+        }
+        var result = new ServiceQuery("doctor_sample_process", List.of(component, unit.orElse(""))).sendTo(node);
+        if (result instanceof HostQueryResult.TextResult(var text)) {
+            var sample = new ProcessSample(host.host(), component, text);
+            found.addAll(sample.toObservations());
+            return Optional.of(sample);
+        }
+        // The facts already show whether etcd is healthy.
+        if (component.equals(ETCD)) {
+            return Optional.empty();
+        }
+        if (result instanceof HostQueryResult.QueryFailure(var reason)) {
+            skip("the health of " + component, reason);
+        } else {
+            found.add(new Symptom(host.host(), component, "is not running", List.of(), true));
+        }
+        return Optional.empty();
+    }
+
+    private void sendRequests(boolean isKnownToBeReady) throws NodeUnreachableException {
+        var server = ApiServerAddress.of(host).map(ApiServerAddress::url);
+        if (server.isEmpty()) {
+            return;
+        }
+        var result = new ServiceQuery("doctor_find_kubeconfig", List.of(server.get())).sendTo(node);
+        if (!(result instanceof HostQueryResult.TextResult(var text))) {
+            skip("API requests", result instanceof HostQueryResult.QueryFailure(var reason) ? reason : "no kubeconfig");
+            return;
+        }
+        var kubeconfig = ServiceQuery.findProperty(text, "kubeconfig").orElse("");
+        var endpoint = new Kubectl(node, List.of("--kubeconfig=" + kubeconfig));
+        var own = endpoint.withServer(server.get());
+        if (!isKnownToBeReady && !checkRequest(own, "/readyz", "fails its health check")) {
+            return;
+        }
+        ownServer = Optional.of(own);
+        found.add(new EndpointRequest(
+                host.host(),
+                ServiceQuery.findProperty(text, "url").orElse("the server in " + kubeconfig),
+                Stream.concat(ServiceQuery.findProperty(text, "kubectl").stream(), own.options().stream())
+                        .toList(),
+                checkEndpoint(endpoint)));
+        found.add(write(own, "v1", "Pod", POD));
+        var name = ClusterObjectReader.findNodeName(host);
+        if (name.isPresent()
+                && new ServiceEvidence(found).findSymptom(host.host(), KUBELET).isEmpty()) {
+            checkRequest(own, "/api/v1/nodes/" + name.get() + "/proxy/healthz", "cannot query the kubelet of its host");
+        }
+    }
+
+    /** Tries twice, because a load balancer may need a failed request to notice that one API server is down. */
+    private static Optional<String> checkEndpoint(Kubectl endpoint) throws NodeUnreachableException {
+        return endpoint.get("/version").error().isEmpty()
+                ? Optional.empty()
+                : endpoint.get("/version").error();
+    }
+
+    private boolean checkRequest(Kubectl server, String path, String summary) throws NodeUnreachableException {
+        var error = server.get(path).error();
+        // A kubelet may run static pods without a node. The nodes are checked separately.
+        error.filter(message -> !message.contains("(NotFound)"))
+                .ifPresent(message -> found.add(
+                        new Symptom(host.host(), API_SERVER, summary, List.of(path + ": " + message), false)));
+        return error.isEmpty();
+    }
+
+    /** Tries the other common kinds. Webhooks apply to all API servers alike, so one server is enough. */
+    static List<DryRunWrite> writeOtherKinds(Kubectl server) throws NodeUnreachableException {
+        return List.of(write(server, "apps/v1", "Deployment", DEPLOYMENT), write(server, "v1", "ConfigMap", METADATA));
+    }
+
+    private static DryRunWrite write(Kubectl server, String version, String kind, String fields)
+            throws NodeUnreachableException {
+        var path = (version.contains("/") ? "/apis/" : "/api/") + version + "/namespaces/default/"
+                + kind.toLowerCase(Locale.ROOT) + "s";
+        var object = "{\"apiVersion\": \"%s\", \"kind\": \"%s\", %s}".formatted(version, kind, fields);
+        return new DryRunWrite(
+                server.host().name(), kind, server.createAsDryRun(path, object).error());
+    }
+
+    private void skip(String subject, String reason) {
+        found.add(new SkippedCheck(subject, Optional.of(host.host()), reason));
+    }
+}

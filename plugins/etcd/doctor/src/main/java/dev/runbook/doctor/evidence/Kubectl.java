@@ -1,0 +1,67 @@
+package dev.runbook.doctor.evidence;
+
+import dev.runbook.api.action.HostConnection;
+import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.model.HostQueryResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Sends API requests with the kubectl of a host. The options select the kubeconfig and the server. */
+record Kubectl(HostConnection host, List<String> options) {
+    private static final int READ_SECONDS = 5;
+
+    /** A webhook may take 30 s, and the API server names the webhook only if the request lasts longer. */
+    private static final int WRITE_SECONDS = 34;
+
+    /** The body of a response, or the error with which the request failed. */
+    record Response(String body, Optional<String> error) {
+        static Response parse(HostQueryResult result) {
+            var fields = result instanceof HostQueryResult.TextResult(var text) ? text.split("\0", 3) : new String[0];
+            if (fields.length < 3) {
+                return new Response("", Optional.of("kubectl could not be run: " + result));
+            }
+            var message = fields[2].isBlank()
+                    ? "kubectl timed out or was killed (exit status " + fields[1] + ")"
+                    : fields[2].strip().replaceAll("\\s*\n\\s*", " ");
+            return new Response(fields[0], Optional.of(message).filter(_ -> !fields[1].equals("0")));
+        }
+
+        /** Returns the objects of a list, or empty if the response is not a list. */
+        Optional<List<JsonNode>> readItems() {
+            try {
+                return Optional.ofNullable(JsonMapper.shared().readTree(body).get("items"))
+                        .map(items -> items.valueStream().toList());
+            } catch (JacksonException notJson) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /** Returns a client that bypasses the load balancer. Every API server certificate has the name "kubernetes". */
+    Kubectl withServer(String url) {
+        return new Kubectl(
+                host,
+                Stream.concat(options.stream(), Stream.of("--server=" + url, "--tls-server-name=kubernetes"))
+                        .toList());
+    }
+
+    Response get(String path) throws NodeUnreachableException {
+        return send("", READ_SECONDS, List.of("get", "--raw", path));
+    }
+
+    /** Passes a new object through authorization, admission and validation, without storing the object. */
+    Response createAsDryRun(String path, String object) throws NodeUnreachableException {
+        return send(object, WRITE_SECONDS, List.of("create", "--raw", path + "?dryRun=All", "-f", "-"));
+    }
+
+    private Response send(String body, int seconds, List<String> request) throws NodeUnreachableException {
+        var arguments = Stream.of(List.of(body, Integer.toString(seconds)), options, request)
+                .flatMap(List::stream)
+                .toList();
+        return Response.parse(new ServiceQuery("doctor_send_request", arguments).sendTo(host));
+    }
+}

@@ -1,0 +1,103 @@
+package dev.runbook.doctor.evidence;
+
+import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
+
+import dev.runbook.doctor.evidence.ServiceObservation.RunningProcess;
+import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
+import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Interprets the output of {@code doctor_sample_process} for a running component. */
+record ProcessSample(String host, String component, String output) {
+    /** A candidate tries to get its Lease at least every 5 s, and an attempt times out after another 5 s. */
+    private static final Duration ELECTION_PERIOD = Duration.ofSeconds(10);
+
+    /** Matches a logged error, except for the conflict with which a candidate loses an election. */
+    private static final Pattern ELECTION_ERROR =
+            Pattern.compile("^(\\S+) stderr F E\\d{4} (?!.*(?:has been modified|already exists))");
+
+    List<ServiceObservation> toObservations() {
+        var found = new ArrayList<ServiceObservation>();
+        found.add(new RunningProcess(
+                host,
+                component,
+                find("id").orElse(""),
+                Duration.ofSeconds(readNumber("age")),
+                readNumber("restarts"),
+                passesHealthCheck() && !output.contains("]leaderElection ")));
+        if (failsHealthCheck()) {
+            found.add(new Symptom(host, component, "fails its health check", List.of(describeResponse()), false));
+        }
+        // The readiness of an API server is also checked in other ways.
+        find("skipped")
+                .or(() -> Optional.of("anonymous requests are rejected").filter(_ -> rejectsAnonymousRequests()))
+                .filter(_ -> !component.equals(API_SERVER))
+                .ifPresent(
+                        reason -> found.add(new SkippedCheck("the health of " + component, Optional.of(host), reason)));
+        findElectionError()
+                .ifPresent(error -> found.add(new Symptom(
+                        host,
+                        component,
+                        "cannot take part in the leader election",
+                        List.of(component + " log: " + error),
+                        true)));
+        return found;
+    }
+
+    boolean passesHealthCheck() {
+        return readNumber("status") == 200;
+    }
+
+    boolean failsHealthCheck() {
+        return find("url").isPresent() && !passesHealthCheck() && !rejectsAnonymousRequests();
+    }
+
+    private boolean rejectsAnonymousRequests() {
+        return readNumber("status") == 401 || readNumber("status") == 403;
+    }
+
+    private String describeResponse() {
+        var failures = output.lines()
+                .filter(line -> line.startsWith("[-]") || line.startsWith("curl: "))
+                .map(line -> line.replace(": reason withheld", ""))
+                .collect(Collectors.joining(", "));
+        return find("url").orElseThrow() + ": "
+                + (failures.isEmpty() ? "HTTP status " + readNumber("status") : failures);
+    }
+
+    private Optional<String> findElectionError() {
+        var line = find("election").orElse("");
+        var error = ELECTION_ERROR.matcher(line);
+        var since = Instant.ofEpochSecond(readNumber("time")).minus(ELECTION_PERIOD);
+        return error.find() && parseTime(error.group(1)).filter(since::isBefore).isPresent()
+                ? ComponentLog.parse(line).findMostRelevantMessage()
+                : Optional.empty();
+    }
+
+    /** Parses a time in RFC 3339 format, or returns empty if the text is not such a time. */
+    static Optional<Instant> parseTime(String text) {
+        try {
+            return Optional.of(Instant.parse(text));
+        } catch (DateTimeParseException notATime) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<String> find(String name) {
+        return ServiceQuery.findProperty(output, name);
+    }
+
+    private long readNumber(String name) {
+        return find(name)
+                .filter(text -> text.matches("\\d{1,12}"))
+                .map(Long::parseLong)
+                .orElse(0L);
+    }
+}

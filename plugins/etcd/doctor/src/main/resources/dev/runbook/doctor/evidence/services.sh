@@ -1,0 +1,127 @@
+# Checks whether the components of a control plane do their job (ServiceQuery.java). The requests are sent from the host,
+# so they take the same network path as those of the components, and no credentials leave the host.
+
+# Prints the properties of a component's process, or reports "not found" if the component is not running.
+doctor_sample_process() { # component unit-or-empty
+    doctor_log=
+    doctor_restarts=0
+    if [ -n "$2" ]; then doctor_find_unit_process "$2"; else doctor_find_process_by_name "$1"; fi
+    doctor_stat=$(cat "/proc/${doctor_pid:-0}/stat" 2>/dev/null) || rb_exit_not_found
+    # The start time is field 22, in hundredths of a second since the boot (proc_pid_stat(5)).
+    doctor_started=$(printf '%s\n' "${doctor_stat##*) }" | cut -d ' ' -f 20)
+    # /proc/uptime may be virtualized in a container, so the start of a new process serves as the current time.
+    doctor_now=$(cut -d ' ' -f 22 /proc/self/stat)
+    printf 'id=%s\nage=%s\nrestarts=%s\n' "$doctor_pid" $(((doctor_now - doctor_started) / 100)) "$doctor_restarts"
+    case $1 in
+        kube-controller-manager) doctor_sample_controller 10257 ;;
+        kube-scheduler) doctor_sample_controller 10259 ;;
+        kube-apiserver) doctor_request_secure_health 6443 readyz ;;
+        kubelet)
+            doctor_request_health http "$(doctor_print_kubelet_setting healthz-bind-address healthzBindAddress 127.0.0.1)" \
+                "$(doctor_print_kubelet_setting healthz-port healthzPort 10248)" healthz
+            ;;
+    esac
+}
+
+doctor_find_unit_process() { # unit
+    doctor_pid=
+    doctor_properties=$(timeout 5 systemctl show --property=MainPID,NRestarts -- "$1")
+    for doctor_item in $doctor_properties; do
+        case $doctor_item in
+            MainPID=*) doctor_pid=${doctor_item#*=} ;;
+            NRestarts=*) doctor_restarts=${doctor_item#*=} ;;
+        esac
+    done
+}
+
+# Ignores processes outside the host's network, which belong to workloads. The kernel keeps 15 characters of a name.
+doctor_find_process_by_name() { # component
+    doctor_pid=
+    doctor_matches=$(grep -lsxF -- "$(printf '%.15s' "$1")" /proc/[0-9]*/comm) || :
+    for doctor_item in $doctor_matches; do
+        doctor_item=${doctor_item%/comm}
+        # shellcheck disable=SC3013 # -ef is in dash, bash and busybox, and in POSIX since 2024
+        if [ "$doctor_item/net/dev" -ef /proc/self/net/dev ]; then doctor_pid=${doctor_item#/proc/}; fi
+    done
+    # shellcheck disable=SC2012 # the kubelet generates these file names, and ls sorts them by time
+    doctor_log=$(ls -t /var/log/pods/kube-system_*/"$1"/*.log 2>/dev/null | head -n 1)
+    # The kubelet names a log after the restart count of its container.
+    doctor_restarts=${doctor_log##*/}
+    doctor_restarts=${doctor_restarts%.log}
+}
+
+doctor_print_flag() { # name default
+    doctor_value=$(tr '\000' '\n' <"/proc/$doctor_pid/cmdline" | sed -n -e "s/^--$1=//p" -e "/^--$1\$/{n;p;}" | tail -n 1)
+    printf '%s' "${doctor_value:-$2}"
+}
+
+doctor_print_kubelet_setting() { # flag field default
+    doctor_value=$(sed -n "s/^[ \"]*$2\"*: *[\"']*\([0-9a-fA-F.:]*\).*/\1/p" "$(doctor_print_flag config /dev/null)" \
+        "$(doctor_print_flag config-dir /dev/null)"/*.conf 2>/dev/null | tail -n 1)
+    doctor_print_flag "$1" "${doctor_value:-$3}"
+}
+
+# A standby instance that cannot reach the API passes its health check, but logs a failed election every few seconds.
+doctor_sample_controller() { # default-port
+    printf 'time=%s\n' "$(date +%s)"
+    printf 'election=%s\n' "$(tail -n 200 -- "${doctor_log:-/dev/null}" | grep -F leaderelection.go | tail -n 1)"
+    doctor_request_secure_health "$1" healthz
+}
+
+doctor_request_secure_health() { # default-port path
+    doctor_request_health https "$(doctor_print_flag bind-address 0.0.0.0)" "$(doctor_print_flag secure-port "$1")" "$2"
+}
+
+# The certificates of these ports are usually self-signed, and the request carries no credentials.
+doctor_request_health() { # scheme address port path
+    case $2 in
+        0.0.0.0 | ::) doctor_url=$1://127.0.0.1:$3/$4 ;;
+        *:*) doctor_url="$1://[$2]:$3/$4" ;;
+        *) doctor_url=$1://$2:$3/$4 ;;
+    esac
+    if [ "$3" = 0 ]; then
+        echo 'skipped=the health port is disabled'
+    elif rb_has_command curl; then
+        printf 'url=%s\n' "$doctor_url"
+        curl -q -gksS --noproxy '*' --max-time 5 -w '\nstatus=%{http_code}\n' "$doctor_url?verbose" </dev/null 2>&1 || :
+    else
+        echo 'skipped=curl is not installed'
+    fi
+}
+
+# Prints the paths of kubectl and of an administrator's kubeconfig, and the URL in that file. The kubeconfig of root may
+# belong to another cluster, so it counts only if it works with the host's own API server.
+doctor_find_kubeconfig() { # server
+    doctor_extend_path
+    rb_has_command kubectl || rb_refuse "kubectl is not installed"
+    doctor_kubeconfig=/etc/kubernetes/admin.conf
+    if [ ! -f "$doctor_kubeconfig" ]; then
+        doctor_kubeconfig=/root/.kube/config
+        doctor_run_kubectl 5 "--kubeconfig=$doctor_kubeconfig" "--server=$1" --tls-server-name=kubernetes get --raw /api \
+            </dev/null >/dev/null 2>&1 || rb_refuse "/etc/kubernetes/admin.conf does not exist"
+    fi
+    printf 'kubectl=%s\nkubeconfig=%s\n' "$(command -v kubectl)" "$doctor_kubeconfig"
+    [ "$(grep -c '^ *server:' "$doctor_kubeconfig")" != 1 ] || sed -n 's/^ *server: */url=/p' "$doctor_kubeconfig"
+}
+
+# The secure_path of sudo may lack the directories in which kubespray and kubeasz install kubectl.
+doctor_extend_path() {
+    PATH=$PATH:/usr/local/bin:/opt/bin:/opt/kube/bin
+}
+
+# Without --cache-dir, kubectl would write to ~/.kube.
+doctor_run_kubectl() { # seconds argument...
+    doctor_seconds=$1
+    shift
+    timeout -k 1 $((doctor_seconds + 3)) kubectl --cache-dir=/dev/null "--request-timeout=${doctor_seconds}s" "$@" 3<&- 4>&- 9>&-
+}
+
+# Prints the response, the exit status and the error messages of kubectl, separated by zero bytes.
+doctor_send_request() { # body seconds argument...
+    doctor_extend_path
+    doctor_body=$1
+    shift
+    doctor_status=0
+    { doctor_error=$(printf '%s' "$doctor_body" | doctor_run_kubectl "$@" 2>&1 >&5) || doctor_status=$?; } 5>&1
+    printf '\000%s\000%s' "$doctor_status" "$doctor_error"
+}

@@ -1,0 +1,150 @@
+package dev.runbook.doctor.diagnosis;
+
+import static dev.runbook.doctor.diagnosis.SampleCluster.stacked;
+import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.controlplane.model.KubeadmFiles;
+import dev.runbook.doctor.evidence.ServiceObservation.DryRunWrite;
+import dev.runbook.doctor.evidence.ServiceObservation.EndpointRequest;
+import dev.runbook.doctor.evidence.ServiceObservation.ObservedLease;
+import dev.runbook.doctor.evidence.ServiceObservation.RequiredWebhook;
+import dev.runbook.doctor.evidence.ServiceObservation.RunningProcess;
+import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the diagnosis of clusters whose members and API servers are ready. */
+class ServiceChecksTest {
+    private static final String SCHEDULER = "kube-scheduler";
+    private static final Optional<String> OK = Optional.empty();
+    private static final ObservedLease EXPIRED =
+            new ObservedLease(SCHEDULER, "cp1", Duration.ofSeconds(80), Duration.ofSeconds(15));
+    private static final RequiredWebhook WEBHOOK = new RequiredWebhook(
+            "check.example.com",
+            "validatingwebhookconfiguration/policy",
+            List.of("*"),
+            Optional.of("The Service a/b does not exist."));
+
+    private static SampleCluster respondWith(Optional<String> endpointError, Optional<String> writeError) {
+        var cluster = stacked();
+        List.of("cp1", "cp2", "cp3")
+                .forEach(host -> cluster.observe(
+                        new EndpointRequest(host, "https://api.example:6443", List.of("kubectl"), endpointError),
+                        new DryRunWrite(host, "Pod", writeError)));
+        return cluster;
+    }
+
+    private static Diagnosis assertDiagnosis(SampleCluster cluster, String verdict, String... titles) {
+        var diagnosis = cluster.diagnose();
+        assertThat(diagnosis.causes()).extracting(Cause::formatTitle).containsExactly(titles);
+        assertThat(diagnosis.verdict()).startsWith(verdict);
+        return diagnosis;
+    }
+
+    @Test
+    void reportsEndpointInsteadOfNodesThatCannotReachIt() {
+        assertDiagnosis(
+                respondWith(Optional.of("connection refused"), OK)
+                        .observe(new Symptom("cp1", KUBELET, "has a node that is not ready", List.of(), true)),
+                "Outage: the control plane endpoint",
+                "the control plane endpoint does not respond");
+    }
+
+    @Test
+    void reportsWebhookInsteadOfLeadersThatItHasStopped() {
+        var diagnosis = assertDiagnosis(
+                respondWith(OK, Optional.of("failed calling webhook \"check.example.com\": service \"b\" not found"))
+                        .observe(WEBHOOK, EXPIRED)
+                        .stopContainer("cp1", SCHEDULER),
+                "Outage: the API rejects writes",
+                "the admission webhook check.example.com cannot be called, and blocks writes");
+        assertThat(diagnosis.causes().getFirst().steps().getFirst().commands())
+                .containsExactly("ssh cp1 \"kubectl patch validatingwebhookconfiguration/policy -p"
+                        + " 'webhooks: [{name: check.example.com, failurePolicy: Ignore}]'\"");
+    }
+
+    @Test
+    void warnsAboutWebhookWithoutBackendThatNoTestObjectMatches() {
+        assertThat(respondWith(OK, OK).observe(WEBHOOK).diagnose().verdict()).startsWith("At risk");
+    }
+
+    @Test
+    void statesInVerdictThatPolicyRejectedTestObject() {
+        var cluster = respondWith(OK, Optional.of("admission webhook \"a.b.c\" denied the request: no owner label"));
+        assertThat(assertDiagnosis(cluster, "Healthy").verdict())
+                .endsWith("Not checked: creating a Pod (a policy rejects the test object).");
+    }
+
+    @Test
+    void reportsOnlyApiServerThatRejectsWrites() {
+        assertDiagnosis(
+                stacked()
+                        .observe(
+                                new DryRunWrite("cp1", "Pod", OK),
+                                new DryRunWrite("cp2", "Pod", Optional.of("violates PodSecurity"))),
+                "Degraded",
+                "cp2: kube-apiserver is ready but rejects writes, and the cause is unknown");
+    }
+
+    @Test
+    void reportsExpiredKubeconfigInsteadOfOutage() {
+        var error = Optional.of("error: You must be logged in to the server (Unauthorized)");
+        var cluster = respondWith(error, error);
+        List.of("cp1", "cp2", "cp3")
+                .forEach(host -> cluster.addCertificate(host, KubeadmFiles.ADMIN, Duration.ofDays(-1)));
+        assertDiagnosis(cluster, "At risk", "cp1, cp2, cp3: 3 certificates have expired");
+    }
+
+    @Test
+    void reportsExpiredLeaseUnlessElectionIsTurnedOff() {
+        var cluster = stacked().observe(EXPIRED);
+        assertDiagnosis(cluster, "Outage", "no kube-scheduler is the leader");
+        assertDiagnosis(
+                cluster.observe(new RunningProcess("cp1", SCHEDULER, "7", Duration.ofDays(1), 0, true)), "Healthy");
+    }
+
+    @Test
+    void reportsRestartLoopNextToFaultOfOtherHost() {
+        assertDiagnosis(
+                stacked()
+                        .setUnit("cp1", "kubelet.service", "inactive")
+                        .observe(new Symptom("cp3", SCHEDULER, "keeps restarting", List.of(), false)),
+                "Degraded",
+                "cp1: kubelet is stopped",
+                "cp3: kube-scheduler keeps restarting, and the cause is unknown");
+    }
+
+    @Test
+    void mergesOnlyHostsThatFailForSameReason() {
+        var cluster = stacked();
+        Map.of("cp1", "cp1 lost 10.0.0.1", "cp2", "no profile", "cp3", "cp3 lost 10.0.0.3")
+                .forEach((host, error) ->
+                        cluster.stopContainer(host, SCHEDULER).addLog(host, SCHEDULER, "Error: " + error));
+        assertThat(cluster.diagnose().causes())
+                .extracting(Cause::hosts)
+                .containsExactly(List.of("cp1", "cp3"), List.of("cp2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Error: CHAIN the reason",
+                "t stderr P Error: CHAIN the rea\nt stderr F son",
+                "E0102 03:04:05.6 1 run.go:72] \"command failed\" err=<\n\tCHAIN\n\tthe reason\n >",
+                "{\"msg\":\"command failed\",\"err\":\"CHAIN the reason\"}"
+            })
+    void keepsEndOfErrorChain(String log) {
+        var cluster = stacked()
+                .stopContainer("cp1", SCHEDULER)
+                .addLog("cp1", SCHEDULER, log.replace("CHAIN", "failed to start: ".repeat(200)));
+        assertThat(cluster.diagnose().causes().getFirst().evidence().getFirst())
+                .contains("the reason")
+                .hasSize(600);
+    }
+}
