@@ -113,6 +113,7 @@ class HintsTest {
             "--hostname-override",
             "--node-ip",
             "--provider-id",
+            "--kubeconfig",
             "--kubeconfig-dir",
             "--config",
             "--cluster-reset",

@@ -16,7 +16,7 @@ public final class FilePathFlags {
     private static final Set<String> EXCLUDED_FLAGS =
             Set.of("bootstrap-kubeconfig", "log-file", "lock-file", "pid-file", "audit-log-file");
 
-    private static final Map<String, String> KEY_FLAG_BY_CERTIFICATE_FLAG = Map.of(
+    public static final Map<String, String> KEY_FLAG_BY_CERTIFICATE_FLAG = Map.of(
             "cert-file", "key-file",
             "peer-cert-file", "peer-key-file",
             "client-cert-file", "client-key-file",
@@ -50,7 +50,7 @@ public final class FilePathFlags {
         return flags;
     }
 
-    static boolean isInputFile(CommandLineFlag flag) {
+    public static boolean isInputFile(CommandLineFlag flag) {
         return flag.value().startsWith("/")
                 && INPUT_FILE_FLAG.matcher(flag.name()).matches()
                 && !EXCLUDED_FLAGS.contains(flag.name());

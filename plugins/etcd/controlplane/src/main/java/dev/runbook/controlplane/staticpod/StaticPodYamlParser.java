@@ -8,7 +8,7 @@ import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Parses YAML and JSON files in the static pod directory in the same way as the kubelet. */
-final class StaticPodYamlParser {
+public final class StaticPodYamlParser {
     private static final int MAX_MANIFEST_LENGTH = 256 * 1024;
 
     /**
@@ -16,7 +16,7 @@ final class StaticPodYamlParser {
      * does. The parser's buffer is large enough for a whole file, because snakeyaml-engine 3.0.1 fails if the buffer
      * ends in the middle of a surrogate pair.
      */
-    static final YAMLMapper MAPPER = YAMLMapper.builder(YAMLFactory.builder()
+    public static final YAMLMapper MAPPER = YAMLMapper.builder(YAMLFactory.builder()
                     .loadSettings(LoadSettings.builder()
                             .setBufferSize(MAX_MANIFEST_LENGTH + 1)
                             .build())

@@ -3,8 +3,10 @@ package dev.runbook.steps.controlplane;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
 import dev.runbook.api.model.PathResolution;
+import dev.runbook.api.model.Problem;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
+import dev.runbook.api.step.FactRequest;
 import dev.runbook.api.step.RawStepParameter;
 import dev.runbook.api.step.StepConditions;
 import dev.runbook.api.step.StepConditions.LintableParameter;
@@ -54,7 +56,12 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
                     + " restart: the kubelet restarts a pod when its manifest changes, whereas a unit reads its"
                     + " files only at the next start.")
             @Default("false")
-            boolean unitsOnly) {
+            boolean unitsOnly,
+
+            @Doc("Problem codes to report as warnings instead of errors. Use `broken-reference` if a path, address"
+                    + " or certificate in the new configuration is right although it cannot be resolved during"
+                    + " planning.")
+            List<String> allow) {
         public Parameters {
             if (flags.isEmpty() && hostPaths.isEmpty() && volumes.isEmpty() && env.isEmpty() && dataDir.isEmpty()) {
                 throw new IllegalArgumentException(
@@ -116,9 +123,9 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
                 "patch-manifest",
                 Parameters.class,
                 "Changes flags, hostPath volumes, environment variables or the data directory in a static pod manifest"
-                        + " or in the files of a systemd unit, and preserves all other content. A running etcd or API"
-                        + " server pod is restarted, on one host at a time. A unit picks up the change at its next"
-                        + " start.");
+                    + " or in the files of a systemd unit, and preserves all other content. A running etcd or API"
+                    + " server pod is restarted, on one host at a time. A unit picks up the change at its next start."
+                    + " The plan is refused if the change breaks a reference, such as a path that no volume covers.");
     }
 
     @Override
@@ -128,6 +135,14 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
                         parameters.field("part").hasValue(ETCD)
                                 ? extractLintableParameters(parameters)
                                 : List.<StepConditions.LintableParameter>of());
+    }
+
+    @Override
+    public List<FactRequest> listFactRequests(Parameters parameters, HostFacts host) {
+        return new PatchReferenceCheck(parameters, host)
+                .listQueries().stream()
+                        .<FactRequest>map(FactRequest.QueryRequest::new)
+                        .toList();
     }
 
     @Override
@@ -163,11 +178,17 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
                     "the configuration of " + parameters.part() + " cannot be changed safely: " + e.getMessage(),
                     e.hint().orElse("edit the configuration manually before the run, and remove this step"));
         }
-        return actions.isEmpty()
-                ? PlannedActions.noOp("the component's configuration already has the requested values")
+        if (actions.isEmpty()) {
+            return PlannedActions.noOp("the component's configuration already has the requested values");
+        }
+        var problems =
+                new PatchReferenceCheck(parameters, context.facts()).findProblems(context.general(), edit.fileDiffs());
+        return problems.stream().anyMatch(Problem::isError)
+                ? new StepPlan.PlanningFailure(problems)
                 : PlannedActions.builder()
                         .actions(RollingRestart.addHealthChecks(context, actions.toList()))
                         .diffs(edit.fileDiffs())
+                        .warnings(problems)
                         .build();
     }
 
@@ -177,7 +198,7 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
                         && ApiServerFacts.of(host).isPresent());
     }
 
-    private static String applyEdits(String text, Parameters parameters) throws MemberConfigException {
+    static String applyEdits(String text, Parameters parameters) throws MemberConfigException {
         var manifest = EtcdConfigEditor.applyFlagChanges(text, EtcdFlagChanges.forSettingFlags(parameters.flags()));
         for (var volume : parameters.hostPaths().entrySet()) {
             manifest = manifest.withHostPath(volume.getKey(), volume.getValue());

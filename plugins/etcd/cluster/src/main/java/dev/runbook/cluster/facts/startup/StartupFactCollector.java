@@ -6,6 +6,8 @@ import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.api.model.SensitiveString;
 import dev.runbook.controlplane.action.ControlPlaneQuery;
+import dev.runbook.controlplane.configuration.HostResources;
+import dev.runbook.controlplane.configuration.UnitCommandLine;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.EncryptionConfigFile;
 import dev.runbook.controlplane.facts.ManifestDirectory;
@@ -26,9 +28,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -50,10 +49,6 @@ public final class StartupFactCollector {
     private static final List<HostQuery> ADDRESS_TABLES = List.of(
             new HostQuery.TextFileQuery("/proc/net/fib_trie", MAX_TABLE_BYTES),
             new HostQuery.TextFileQuery("/proc/net/if_inet6", MAX_TABLE_BYTES));
-
-    private static final Pattern LOCAL_IPV4 = Pattern.compile("\\|-- ([0-9.]+)\\s+/32 host LOCAL");
-
-    private static final Pattern LOCAL_IPV6 = Pattern.compile("(?m)^([0-9a-f]{32}) ");
 
     private final Node node;
     private final PrerequisiteCollector needs = new PrerequisiteCollector();
@@ -103,7 +98,7 @@ public final class StartupFactCollector {
                 .sorted(Comparator.comparing(SystemdUnitFacts::unit))
                 .toList();
         var texts = readTextFiles(running.stream()
-                .flatMap(unit -> new SystemdUnitPrerequisiteFinder(unit).listEnvironmentFiles().stream())
+                .flatMap(unit -> new UnitCommandLine(unit).listEnvironmentFiles().stream())
                 .toList());
         running.forEach(unit -> new SystemdUnitPrerequisiteFinder(unit)
                 .add(
@@ -237,18 +232,8 @@ public final class StartupFactCollector {
     /** Returns the host's IP addresses, or an empty list if they cannot be read. */
     public static List<String> readHostAddresses(Node node) throws NodeUnreachableException {
         var results = node.query(ADDRESS_TABLES, ADDRESS_DEADLINE);
-        return Stream.concat(
-                        LOCAL_IPV4
-                                .matcher(getQueryResultText(results.getFirst()))
-                                .results()
-                                .map(found -> found.group(1)),
-                        LOCAL_IPV6
-                                .matcher(getQueryResultText(results.getLast()))
-                                .results()
-                                .map(found -> found.group(1).replaceAll("(....)(?!$)", "$1:")))
-                .distinct()
-                .filter(address -> !address.startsWith("127."))
-                .toList();
+        return HostResources.parseAddresses(
+                getQueryResultText(results.getFirst()) + "\n" + getQueryResultText(results.getLast()));
     }
 
     private static String getQueryResultText(HostQueryResult result) {
@@ -260,19 +245,6 @@ public final class StartupFactCollector {
      * in its flags.
      */
     private record SystemdUnitPrerequisiteFinder(SystemdUnitFacts unit) {
-        private static final Pattern COMMAND = Pattern.compile("\\{ path=(\\S+) ; argv\\[\\]=(.*?) ; ignore_errors=");
-        private static final Pattern FILE = Pattern.compile("(/\\S+) \\(ignore_errors=(yes|no)\\)");
-        private static final Pattern VARIABLE = Pattern.compile("\\$\\{?([A-Za-z_][A-Za-z0-9_]*)\\}?");
-        private static final Pattern ASSIGNMENT =
-                Pattern.compile("\"([A-Za-z_]\\w*)=([^\"]*)\"|([A-Za-z_]\\w*)=(\\S*)");
-
-        List<String> listEnvironmentFiles() {
-            return FILE.matcher(getProperty("EnvironmentFiles"))
-                    .results()
-                    .map(found -> found.group(1))
-                    .toList();
-        }
-
         /**
          * Registers with the given collector the files and other resources that the systemd unit needs in order to
          * start.
@@ -288,31 +260,19 @@ public final class StartupFactCollector {
                 // executes daemon-reload.
                 needs.addPath(component, StartupRequirement.RequiredFileType.PLAIN_FILE, fragment, Optional.empty());
             }
-            FILE.matcher(getProperty("EnvironmentFiles"))
-                    .results()
-                    .filter(found -> found.group(2).equals("no"))
-                    .forEach(found -> needs.addPath(
-                            component,
-                            StartupRequirement.RequiredFileType.PLAIN_FILE,
-                            found.group(1),
-                            Optional.empty()));
-            var command = COMMAND.matcher(getProperty("ExecStart"));
-            var arguments = new ArrayList<String>();
-            if (command.find()) {
-                needs.addPath(
-                        component, StartupRequirement.RequiredFileType.PROGRAM, command.group(1), Optional.empty());
-                var environment = buildEnvironment(texts);
-                for (var argument : command.group(2).split("\\s+", -1)) {
-                    arguments.addAll(
-                            List.of(expandVariables(argument, environment).split("\\s+", -1)));
-                }
-                // If a wrapper such as nice or numactl starts the component, the component's own binary is also a
-                // prerequisite.
-                arguments.stream()
-                        .filter(argument -> argument.startsWith("/") && argument.endsWith("/" + component))
-                        .forEach(argument -> needs.addPath(
-                                component, StartupRequirement.RequiredFileType.PROGRAM, argument, Optional.empty()));
-            }
+            var command = new UnitCommandLine(unit);
+            command.listRequiredEnvironmentFiles()
+                    .forEach(path -> needs.addPath(
+                            component, StartupRequirement.RequiredFileType.PLAIN_FILE, path, Optional.empty()));
+            var arguments = command.expandArguments(texts);
+            // If a wrapper such as nice or numactl starts the component, the component's own binary is also a
+            // prerequisite.
+            Stream.concat(
+                            command.findBinary().stream(),
+                            arguments.stream()
+                                    .filter(argument -> argument.startsWith("/") && argument.endsWith("/" + component)))
+                    .forEach(path -> needs.addPath(
+                            component, StartupRequirement.RequiredFileType.PROGRAM, path, Optional.empty()));
             // Take --config-file from the command line. If that flag is set, etcd's effective flags come from the
             // configuration file and do not include --config-file itself.
             var used =
@@ -326,38 +286,6 @@ public final class StartupFactCollector {
 
         private Optional<String> findUser() {
             return Optional.of(getProperty("User")).filter(user -> !user.isBlank() && !user.equals("root"));
-        }
-
-        private Map<String, String> buildEnvironment(Map<String, String> texts) {
-            var environment = new HashMap<String, String>();
-            parseAssignments(environment, getProperty("Environment"));
-            listEnvironmentFiles()
-                    .forEach(path -> Optional.ofNullable(texts.get(path))
-                            .ifPresent(text -> text.lines()
-                                    .map(String::strip)
-                                    .filter(line ->
-                                            !line.startsWith("#") && !line.startsWith(";") && line.contains("="))
-                                    .forEach(line -> environment.put(
-                                            line.substring(0, line.indexOf('=')).strip(),
-                                            line.substring(line.indexOf('=') + 1)
-                                                    .strip()
-                                                    .replaceAll("^([\"'])(.*)\\1$", "$2")))));
-            return environment;
-        }
-
-        private static void parseAssignments(Map<String, String> environment, String text) {
-            ASSIGNMENT
-                    .matcher(text)
-                    .results()
-                    .forEach(found -> environment.put(
-                            found.group(1) == null ? found.group(3) : found.group(1),
-                            found.group(1) == null ? found.group(4) : found.group(2)));
-        }
-
-        private static String expandVariables(String argument, Map<String, String> environment) {
-            return VARIABLE.matcher(argument)
-                    .replaceAll((MatchResult found) ->
-                            Matcher.quoteReplacement(environment.getOrDefault(found.group(1), "")));
         }
 
         private String getProperty(String name) {

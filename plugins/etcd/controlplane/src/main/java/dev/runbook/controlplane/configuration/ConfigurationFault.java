@@ -1,0 +1,27 @@
+package dev.runbook.controlplane.configuration;
+
+/**
+ * A reference in the configuration of a component that does not resolve.
+ *
+ * @param setting the name of the {@link ComponentSetting} that contains the reference
+ * @param file the path on the host of the file that is most likely wrong
+ * @param description a statement that names the setting, without a final period
+ * @param remedy an instruction that starts in lowercase and has no final period
+ */
+public record ConfigurationFault(
+        String component, String setting, String file, Certainty certainty, String description, String remedy) {
+    /** Returns whether another fault, from another host or time, concerns the same setting and is equally certain. */
+    public boolean isEquivalentTo(ConfigurationFault other) {
+        return setting.equals(other.setting) && certainty == other.certainty;
+    }
+
+    /** How certain it is that the component cannot work with the fault. */
+    public enum Certainty {
+        /** The component cannot start. */
+        CERTAIN,
+        /** Only an unusual installation works, such as one whose image contains the file. */
+        LIKELY,
+        /** Common installations work, such as one that advertises an address behind NAT. */
+        POSSIBLE
+    }
+}

@@ -1,0 +1,99 @@
+package dev.runbook.controlplane.configuration;
+
+import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Reads the settings of a static pod, and checks its volumes. */
+record PodSettingsReader(ComponentConfiguration configuration, String file, JsonNode pod) {
+    void read() {
+        var spec = pod.path("spec");
+        var container = findNamed(spec.path("containers"), configuration.component())
+                .orElse(spec.path("containers").path(0));
+        if (!pod.path("kind").asString("").equals("Pod")
+                || !pod.path("apiVersion").asString("").equals("v1")
+                || !container.isObject()) {
+            configuration.addFault(
+                    "manifest",
+                    file,
+                    Certainty.CERTAIN,
+                    file + " does not define a pod",
+                    "correct apiVersion, kind and spec.containers in " + file);
+            return;
+        }
+        configuration.addCommandLine(
+                Stream.of("command", "args")
+                        .flatMap(list -> container.path(list).valueStream())
+                        .map(word -> word.asString(""))
+                        .toList(),
+                _ -> file);
+        addFieldsExcept(container, Set.of("command", "args"));
+        addFieldsExcept(spec, Set.of("containers"));
+        for (var field : List.of("name", "namespace")) {
+            configuration.addFields("metadata." + field, pod.path("metadata").path(field), file, "");
+        }
+        var mounts = container
+                .path("volumeMounts")
+                .valueStream()
+                .map(this::readMount)
+                .toList();
+        new FileReferenceResolver(configuration, Optional.of(mounts)).resolveAll();
+    }
+
+    private static Optional<JsonNode> findNamed(JsonNode list, String name) {
+        return list.valueStream()
+                .filter(item -> item.path("name").asString("").equals(name))
+                .findFirst();
+    }
+
+    private void addFieldsExcept(JsonNode node, Set<String> excluded) {
+        node.properties().stream()
+                .filter(field -> !excluded.contains(field.getKey()))
+                .forEach(field -> configuration.addFields(field.getKey(), field.getValue(), file, ""));
+    }
+
+    private FileReferenceResolver.VolumeMount readMount(JsonNode mount) {
+        var name = mount.path("name").asString("");
+        if (findNamed(pod.path("spec").path("volumes"), name).isEmpty()) {
+            configuration.addFault(
+                    "volumeMounts[" + name + "]",
+                    file,
+                    Certainty.CERTAIN,
+                    "volumeMounts refers to the volume " + name + ", but the pod has no such volume",
+                    "add the volume, or correct its name");
+        }
+        var hostPath = configuration.find("volumes[" + name + "].hostPath.path");
+        hostPath.ifPresent(path -> configuration
+                .findValue("volumes[" + name + "].hostPath.type")
+                .ifPresent(type -> checkType(path, type)));
+        return new FileReferenceResolver.VolumeMount(
+                name,
+                mount.path("mountPath").asString(""),
+                hostPath.filter(_ -> !mount.has("subPathExpr"))
+                        .map(path -> path.value() + "/" + mount.path("subPath").asString("")),
+                mount.path("readOnly").asString("").equals("true"));
+    }
+
+    private void checkType(ComponentSetting path, String type) {
+        var found = configuration.resources().lookUpFile(path.value()).type();
+        boolean matches = switch (found) {
+            case MISSING -> type.endsWith("OrCreate");
+            case FILE -> type.startsWith("File");
+            case DIRECTORY -> type.startsWith("Directory");
+            case OTHER -> type.equals("Socket") || type.endsWith("Device");
+            case UNKNOWN -> true;
+        };
+        if (!matches && !type.isEmpty()) {
+            configuration.reject(
+                    path,
+                    Certainty.CERTAIN,
+                    found == HostFile.Type.MISSING
+                            ? "the path does not exist, which the type " + type + " requires"
+                            : "the path does not have the type " + type,
+                    "correct the path or the type of the volume");
+        }
+    }
+}
