@@ -104,6 +104,7 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
                         createApiServerChecks()
                                 .buildStartStep(
                                         "Start the API server now, instead of waiting for its next automatic restart."))
+                .asSymptomOf(API_SERVER, "cannot connect to etcd")
                 .withAlternative(NextStep.createInspectionStep(
                         "If the API server exits again, check its etcd client certificate and read its log.",
                         commands.formatShowLog(host, API_SERVER))));

@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  * @param evidence the observations that support the summary, one per line
  * @param steps the recommended step, followed by the alternatives. A step that loses data is never listed before a step
  *     that does not.
+ * @param failure the component that fails, if the cause concerns a single component
  */
 public record Cause(
         CauseKind kind,
@@ -33,7 +35,8 @@ public record Cause(
         List<String> hosts,
         String summary,
         List<String> evidence,
-        List<NextStep> steps) {
+        List<NextStep> steps,
+        Optional<ComponentFailure> failure) {
     private static final int MAX_EVIDENCE_LENGTH = 600;
 
     /** The kinds whose summary fits many different faults, so that only the evidence tells the faults apart. */
@@ -54,6 +57,19 @@ public record Cause(
                 .toList();
         steps = List.copyOf(steps);
     }
+
+    public Cause(
+            CauseKind kind,
+            Severity severity,
+            List<String> hosts,
+            String summary,
+            List<String> evidence,
+            List<NextStep> steps) {
+        this(kind, severity, hosts, summary, evidence, steps, Optional.empty());
+    }
+
+    /** A component that fails. {@code symptom} states what was observed, and is present only if the reason is unknown. */
+    public record ComponentFailure(String component, Optional<String> symptom) {}
 
     static Cause onHost(CauseKind kind, HostFacts host, String summary, List<String> evidence, NextStep... steps) {
         return onHosts(kind, List.of(host.host()), summary, evidence, steps);
@@ -81,8 +97,21 @@ public record Cause(
                 List.of(NextStep.fromHint(problem.next())));
     }
 
+    Cause withComponent(String component) {
+        return withFailure(new ComponentFailure(component, Optional.empty()));
+    }
+
+    /** Marks the cause as a mere symptom, such as "is not running", which a better explanation may replace. */
+    Cause asSymptomOf(String component, String symptom) {
+        return withFailure(new ComponentFailure(component, Optional.of(component + " " + symptom)));
+    }
+
+    private Cause withFailure(ComponentFailure other) {
+        return new Cause(kind, severity, hosts, summary, evidence, steps, Optional.of(other));
+    }
+
     Cause asWarning() {
-        return new Cause(kind, Severity.WARNING, hosts, summary, evidence, steps);
+        return new Cause(kind, Severity.WARNING, hosts, summary, evidence, steps, failure);
     }
 
     Cause withAlternative(NextStep step) {
@@ -92,7 +121,8 @@ public record Cause(
                 hosts,
                 summary,
                 evidence,
-                Stream.concat(steps.stream(), Stream.of(step)).toList());
+                Stream.concat(steps.stream(), Stream.of(step)).toList(),
+                failure);
     }
 
     public boolean isError() {

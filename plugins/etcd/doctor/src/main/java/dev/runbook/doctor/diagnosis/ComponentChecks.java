@@ -38,7 +38,8 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         return checkComponentIsConfigured()
                 .or(this::checkRequiredFiles)
                 .or(this::checkExitReason)
-                .or(this::checkForStoppedComponent);
+                .or(this::checkForStoppedComponent)
+                .map(cause -> cause.withComponent(component));
     }
 
     private ComponentState componentState() {
@@ -334,11 +335,12 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
 
     Cause describeUnknownCause(String symptom, List<String> evidence) {
         return Cause.onHost(
-                component.equals(ComponentState.KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN,
-                host,
-                component + " " + symptom + ", and the cause is unknown",
-                evidence,
-                NextStep.createInspectionStep(
-                        "Read the log of " + component + ".", commands.formatShowLog(host, component)));
+                        component.equals(ComponentState.KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN,
+                        host,
+                        component + " " + symptom + ", and the cause is unknown",
+                        evidence,
+                        NextStep.createInspectionStep(
+                                "Read the log of " + component + ".", commands.formatShowLog(host, component)))
+                .asSymptomOf(component, symptom);
     }
 }

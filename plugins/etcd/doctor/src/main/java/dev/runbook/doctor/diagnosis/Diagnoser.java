@@ -111,7 +111,7 @@ public final class Diagnoser {
         if (found.stream().noneMatch(Cause::isError)) {
             found.addAll(listUnexplainedSymptoms());
         }
-        var causes = Cause.mergeAcrossHosts(found).stream()
+        var causes = Cause.mergeAcrossHosts(ConfigurationChecks.explain(cluster, commands, found)).stream()
                 .sorted(Comparator.comparing((Cause cause) -> !cause.isError()).thenComparing(Cause::kind))
                 .toList();
         var status = determineClusterStatus(causes);

@@ -77,7 +77,8 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 ? host.problems().stream()
                         .filter(Problem::isError)
                         .findFirst()
-                        .map(problem -> Cause.fromProblem(CauseKind.INVALID_CONFIGURATION, problem))
+                        .map(problem -> Cause.fromProblem(CauseKind.INVALID_CONFIGURATION, problem)
+                                .withComponent(ETCD))
                 : Optional.empty();
     }
 

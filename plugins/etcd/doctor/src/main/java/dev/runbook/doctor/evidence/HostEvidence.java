@@ -4,6 +4,7 @@ import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.cluster.facts.WalReach;
+import dev.runbook.controlplane.configuration.HostConfiguration;
 import dev.runbook.transport.NodeLockRequest;
 import java.time.Duration;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
 /**
  * What a diagnosis needs to know about a host in addition to its facts.
  *
+ * @param configuration the settings of the host's components, and the references in them that do not resolve
  * @param clockOffset how far the host's clock is certainly ahead of the controller's, allowing for network latency
  * @param fileSystems the file system of the data directory, followed by that of /var/lib if it is a different one
  * @param runtimeFailure the error of the container runtime, if the host has static pods and the runtime fails
@@ -23,6 +25,7 @@ import java.util.Optional;
  * @param wal how far back the write-ahead log of the host's member reaches
  */
 public record HostEvidence(
+        HostConfiguration configuration,
         Duration clockOffset,
         List<HostQueryResult.FileSystemInfo> fileSystems,
         Optional<RuntimeFailure> runtimeFailure,

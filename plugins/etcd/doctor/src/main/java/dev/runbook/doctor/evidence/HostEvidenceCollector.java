@@ -11,6 +11,7 @@ import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.cluster.facts.RemoteWal;
 import dev.runbook.controlplane.action.ControlPlaneProbe;
 import dev.runbook.controlplane.action.ControlPlaneQuery;
+import dev.runbook.controlplane.configuration.HostConfiguration;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.controlplane.staticpod.StaticPod;
@@ -56,6 +57,9 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         var fileSystems = readFileSystems();
         var apiServerFailure = probeApiServer();
         return new HostEvidence(
+                host.identity().uid() == 0
+                        ? HostConfiguration.collect(host, queries -> node().query(queries, QUERY_TIMEOUT))
+                        : HostConfiguration.UNKNOWN,
                 measureClockOffset(),
                 fileSystems,
                 checkRuntime(),

@@ -12,6 +12,7 @@ import dev.runbook.cluster.facts.WalReach;
 import dev.runbook.cluster.health.HealthIndicator;
 import dev.runbook.cluster.health.MemberHealth;
 import dev.runbook.controlplane.client.EtcdMemberClient;
+import dev.runbook.controlplane.configuration.HostConfiguration;
 import dev.runbook.controlplane.facts.CertificateFile;
 import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.FactEdits;
@@ -69,6 +70,7 @@ final class SampleCluster {
             hosts.put(
                     host,
                     new HostEvidence(
+                            HostConfiguration.UNKNOWN,
                             Duration.ZERO,
                             List.of(HEALTHY_DISK),
                             Optional.empty(),
@@ -377,6 +379,7 @@ final class SampleCluster {
         hosts.computeIfPresent(
                 host,
                 (_, old) -> new HostEvidence(
+                        old.configuration(),
                         old.clockOffset(),
                         old.fileSystems(),
                         old.runtimeFailure(),

@@ -1,0 +1,372 @@
+package dev.runbook.doctor.diagnosis;
+
+import static dev.runbook.doctor.evidence.ComponentState.KUBELET;
+import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
+import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
+
+import dev.runbook.controlplane.configuration.ConfigurationFault;
+import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
+import dev.runbook.controlplane.configuration.HostConfiguration;
+import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.doctor.diagnosis.PeerComparison.Difference;
+import dev.runbook.doctor.evidence.ComponentState;
+import dev.runbook.steps.shared.ControlPlaneComponent;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Explains the failures on a host by its configuration. A reference that does not resolve is the best explanation, and
+ * a difference from the hosts that work is the second best. Healthy hosts differ too, so a difference alone is reported
+ * only for the few settings that all hosts must share.
+ */
+record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host) {
+    private static final int MAX_FAULTS = 3;
+    private static final int MAX_DIFFERENCES = 5;
+
+    /** The kinds of failures of an etcd member that a wrong setting can produce. */
+    private static final Set<CauseKind> MEMBER_KINDS = EnumSet.of(
+            CauseKind.NETWORK_PARTITION,
+            CauseKind.CERTIFICATE_REJECTED,
+            CauseKind.MEMBER_NOT_RESPONDING,
+            CauseKind.NO_RESPONSE,
+            CauseKind.MEMBER_VERSION,
+            CauseKind.NOT_A_MEMBER);
+
+    /** The kinds of failures to start whose immediate reason is known. */
+    private static final Set<CauseKind> STARTUP_KINDS = EnumSet.of(
+            CauseKind.MISSING_FILE,
+            CauseKind.INVALID_CONFIGURATION,
+            CauseKind.PORT_IN_USE,
+            CauseKind.PERMISSION_DENIED);
+
+    /** If these settings differ, every host is ready, but rejects the tokens or cannot read the objects of the others. */
+    private static final Pattern SHARED = Pattern.compile(
+            "--(etcd-prefix|service-cluster-ip-range)|the content of --"
+                + "(encryption-provider-config|service-account-.*key-file|(client|root)-ca-file|cluster-signing-cert-file)");
+
+    private static final Pattern SANDBOX_FAILURE = Pattern.compile("(?i)(create|run) ?(pod)?sandbox");
+
+    /** Returns the causes with better explanations where there are any, and with the faults that have no symptom yet. */
+    static List<Cause> explain(ClusterView cluster, ShellCommandBuilder commands, List<Cause> causes) {
+        var explained = causes;
+        for (var host : cluster.reachableHosts()) {
+            explained = new ConfigurationChecks(cluster, commands, host).explain(explained);
+        }
+        return explained;
+    }
+
+    private List<Cause> explain(List<Cause> causes) {
+        var result = new ArrayList<Cause>();
+        var summaries = new HashSet<String>();
+        for (var cause : causes) {
+            if (!isExplainable(cause)) {
+                result.add(cause);
+                continue;
+            }
+            var explained = explain(cause);
+            // One fault often stops several components.
+            if (summaries.add(explained.severity() + explained.summary())) {
+                result.add(explained);
+            }
+        }
+        // That cause already names the setting, and knows where the data is.
+        boolean hasChangedDataDirectory = causes.stream()
+                .anyMatch(cause -> cause.kind() == CauseKind.DATA_DIRECTORY_CHANGED
+                        && cause.hosts().contains(host.host()));
+        // A run that holds the lock may be halfway through a change.
+        if (summaries.isEmpty()
+                && !hasChangedDataDirectory
+                && cluster.evidenceOf(host).lock().isEmpty()) {
+            findUnreportedFault().or(this::checkSharedSettings).ifPresent(result::add);
+        }
+        return result;
+    }
+
+    private HostConfiguration configuration() {
+        return cluster.evidenceOf(host).configuration();
+    }
+
+    private boolean isExplainable(Cause cause) {
+        return cause.hosts().equals(List.of(host.host()))
+                && (cause.isError() || cause.kind() == CauseKind.MISSING_FILE)
+                && (isSymptom(cause)
+                        || MEMBER_KINDS.contains(cause.kind())
+                        || STARTUP_KINDS.contains(cause.kind())
+                        || cause.kind() == CauseKind.RUNTIME_DOWN
+                        || cause.kind() == CauseKind.NOT_CONFIGURED);
+    }
+
+    /** Returns whether a cause only says that a component fails. */
+    private static boolean isSymptom(Cause cause) {
+        return cause.failure().flatMap(Cause.ComponentFailure::symptom).isPresent()
+                || cause.kind() == CauseKind.CERTIFICATE_REJECTED
+                || cause.kind() == CauseKind.API_SERVER_ENDPOINT;
+    }
+
+    /** Returns the component that fails. The default is the API server, which depends on all lower layers. */
+    private String findComponent(Cause cause) {
+        if (cause.kind() == CauseKind.RUNTIME_DOWN) {
+            return HostConfiguration.RUNTIMES.stream()
+                    .filter(configuration().settings()::containsKey)
+                    .findFirst()
+                    .orElse(KUBELET);
+        }
+        return cause.failure()
+                .map(Cause.ComponentFailure::component)
+                .orElse(MEMBER_KINDS.contains(cause.kind()) ? ETCD : API_SERVER);
+    }
+
+    private static boolean isNodeService(String component) {
+        return component.equals(KUBELET) || HostConfiguration.RUNTIMES.contains(component);
+    }
+
+    /** Returns a component, followed by the components on the host that it depends on. */
+    private List<String> listSuspects(String component) {
+        var dependencies = configuration().settings().keySet().stream()
+                .filter(_ -> !HostConfiguration.RUNTIMES.contains(component))
+                .filter(other -> isNodeService(other)
+                        || (!component.equals(ETCD) && List.of(ETCD, API_SERVER).contains(other)));
+        return Stream.concat(Stream.of(component), dependencies).distinct().toList();
+    }
+
+    private boolean isWorking(HostFacts on, String component) {
+        if (HostConfiguration.RUNTIMES.contains(component)) {
+            return cluster.evidenceOf(on).runtimeFailure().isEmpty();
+        }
+        return ComponentState.of(on, component).hasProcess()
+                && cluster.evidence()
+                        .services()
+                        .findSymptom(on.host(), component)
+                        .isEmpty()
+                && (!component.equals(ETCD)
+                        || on.findMemberStatusIfLeaderKnown().isPresent())
+                && (!component.equals(API_SERVER)
+                        || cluster.evidenceOf(on).apiServerFailure().isEmpty());
+    }
+
+    private List<HostFacts> listWorkingPeers(String component) {
+        return cluster.reachableHosts().stream()
+                .filter(other -> !other.host().equals(host.host()) && isWorking(other, component))
+                .filter(other ->
+                        cluster.evidenceOf(other).configuration().settings().containsKey(component))
+                .toList();
+    }
+
+    /** Returns whether a peer works with the same fault, which shows that the installation is merely unusual. */
+    private boolean isTolerated(ConfigurationFault fault, List<HostFacts> peers) {
+        // A peer whose pods are already running says nothing about whether new pods can start.
+        boolean blocksPods = isNodeService(fault.component())
+                && cluster.evidenceOf(host)
+                        .logOf(KUBELET)
+                        .findLastMessage(SANDBOX_FAILURE)
+                        .isPresent();
+        return !blocksPods
+                && peers.stream()
+                        .flatMap(peer -> cluster.evidenceOf(peer).configuration().faults().stream())
+                        .anyMatch(fault::isEquivalentTo);
+    }
+
+    /** Returns whether a fault is worth reporting without a failure that needs an explanation. */
+    private boolean isConclusive(ConfigurationFault fault) {
+        var peers = listWorkingPeers(fault.component());
+        return switch (fault.certainty()) {
+            case CERTAIN -> true;
+            case LIKELY -> !peers.isEmpty() && !isTolerated(fault, peers);
+            case POSSIBLE -> false;
+        };
+    }
+
+    private boolean canExplain(ConfigurationFault fault, Cause cause, List<HostFacts> peers) {
+        if (fault.certainty() == Certainty.CERTAIN && fault.component().equals(findComponent(cause))) {
+            return true;
+        }
+        return !STARTUP_KINDS.contains(cause.kind())
+                && !isTolerated(fault, peers)
+                && (isSymptom(cause) || isConclusive(fault));
+    }
+
+    private Cause explain(Cause cause) {
+        var component = findComponent(cause);
+        var suspects = listSuspects(component);
+        var peers = listWorkingPeers(component);
+        var differences = findDifferences(suspects, peers, cause.evidence());
+        var faults = configuration().faults().stream()
+                .filter(fault -> suspects.contains(fault.component()))
+                .filter(fault -> canExplain(fault, cause, peers))
+                .sorted(Comparator.comparing((ConfigurationFault fault) -> findModificationTime(fault.file()))
+                        .reversed()
+                        .thenComparing(ConfigurationFault::certainty))
+                .toList();
+        var symptom = cause.failure().flatMap(Cause.ComponentFailure::symptom).orElse(cause.summary());
+        if (!faults.isEmpty()) {
+            var explained =
+                    describeFaults(faults, differences, concat(List.of("Symptom: " + symptom + "."), cause.evidence()));
+            return cause.isError() ? explained : explained.asWarning();
+        }
+        if (differences.isEmpty()) {
+            return cause;
+        }
+        var first = differences.getFirst();
+        var evidence = describeDifferences(differences, first.setting().file());
+        if (!isSymptom(cause)) {
+            return new Cause(
+                    cause.kind(),
+                    cause.severity(),
+                    cause.hosts(),
+                    cause.summary(),
+                    concat(cause.evidence(), evidence),
+                    cause.steps());
+        }
+        return new Cause(
+                Collections.min(List.of(cause.kind(), CauseKind.CONFIGURATION_DIFFERS)),
+                cause.severity(),
+                cause.hosts(),
+                symptom + ", and " + first.setting().name()
+                        + (first.component().equals(component) ? "" : " of " + first.component())
+                        + " differs from the hosts that work",
+                concat(evidence, cause.evidence()),
+                concat(List.of(buildAlignmentStep(first)), cause.steps()));
+    }
+
+    /** Returns the differences, starting with those that the log mentions and those in the newest files. */
+    private List<Difference> findDifferences(List<String> components, List<HostFacts> peers, List<String> log) {
+        Predicate<Difference> isMentioned =
+                difference -> difference.setting().name().startsWith("--")
+                        && log.stream()
+                                .anyMatch(line -> line.contains(
+                                        difference.setting().name().substring(1)));
+        return components.stream()
+                .flatMap(component ->
+                        new PeerComparison(cluster, component, host, peers).findDifferences(_ -> true).stream())
+                .sorted(Comparator.comparing(isMentioned::test)
+                        .thenComparing(difference ->
+                                findModificationTime(difference.setting().file()))
+                        .reversed())
+                .toList();
+    }
+
+    /** Returns when a file was changed. A file that the host lacks counts as the latest change. */
+    private Instant findModificationTime(String file) {
+        return configuration().modified().getOrDefault(file, Instant.MAX);
+    }
+
+    private Optional<Cause> findUnreportedFault() {
+        var faults = configuration().faults().stream()
+                .filter(this::isConclusive)
+                .filter(fault -> ComponentState.of(host, fault.component()) != ComponentState.STOPPED)
+                .filter(fault -> !isNodeService(fault.component()) || ComponentState.hasStaticPods(host))
+                .sorted(Comparator.comparing(fault -> isWorking(host, fault.component())))
+                .toList();
+        return faults.stream().findFirst().map(ConfigurationFault::component).map(component -> {
+            var differences = findDifferences(List.of(component), listWorkingPeers(component), List.of());
+            return isWorking(host, component)
+                    ? describeFaults(
+                                    faults,
+                                    differences,
+                                    List.of(component
+                                            + " is still running, so the fault may only show after a restart."))
+                            .asWarning()
+                    : describeFaults(
+                            faults, differences, new ComponentChecks(cluster, commands, host, component).quoteLog());
+        });
+    }
+
+    private Optional<Cause> checkSharedSettings() {
+        var others = cluster.reachableHosts().stream()
+                .filter(other -> !other.host().equals(host.host()))
+                .toList();
+        var differences = ControlPlaneComponent.KUBERNETES_COMPONENTS.stream()
+                .filter(component -> !listWorkingPeers(component).isEmpty())
+                .flatMap(component -> new PeerComparison(cluster, component, host, others)
+                        .findDifferences(SHARED.asMatchPredicate()).stream())
+                .toList();
+        return differences.stream()
+                .findFirst()
+                .map(first -> Cause.onHost(
+                                CauseKind.CONFIGURATION_DIFFERS,
+                                host,
+                                first.setting().name() + " of " + first.component()
+                                        + " differs from the other hosts, but must be the same on all hosts",
+                                describeDifferences(differences, first.setting().file()),
+                                buildAlignmentStep(first))
+                        .asWarning());
+    }
+
+    private Cause describeFaults(List<ConfigurationFault> faults, List<Difference> differences, List<String> symptoms) {
+        var first = faults.getFirst();
+        var evidence = new ArrayList<>(describeDifferences(differences, first.file()));
+        faults.stream()
+                .limit(MAX_FAULTS)
+                .skip(1)
+                .forEach(fault -> evidence.add("In " + fault.component() + ", " + fault.description() + "."));
+        evidence.addAll(symptoms);
+        return Cause.onHost(
+                CauseKind.INVALID_CONFIGURATION,
+                host,
+                first.component() + " is misconfigured: " + first.description(),
+                evidence,
+                buildStep(NextStep.fromHint(first.remedy()).description(), first.component(), first.file()));
+    }
+
+    private List<String> describeDifferences(List<Difference> differences, String file) {
+        var lines = new ArrayList<>(differences.stream()
+                .limit(MAX_DIFFERENCES)
+                .map(Difference::describe)
+                .toList());
+        if (differences.size() > MAX_DIFFERENCES) {
+            lines.add("Differences that are not shown: " + (differences.size() - MAX_DIFFERENCES) + ".");
+        }
+        Stream.concat(
+                        Stream.of(file),
+                        differences.stream()
+                                .limit(1)
+                                .map(difference -> difference.setting().file()))
+                .distinct()
+                .filter(configuration().modified()::containsKey)
+                .forEach(path -> lines.add(path + " was changed at " + findModificationTime(path) + "."));
+        return lines;
+    }
+
+    private NextStep buildAlignmentStep(Difference difference) {
+        return buildStep(
+                "Unless the difference is intended, make "
+                        + difference.setting().file() + " agree with "
+                        + difference.peers().getFirst()
+                        + ". Keep the host's own names and addresses, and a copy of any key that you replace.",
+                difference.component(),
+                difference.setting().file());
+    }
+
+    private NextStep buildStep(String instruction, String component, String file) {
+        if (host.manifest(component)
+                .filter(manifest -> manifest.path().equals(file))
+                .isPresent()) {
+            return NextStep.createInspectionStep(
+                    instruction + " The kubelet restarts the pod when its manifest changes.",
+                    commands.formatOnHost(host, "cat", "-n", file));
+        }
+        var description =
+                instruction + (file.contains("/systemd/") ? " Then reload systemd, and restart " : " Then restart ")
+                        + component + ".";
+        // The file may contain a key, so the command only lists its directory, which may hold an earlier version.
+        return configuration().modified().containsKey(file)
+                ? NextStep.createInspectionStep(
+                        description,
+                        commands.formatOnHost(host, "ls", "-lt", file.substring(0, file.lastIndexOf('/') + 1)))
+                : NextStep.createManualStep(description);
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+}

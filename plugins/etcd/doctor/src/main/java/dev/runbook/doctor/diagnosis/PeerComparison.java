@@ -1,0 +1,117 @@
+package dev.runbook.doctor.diagnosis;
+
+import dev.runbook.controlplane.configuration.ComponentSetting;
+import dev.runbook.controlplane.facts.HostFacts;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the settings of a component in which a host differs from all its peers, while the peers agree with each other. */
+record PeerComparison(ClusterView cluster, String component, HostFacts host, List<HostFacts> peers) {
+    /** The settings that record how a host joined the cluster, and therefore differ in a healthy cluster. */
+    private static final Pattern HISTORICAL =
+            Pattern.compile("--(initial-cluster.*|provider-id|node-labels)|providerID");
+
+    private static final Pattern ADDRESS = Pattern.compile("\\d+(?:\\.\\d+){3}|[0-9a-fA-F]*(?::[0-9a-fA-F]*){2,7}");
+
+    /** A setting that differs. At least one side has the setting, and {@code theirs} is from the first peer. */
+    record Difference(
+            String component, Optional<ComponentSetting> own, Optional<ComponentSetting> theirs, List<String> peers) {
+        ComponentSetting setting() {
+            return own.or(() -> theirs).orElseThrow();
+        }
+
+        String describe() {
+            var here = own.map(ComponentSetting::formatValue).orElse("not set");
+            var there = theirs.map(ComponentSetting::formatValue).orElse("not set");
+            return "In " + component + ", " + setting().name()
+                    + (here.equals(there) ? " is not the same as on " : " is " + here + ", but is " + there + " on ")
+                    + String.join(", ", peers) + ".";
+        }
+    }
+
+    PeerComparison {
+        peers = peers.stream()
+                .filter(peer -> !listSettings(cluster, peer, component).isEmpty())
+                .toList();
+    }
+
+    private static List<ComponentSetting> listSettings(ClusterView cluster, HostFacts host, String component) {
+        return cluster.evidenceOf(host).configuration().settings().getOrDefault(component, List.of());
+    }
+
+    /** Returns the differences in the selected settings. If a path differs, it stands for the content of its file. */
+    List<Difference> findDifferences(Predicate<String> isSelected) {
+        if (peers.isEmpty() || listSettings(cluster, host, component).isEmpty()) {
+            return List.of();
+        }
+        return Stream.of(host, peers.getFirst())
+                .flatMap(each -> listSettings(cluster, each, component).stream())
+                .map(ComponentSetting::name)
+                .distinct()
+                .filter(isSelected.and(HISTORICAL.asMatchPredicate().negate()))
+                .flatMap(name -> compare(name).stream())
+                .flatMap(
+                        found -> compare(found.setting().parent())
+                                .or(() -> Optional.of(found).filter(this::isReadableOnBothSides))
+                                .stream())
+                .distinct()
+                .toList();
+    }
+
+    private boolean isReadableOnBothSides(Difference difference) {
+        return Stream.of(host, peers.getFirst())
+                .allMatch(each -> listSettings(cluster, each, component).stream()
+                        .anyMatch(setting ->
+                                setting.parent().equals(difference.setting().parent())));
+    }
+
+    private Optional<Difference> compare(String name) {
+        var first = peers.getFirst();
+        if (peers.stream().anyMatch(peer -> isEquivalent(name, host, peer))
+                || (find(host, name).isPresent()
+                        && !peers.stream().allMatch(peer -> isEquivalent(name, first, peer)))) {
+            return Optional.empty();
+        }
+        var identical = peers.stream()
+                .filter(peer -> findValue(peer, name).equals(findValue(first, name)))
+                .toList();
+        return Optional.of(
+                new Difference(component, find(host, name), find(first, name), ClusterView.toNames(identical)));
+    }
+
+    private Optional<ComponentSetting> find(HostFacts on, String name) {
+        return cluster.evidenceOf(on).configuration().find(component, name);
+    }
+
+    private Optional<String> findValue(HostFacts on, String name) {
+        return find(on, name).map(ComponentSetting::value);
+    }
+
+    private boolean isEquivalent(String name, HostFacts first, HostFacts second) {
+        return findValue(first, name).equals(findValue(second, name))
+                || findValue(first, name)
+                        .map(value -> normalize(first, value))
+                        .equals(findValue(second, name).map(value -> normalize(second, value)));
+    }
+
+    /** Replaces a host's own names and addresses with placeholders, and ignores the order of a list. */
+    private List<String> normalize(HostFacts on, String value) {
+        var configuration = cluster.evidenceOf(on).configuration();
+        var hostname = on.identity().hostname();
+        var names = Stream.of(hostname, on.host(), hostname.replaceFirst("\\..*", ""))
+                .map(Pattern::quote)
+                .collect(Collectors.joining("|"));
+        var text = ADDRESS.matcher(value)
+                .replaceAll(found -> configuration.hasAddress(found.group())
+                                || found.group()
+                                        .equals(cluster.evidence().addresses().get(on.host()))
+                        ? "<address>"
+                        : found.group())
+                .replaceAll("(?i)(?<![a-z0-9])(?:" + names + ")(?![a-z0-9])", "<host>");
+        return Stream.of(text.split(",", -1)).sorted().toList();
+    }
+}

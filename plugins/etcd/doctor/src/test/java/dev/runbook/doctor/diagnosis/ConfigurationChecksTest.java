@@ -1,0 +1,123 @@
+package dev.runbook.doctor.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.controlplane.configuration.ComponentSetting;
+import dev.runbook.controlplane.configuration.ConfigurationFault;
+import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
+import dev.runbook.controlplane.configuration.HostConfiguration;
+import dev.runbook.controlplane.facts.SampleFacts;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ConfigurationChecksTest {
+    private static final String API_SERVER = "kube-apiserver";
+    private static final String MANIFEST = "/etc/kubernetes/manifests/kube-apiserver.yaml";
+    private static final String KEY = "the content of --service-account-key-file";
+
+    private final SampleCluster cluster = SampleCluster.stacked();
+
+    @BeforeEach
+    void configureAllHosts() {
+        List.of(1, 2, 3).forEach(number -> configure(number, Map.of()));
+    }
+
+    private void configure(int number, Map<String, String> changes, Certainty... faults) {
+        var values = new TreeMap<>(Map.of(
+                "--advertise-address",
+                "10.0.0." + number,
+                "--audit-log-path",
+                "/var/log/cp" + number + ".log",
+                "--v",
+                "2",
+                KEY,
+                "hash1"));
+        values.putAll(changes);
+        var settings = values.entrySet().stream()
+                .map(entry -> new ComponentSetting(
+                        entry.getKey(),
+                        entry.getValue(),
+                        MANIFEST,
+                        "",
+                        entry.getKey().equals(KEY)))
+                .toList();
+        cluster.setEvidence(
+                "cp" + number,
+                "configuration",
+                new HostConfiguration(
+                        Map.of(API_SERVER, settings),
+                        Stream.of(faults)
+                                .map(certainty -> new ConfigurationFault(
+                                        API_SERVER, "--x", MANIFEST, certainty, "--x is wrong", "fix it"))
+                                .toList(),
+                        Map.of(MANIFEST, SampleFacts.NOW),
+                        List.of("10.0.0." + number)));
+    }
+
+    private Cause diagnoseFailureOfCp2() {
+        var causes = cluster.setEvidence("cp2", "apiServerFailure", Optional.of("HTTP/1.1 500"))
+                .diagnose()
+                .causes();
+        assertThat(causes).hasSize(1);
+        return causes.getFirst();
+    }
+
+    @Test
+    void showsOnlyTheSettingsThatAreNotSpecificToTheFailingHost() {
+        configure(2, Map.of("--v", "many"));
+
+        var cause = diagnoseFailureOfCp2();
+
+        assertThat(cause.formatTitle())
+                .isEqualTo("cp2: kube-apiserver is running but not ready, and --v differs from the hosts that work");
+        assertThat(cause.evidence())
+                .startsWith(
+                        "In kube-apiserver, --v is many, but is 2 on cp1, cp3.",
+                        MANIFEST + " was changed at 2026-01-02T03:04:05Z.");
+    }
+
+    @Test
+    void prefersBrokenReferenceToDifference() {
+        configure(2, Map.of("--v", "4"), Certainty.POSSIBLE);
+
+        assertThat(diagnoseFailureOfCp2().summary()).isEqualTo("kube-apiserver is misconfigured: --x is wrong");
+    }
+
+    @Test
+    void ignoresFaultWithWhichOtherHostsWork() {
+        List.of(1, 2, 3).forEach(number -> configure(number, Map.of(), Certainty.LIKELY));
+
+        assertThat(cluster.diagnose().causes()).isEmpty();
+        assertThat(diagnoseFailureOfCp2().kind()).isEqualTo(CauseKind.UNKNOWN);
+    }
+
+    @Test
+    void acceptsDifferencesBetweenHostsThatWork() {
+        configure(2, Map.of("--v", "4"), Certainty.POSSIBLE);
+
+        assertThat(cluster.diagnose().causes()).isEmpty();
+    }
+
+    @Test
+    void warnsAboutFaultOfComponentThatStillRuns() {
+        configure(2, Map.of(), Certainty.LIKELY);
+
+        assertThat(cluster.diagnose().status()).isEqualTo(Diagnosis.ClusterStatus.AT_RISK);
+    }
+
+    @Test
+    void warnsAboutKeyThatAllHostsMustShareWithoutShowingItsHash() {
+        configure(3, Map.of(KEY, "hash2"));
+
+        assertThat(cluster.diagnose().causes())
+                .singleElement()
+                .asString()
+                .contains("[cp3]", KEY + " is not the same as on cp1, cp2")
+                .doesNotContain("hash");
+    }
+}
