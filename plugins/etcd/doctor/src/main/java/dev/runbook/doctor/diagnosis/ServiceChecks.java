@@ -86,10 +86,6 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .filter(request -> request.error()
                         .filter(CREDENTIAL_ERROR.asPredicate().negate())
                         .isPresent())
-                // If the host's own API server fails with the same error, the endpoint is not at fault.
-                .filter(request -> services().stream(DryRunWrite.class)
-                        .noneMatch(write -> write.host().equals(request.host())
-                                && write.error().equals(request.error())))
                 .toList();
     }
 

@@ -115,7 +115,7 @@ final class HostServiceCollector {
                 ServiceQuery.findProperty(text, "url").orElse("the server in " + kubeconfig),
                 Stream.concat(ServiceQuery.findProperty(text, "kubectl").stream(), own.options().stream())
                         .toList(),
-                checkEndpoint(endpoint)));
+                checkEndpoint(endpoint, own)));
         found.add(write(own, "v1", "Pod", POD));
         var name = ClusterObjectReader.findNodeName(host);
         if (name.isPresent()
@@ -125,10 +125,21 @@ final class HostServiceCollector {
     }
 
     /** Tries twice, because a load balancer may need a failed request to notice that one API server is down. */
-    private static Optional<String> checkEndpoint(Kubectl endpoint) throws NodeUnreachableException {
-        return endpoint.get("/version").error().isEmpty()
-                ? Optional.empty()
+    private Optional<String> checkEndpoint(Kubectl endpoint, Kubectl own) throws NodeUnreachableException {
+        var error = endpoint.respondsPromptly()
+                ? Optional.<String>empty()
                 : endpoint.get("/version").error();
+        if (error.isEmpty() || own.respondsPromptly()) {
+            return error;
+        }
+        // The endpoint is not at fault if a request that bypasses the endpoint fails too.
+        found.add(new Symptom(
+                host.host(),
+                API_SERVER,
+                "fails a request both directly and through the endpoint",
+                List.of(error.get()),
+                false));
+        return Optional.empty();
     }
 
     private boolean checkRequest(Kubectl server, String path, String summary) throws NodeUnreachableException {

@@ -12,7 +12,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Sends API requests with the kubectl of a host. The options select the kubeconfig and the server. */
 record Kubectl(HostConnection host, List<String> options) {
-    private static final int READ_SECONDS = 5;
+    /** Leaves time for an overloaded host, which is slow but not down. */
+    private static final int READ_SECONDS = 15;
+
+    private static final int PROMPT_SECONDS = 3;
 
     /** A webhook may take 30 s, and the API server names the webhook only if the request lasts longer. */
     private static final int WRITE_SECONDS = 34;
@@ -47,6 +50,13 @@ record Kubectl(HostConnection host, List<String> options) {
                 host,
                 Stream.concat(options.stream(), Stream.of("--server=" + url, "--tls-server-name=kubernetes"))
                         .toList());
+    }
+
+    /** Returns whether the server answers a trivial request as quickly as a host with spare capacity does. */
+    boolean respondsPromptly() throws NodeUnreachableException {
+        return send("", PROMPT_SECONDS, List.of("get", "--raw", "/version"))
+                .error()
+                .isEmpty();
     }
 
     Response get(String path) throws NodeUnreachableException {

@@ -83,7 +83,7 @@ doctor_request_health() { # scheme address port path
         echo 'skipped=the health port is disabled'
     elif rb_has_command curl; then
         printf 'url=%s\n' "$doctor_url"
-        curl -q -gksS --noproxy '*' --max-time 5 -w '\nstatus=%{http_code}\n' "$doctor_url?verbose" </dev/null 2>&1 || :
+        curl -q -gksS --noproxy '*' --max-time 15 -w '\nstatus=%{http_code}\n' "$doctor_url?verbose" </dev/null 2>&1 || :
     else
         echo 'skipped=curl is not installed'
     fi
