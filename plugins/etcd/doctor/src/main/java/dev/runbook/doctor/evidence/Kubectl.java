@@ -1,5 +1,6 @@
 package dev.runbook.doctor.evidence;
 
+import java.util.regex.Pattern;
 import dev.runbook.api.action.HostConnection;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
@@ -20,6 +21,9 @@ record Kubectl(HostConnection host, List<String> options) {
     /** A webhook may take 30 s, and the API server names the webhook only if the request lasts longer. */
     private static final int WRITE_SECONDS = 34;
 
+    /** Matches a health check that has passed. kubectl quotes dozens of them around the one that has failed. */
+    private static final Pattern PASSED_CHECK = Pattern.compile("\\[\\+]\\S+ ok\\\\n");
+
     /** The body of a response, or the error with which the request failed. */
     record Response(String body, Optional<String> error) {
         static Response parse(HostQueryResult result) {
@@ -29,7 +33,7 @@ record Kubectl(HostConnection host, List<String> options) {
             }
             var message = fields[2].isBlank()
                     ? "kubectl timed out or was killed (exit status " + fields[1] + ")"
-                    : fields[2].strip().replaceAll("\\s*\n\\s*", " ");
+                    : PASSED_CHECK.matcher(fields[2]).replaceAll("").strip().replaceAll("\\s*\n\\s*", " ");
             return new Response(fields[0], Optional.of(message).filter(_ -> !fields[1].equals("0")));
         }
 

@@ -1,5 +1,6 @@
 package dev.runbook.doctor.evidence;
 
+import dev.runbook.api.model.HostQueryResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.doctor.evidence.ServiceObservation.ObservedLease;
@@ -46,6 +47,13 @@ class ServiceEvidenceTest {
         }
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    @Test
+    void quotesOnlyFailedHealthChecks() {
+        var output = String.join("\0", "", "1", "(\"[+]ping ok\\n[-]etcd failed\\n[+]shutdown ok\\nreadyz check failed\")");
+        assertThat(Kubectl.Response.parse(new HostQueryResult.TextResult(output)).error())
+                .contains("(\"[-]etcd failed\\nreadyz check failed\")");
     }
 
     @Test
