@@ -1,11 +1,11 @@
 package dev.runbook.doctor.evidence;
 
-import java.util.regex.Pattern;
 import dev.runbook.api.action.HostConnection;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.model.HostQueryResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;

@@ -1,8 +1,8 @@
 package dev.runbook.doctor.evidence;
 
-import dev.runbook.api.model.HostQueryResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.model.HostQueryResult;
 import dev.runbook.doctor.evidence.ServiceObservation.ObservedLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,8 +51,10 @@ class ServiceEvidenceTest {
 
     @Test
     void quotesOnlyFailedHealthChecks() {
-        var output = String.join("\0", "", "1", "(\"[+]ping ok\\n[-]etcd failed\\n[+]shutdown ok\\nreadyz check failed\")");
-        assertThat(Kubectl.Response.parse(new HostQueryResult.TextResult(output)).error())
+        var output =
+                String.join("\0", "", "1", "(\"[+]ping ok\\n[-]etcd failed\\n[+]shutdown ok\\nreadyz check failed\")");
+        assertThat(Kubectl.Response.parse(new HostQueryResult.TextResult(output))
+                        .error())
                 .contains("(\"[-]etcd failed\\nreadyz check failed\")");
     }
 
