@@ -586,7 +586,9 @@ class DoctorExternalTest {
         var change = "sed -i /^ETCD_DATA_DIR/s,default,other, /etc/default/etcd";
         var title = "etcd2, etcd3: etcd is configured with a different data directory .*";
         List.of(etcd2, etcd3).forEach(node -> run(node, change));
-        operator.followFirstStep(operator.expectCause(title));
+        var beforeRestart = operator.expectCause(title);
+        assertThat(beforeRestart.text()).doesNotContain("systemctl restart");
+        operator.followFirstStep(beforeRestart);
 
         List.of(etcd2, etcd3).forEach(node -> breakStart(node, change));
         awaitNoLeader(etcd1);

@@ -27,7 +27,7 @@ record DataDirectoryChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                         + member.data().path() + ", which does not contain the member's data."));
         original.ifPresent(copy -> evidence.add(copy.folder() + " contains the data, last written at "
                 + copy.modified().truncatedTo(ChronoUnit.SECONDS) + "."));
-        if (usesOriginalFiles()) {
+        if (usesOriginalFiles() && cluster.storageOf(host).holdsExistingLog()) {
             evidence.add("The running etcd process still uses its files, which were not deleted.");
         }
         return Cause.onHost(
@@ -47,8 +47,7 @@ record DataDirectoryChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
 
     private boolean usesOriginalFiles() {
         return host.memberStatus().isPresent()
-                && !ClusterView.hasDataFiles(host.member().orElseThrow())
-                && cluster.storageOf(host).holdsExistingLog();
+                && !ClusterView.hasDataFiles(host.member().orElseThrow());
     }
 
     private Optional<NextStep> buildRevertStep(MemberFacts member, String original) {
