@@ -305,7 +305,7 @@ class HintsTest {
     private static final Set<String> FALSE_POSITIVES = Set.of("""
         action-failed aria-hidden aria-label aria-labelledby control-plane cri-dockerd data-name
         docker-compose dumb-init kube-master lxc-execute lxc-start no-store raw-protobuf same-origin systemd-nspawn
-        replace-member temporary-cluster
+        replace-member restore-lost-quorum temporary-cluster
         """.split("\\s"));
 
     /** To document a problem code, add it to its codes file and regenerate the page with ProblemCodeReferenceTest. */

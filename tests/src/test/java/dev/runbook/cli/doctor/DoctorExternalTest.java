@@ -649,7 +649,7 @@ class DoctorExternalTest {
                 .run(cluster.applyArguments(Path.of("remove-member"), LoginAccount.OPS, "member=etcd3"))
                 .expect(ExitCode.DONE);
         run(etcd1, ETCDCTL + " put accepted yes");
-        assertThat(operator.runDoctor("--json").stdout()).contains("\"loses_data\":true", "\"source\":\"peers\"");
+        assertThat(operator.runDoctor("--json").stdout()).contains("\"losesData\":true", "\"source\":\"peers\"");
         operator.followFirstStep(operator.expectCause("etcd3: the host is in the etcd group, but is not a member .*"));
 
         raiseAlarm(etcd1, "NOSPACE", id);

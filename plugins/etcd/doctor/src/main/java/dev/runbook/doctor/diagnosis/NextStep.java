@@ -33,7 +33,7 @@ public record NextStep(String description, List<String> commands, String cost, L
      */
     public boolean losesData() {
         return !premises.isEmpty()
-                || commands.stream().anyMatch(command -> command.matches("runbook apply restore(?!-pki).*"));
+                || commands.stream().anyMatch(command -> command.matches("runbook\\sapply\\srestore(?!-pki).*"));
     }
 
     /** Marks the step as one that loses data. Its cost must state which writes are lost. */
