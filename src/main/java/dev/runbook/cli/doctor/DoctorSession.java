@@ -93,6 +93,9 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
 
     /** Returns newer evidence if the given evidence shows a state that is about to change. */
     Evidence awaitSettled(Evidence evidence) throws InterruptedException {
+        if (Diagnoser.hasLastingFault(evidence, commands)) {
+            return evidence;
+        }
         return collector.awaitSettled(
                 evidence,
                 reason -> terminal.printNote("Watching the cluster for up to "

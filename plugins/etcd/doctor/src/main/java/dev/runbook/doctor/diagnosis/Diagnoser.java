@@ -38,6 +38,17 @@ public final class Diagnoser {
     /** The minimum time between two examinations that confirm each other. It covers several leader elections. */
     public static final Duration CONFIRMATION_PAUSE = Duration.ofSeconds(5);
 
+    private static final Set<CauseKind> LASTING_FAULTS = EnumSet.of(
+            CauseKind.DATA_FILES_DELETED,
+            CauseKind.UNFINISHED_RUN,
+            CauseKind.DISK_FULL,
+            CauseKind.STRAY_MANIFEST,
+            CauseKind.CERTIFICATE_EXPIRY,
+            CauseKind.NOT_CONFIGURED,
+            CauseKind.MISSING_FILE,
+            CauseKind.INVALID_CONFIGURATION,
+            CauseKind.ADMISSION_WEBHOOK);
+
     private final ClusterView cluster;
     private final ShellCommandBuilder commands;
     private final CertificateChecks certificates;
@@ -77,6 +88,12 @@ public final class Diagnoser {
                 || listUnconfirmedCauses(evidence, commands).stream()
                         .flatMap(cause -> cause.steps().stream())
                         .anyMatch(NextStep::losesData);
+    }
+
+    /** Returns whether the evidence shows a fault that does not go away when the components have finished starting. */
+    public static boolean hasLastingFault(Evidence evidence, ShellCommandBuilder commands) {
+        return listUnconfirmedCauses(evidence, commands).stream()
+                .anyMatch(cause -> cause.isError() && LASTING_FAULTS.contains(cause.kind()));
     }
 
     private static List<Cause> listUnconfirmedCauses(Evidence evidence, ShellCommandBuilder commands) {
