@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -50,7 +51,7 @@ public final class ComponentConfiguration {
         // The text is known, but the modification time is not.
         resources.lookUpFile(path);
         configuration
-                .parseYaml("manifest", path, text)
+                .parseYaml(ConfigurationFault.MANIFEST, path, text)
                 .ifPresent(pod -> new PodSettingsReader(configuration, path, pod).read());
         return configuration;
     }
@@ -172,9 +173,11 @@ public final class ComponentConfiguration {
             }
             addFault(setting, file, Certainty.CERTAIN, file + " does not contain a YAML mapping", "restore " + file);
         } catch (JacksonException e) {
-            var line = e.getLocation() == null || e.getLocation().getLineNr() < 1
-                    ? ""
-                    : " near line " + e.getLocation().getLineNr();
+            var line = e.getCause() instanceof MarkedYamlEngineException marked
+                    ? marked.getProblemMark()
+                            .map(mark -> " near line " + (mark.getLine() + 1))
+                            .orElse("")
+                    : "";
             addFault(
                     setting,
                     file,

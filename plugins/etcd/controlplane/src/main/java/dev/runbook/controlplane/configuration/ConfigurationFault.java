@@ -10,6 +10,9 @@ package dev.runbook.controlplane.configuration;
  */
 public record ConfigurationFault(
         String component, String setting, String file, Certainty certainty, String description, String remedy) {
+    /** The setting of a fault for which the kubelet rejects the whole manifest. */
+    public static final String MANIFEST = "manifest";
+
     /** Returns whether another fault, from another host or time, concerns the same setting and is equally certain. */
     public boolean isEquivalentTo(ConfigurationFault other) {
         return setting.equals(other.setting) && certainty == other.certainty;

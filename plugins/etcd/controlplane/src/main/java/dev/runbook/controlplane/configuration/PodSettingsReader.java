@@ -17,7 +17,7 @@ record PodSettingsReader(ComponentConfiguration configuration, String file, Json
                 || !pod.path("apiVersion").asString("").equals("v1")
                 || !container.isObject()) {
             configuration.addFault(
-                    "manifest",
+                    ConfigurationFault.MANIFEST,
                     file,
                     Certainty.CERTAIN,
                     file + " does not define a pod",

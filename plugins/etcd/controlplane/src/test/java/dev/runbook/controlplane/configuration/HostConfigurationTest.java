@@ -107,7 +107,7 @@ class HostConfigurationTest {
         path: DIR,           | path: DIR/other,                 | /other/ca.crt, which does not exist
         DirectoryOrCreate    | File                             | does not have the type File
         {name: certs         | {name: other                     | the pod has no such volume
-        kind: Pod            | kind: [Pod                       | is not valid YAML near line
+        kind: Pod            | kind: [Pod                       | is not valid YAML near line 3
         kind: Pod            | kind: pod                        | does not define a pod
         /pki/server.key      | /pki/client.key                  | the key does not match the certificate
         /pki/ca.crt          | /pki/other-ca.crt                | was not issued by a CA in

@@ -309,7 +309,10 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 .limit(MAX_FAULTS)
                 .skip(1)
                 .forEach(fault -> evidence.add("In " + fault.component() + ", " + fault.description() + "."));
-        evidence.addAll(symptoms);
+        // No container was started from a rejected manifest, so any log is that of an earlier container.
+        if (!first.setting().equals(ConfigurationFault.MANIFEST)) {
+            evidence.addAll(symptoms);
+        }
         return Cause.onHost(
                 CauseKind.INVALID_CONFIGURATION,
                 host,
