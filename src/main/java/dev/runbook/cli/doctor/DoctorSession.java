@@ -114,6 +114,10 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
         if (!needsConfirmation(evidence)) {
             return new Examination(evidence, Diagnoser.diagnose(evidence, Optional.empty(), commands, expiryWarning));
         }
+        Diagnoser.findPrecaution(evidence, commands).ifPresent(step -> {
+            terminal.printNote(step.description());
+            step.commands().forEach(command -> terminal.printNote("    " + command));
+        });
         terminal.printNote("Examining the hosts again in " + Diagnoser.CONFIRMATION_PAUSE.toSeconds()
                 + " s to confirm the diagnosis.");
         Thread.sleep(Diagnoser.CONFIRMATION_PAUSE);

@@ -507,6 +507,8 @@ class DoctorExternalTest {
         // In a container, root lacks CAP_SYS_PTRACE and cannot read the open files of another user's process.
         cluster.fleet().nodes().forEach(node -> run(node, """
             mkdir -p /etc/systemd/system/etcd.service.d
+            # Without the periodic purge, etcd does not exit while a busy machine runs the diagnosis.
+            printf '%s\\n' ETCD_MAX_SNAPSHOTS=0 ETCD_MAX_WALS=0 >>/etc/default/etcd
             printf '[Service]\\nUser=root\\n' >/etc/systemd/system/etcd.service.d/root.conf
             systemctl daemon-reload
             systemctl restart etcd

@@ -96,6 +96,21 @@ public final class Diagnoser {
                 .anyMatch(cause -> cause.isError() && LASTING_FAULTS.contains(cause.kind()));
     }
 
+    /**
+     * Returns a step that preserves data and cannot wait for the confirmation. etcd exits when its periodic purge of old
+     * files finds that the data directory is gone.
+     */
+    public static Optional<NextStep> findPrecaution(Evidence evidence, ShellCommandBuilder commands) {
+        return new QuorumChecks(new ClusterView(evidence), commands)
+                .formatRescueCommand()
+                .map(command -> new NextStep(
+                        "etcd holds deleted data files open, and may exit within 30 s. Copy its database now, in"
+                                + " another terminal. The copy contains all Secrets, and can be restored with -e"
+                                + " skip_hash_check=true.",
+                        List.of(command),
+                        "the member pauses during the copy, no data loss"));
+    }
+
     private static List<Cause> listUnconfirmedCauses(Evidence evidence, ShellCommandBuilder commands) {
         return new Diagnoser(evidence, commands, Duration.ZERO).buildDiagnosis().causes();
     }

@@ -383,6 +383,20 @@ record QuorumChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         .toList())));
     }
 
+    /** Returns the command that copies a deleted database from a running member, if the data exists nowhere else. */
+    Optional<String> formatRescueCommand() {
+        return checkDeletedFiles().stream()
+                .flatMap(cause -> cause.hosts().stream())
+                .map(cluster.facts()::of)
+                .filter(host -> cluster.storageOf(host).holdsDeletedLog())
+                .max(Comparator.comparingLong(
+                        host -> host.memberStatus().orElseThrow().revision()))
+                .map(host -> commands.formatSaveOutput(
+                        host,
+                        List.of("sh", "-c", PRINT_OPEN_DATABASE),
+                        "rescued-" + cluster.evidence().time().getEpochSecond() + ".db"));
+    }
+
     /** Reports a working cluster that is behind its own backup, as after a start with empty data directories. */
     private Optional<Cause> checkRevisionAgainstBackup() {
         long revision = cluster.status().orElseThrow().revision();
