@@ -19,6 +19,14 @@
       <artifactId>runbook-etcd-steps</artifactId>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-etcd-controlplane</artifactId>
       <type>test-jar</type>

@@ -118,6 +118,6 @@ record CertificateReferenceChecks(ComponentConfiguration configuration, Instant 
                 newer.file(),
                 certainty,
                 certificate.describe() + " " + objection,
-                "correct the paths, or replace the wrong file");
+                "correct the paths, or restore the wrong file, which is probably " + newer.file());
     }
 }

@@ -42,7 +42,10 @@ record UnitSettingsReader(ComponentConfiguration configuration, SystemdUnitFacts
     void read(Map<String, String> effectiveFlags) {
         var texts = new LinkedHashMap<String, String>();
         var fragment = unit.properties().getOrDefault("FragmentPath", unit.unit());
-        var dropIns = unit.listUnitsIn("DropInPaths");
+        // The drop-in with which a run keeps a unit stopped is not part of the host's own configuration.
+        var dropIns = unit.listUnitsIn("DropInPaths").stream()
+                .filter(path -> !path.endsWith("runbook-hold.conf"))
+                .toList();
         // The names of the drop-ins that a run writes contain the ID of the run.
         dropIns.stream()
                 .filter(path -> !path.contains("runbook-"))

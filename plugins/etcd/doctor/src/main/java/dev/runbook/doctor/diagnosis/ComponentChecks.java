@@ -47,7 +47,7 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     }
 
     private ComponentLog componentLog() {
-        return cluster.evidenceOf(host).logOf(component);
+        return cluster.evidenceOf(host).logOf(component).withoutStaleLines();
     }
 
     private Optional<SystemdUnitFacts> findSystemdUnit() {

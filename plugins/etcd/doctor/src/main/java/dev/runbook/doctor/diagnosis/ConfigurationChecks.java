@@ -16,12 +16,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +57,9 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
 
     private static final Pattern SANDBOX_FAILURE = Pattern.compile("(?i)(create|run) ?(pod)?sandbox");
 
+    private static final Comparator<Cause> BY_SIGNIFICANCE =
+            Comparator.comparing(Cause::isError).thenComparing(cause -> cause.kind() != CauseKind.MISSING_FILE);
+
     /** Returns the causes with better explanations where there are any, and with the faults that have no symptom yet. */
     static List<Cause> explain(ClusterView cluster, ShellCommandBuilder commands, List<Cause> causes) {
         var explained = causes;
@@ -67,16 +71,16 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
 
     private List<Cause> explain(List<Cause> causes) {
         var result = new ArrayList<Cause>();
-        var summaries = new HashSet<String>();
+        // One wrong file often stops several components.
+        var groups = causes.stream().filter(this::isExplainable).collect(Collectors.groupingBy(this::identifyFault));
         for (var cause : causes) {
             if (!isExplainable(cause)) {
                 result.add(cause);
                 continue;
             }
-            var explained = explain(cause);
-            // One fault often stops several components.
-            if (summaries.add(explained.severity() + explained.summary())) {
-                result.add(explained);
+            var group = Objects.requireNonNull(groups.get(identifyFault(cause)));
+            if (cause.equals(Collections.max(group, BY_SIGNIFICANCE))) {
+                result.add(explain(cause, group));
             }
         }
         // That cause already names the setting, and knows where the data is.
@@ -84,7 +88,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 .anyMatch(cause -> cause.kind() == CauseKind.DATA_DIRECTORY_CHANGED
                         && cause.hosts().contains(host.host()));
         // A run that holds the lock may be halfway through a change.
-        if (summaries.isEmpty()
+        if (groups.isEmpty()
                 && !hasChangedDataDirectory
                 && cluster.evidenceOf(host).lock().isEmpty()) {
             findUnreportedFault().or(this::checkSharedSettings).ifPresent(result::add);
@@ -187,7 +191,12 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     }
 
     private boolean canExplain(ConfigurationFault fault, Cause cause, List<HostFacts> peers) {
-        if (fault.certainty() == Certainty.CERTAIN && fault.component().equals(findComponent(cause))) {
+        if (cause.kind() == CauseKind.MISSING_FILE && cause.failure().isEmpty()) {
+            return cause.summary().contains(fault.file());
+        }
+        boolean isNamed = fault.setting().startsWith("--") && cause.summary().contains(fault.setting() + " ");
+        if ((fault.certainty() == Certainty.CERTAIN || isNamed)
+                && fault.component().equals(findComponent(cause))) {
             return true;
         }
         return !STARTUP_KINDS.contains(cause.kind())
@@ -195,22 +204,49 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 && (isSymptom(cause) || isConclusive(fault));
     }
 
-    private Cause explain(Cause cause) {
+    /** Returns a key that is equal for the failures that have the same explanation. */
+    private String identifyFault(Cause cause) {
+        return findFaults(cause).stream()
+                .findFirst()
+                .map(ConfigurationFault::file)
+                .orElse(cause.summary());
+    }
+
+    /** Returns the faults that can explain a failure, starting with the most likely one. */
+    private List<ConfigurationFault> findFaults(Cause cause) {
         var component = findComponent(cause);
         var suspects = listSuspects(component);
         var peers = listWorkingPeers(component);
-        var differences = findDifferences(suspects, peers, cause.evidence());
-        var faults = configuration().faults().stream()
+        return configuration().faults().stream()
                 .filter(fault -> suspects.contains(fault.component()))
                 .filter(fault -> canExplain(fault, cause, peers))
                 .sorted(Comparator.comparing((ConfigurationFault fault) -> findModificationTime(fault.file()))
                         .reversed()
                         .thenComparing(ConfigurationFault::certainty))
                 .toList();
-        var symptom = cause.failure().flatMap(Cause.ComponentFailure::symptom).orElse(cause.summary());
+    }
+
+    private static String describeSymptom(Cause cause) {
+        return cause.failure().flatMap(Cause.ComponentFailure::symptom).orElse(cause.summary());
+    }
+
+    /** Explains a failure that stands for a group of failures with the same explanation. */
+    private Cause explain(Cause cause, List<Cause> group) {
+        var component = findComponent(cause);
+        var differences = findDifferences(listSuspects(component), listWorkingPeers(component), cause.evidence());
+        var faults = findFaults(cause);
         if (!faults.isEmpty()) {
-            var explained =
-                    describeFaults(faults, differences, concat(List.of("Symptom: " + symptom + "."), cause.evidence()));
+            var symptoms = group.stream()
+                    .map(each -> "Symptom: " + describeSymptom(each) + ".")
+                    .distinct()
+                    .toList();
+            // The log of a container does not say why the kubelet or the runtime fails to run it.
+            boolean isLogRelevant =
+                    isNodeService(component) || !isNodeService(faults.getFirst().component());
+            var details = cause.evidence().stream()
+                    .filter(line -> isLogRelevant || !line.startsWith(component + " log: "))
+                    .toList();
+            var explained = describeFaults(faults, differences, concat(symptoms, details));
             return cause.isError() ? explained : explained.asWarning();
         }
         if (differences.isEmpty()) {
@@ -231,7 +267,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 Collections.min(List.of(cause.kind(), CauseKind.CONFIGURATION_DIFFERS)),
                 cause.severity(),
                 cause.hosts(),
-                symptom + ", and " + first.setting().name()
+                describeSymptom(cause) + ", and " + first.setting().name()
                         + (first.component().equals(component) ? "" : " of " + first.component())
                         + " differs from the hosts that work",
                 concat(evidence, cause.evidence()),
@@ -358,9 +394,16 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                     instruction + " The kubelet restarts the pod when its manifest changes.",
                     commands.formatOnHost(host, "cat", "-n", file));
         }
+        var readers = Stream.concat(
+                        Stream.of(component),
+                        configuration().faults().stream()
+                                .filter(fault -> fault.file().equals(file))
+                                .map(ConfigurationFault::component))
+                .distinct()
+                .collect(Collectors.joining(", "));
         var description =
                 instruction + (file.contains("/systemd/") ? " Then reload systemd, and restart " : " Then restart ")
-                        + component + ".";
+                        + readers + ".";
         // The file may contain a key, so the command only lists its directory, which may hold an earlier version.
         return configuration().modified().containsKey(file)
                 ? NextStep.createInspectionStep(

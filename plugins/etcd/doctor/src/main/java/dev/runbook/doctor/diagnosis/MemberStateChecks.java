@@ -77,7 +77,17 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
                 ? host.problems().stream()
                         .filter(Problem::isError)
                         .findFirst()
-                        .map(problem -> Cause.fromProblem(CauseKind.INVALID_CONFIGURATION, problem)
+                        .map(problem -> Cause.onHost(
+                                        CauseKind.INVALID_CONFIGURATION,
+                                        host,
+                                        problem.summary(),
+                                        List.of(),
+                                        // The hint of that problem is written for a plan.
+                                        problem.code().equals("member-config")
+                                                ? NextStep.createManualStep(
+                                                        "Correct the manifest or the unit of etcd, then run doctor"
+                                                                + " again.")
+                                                : NextStep.fromHint(problem.next()))
                                 .withComponent(ETCD))
                 : Optional.empty();
     }

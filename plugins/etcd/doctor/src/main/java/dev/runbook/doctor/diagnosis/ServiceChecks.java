@@ -16,6 +16,7 @@ import dev.runbook.doctor.evidence.ServiceObservation.RunningProcess;
 import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
 import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +34,9 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private static final Pattern CREDENTIAL_ERROR = Pattern.compile(
             "must be logged in|\\(Unauthorized\\)|User \"[^\"]*\" cannot |error loading config file|^error: (?:tls:"
                     + " |unable to load root|invalid configuration)|Error in configuration");
+
+    /** How long after the expiry of a Lease a takeover is overdue. A candidate that restarts begins its wait anew. */
+    private static final Duration TAKEOVER_PERIOD = Duration.ofSeconds(45);
 
     private ServiceEvidence services() {
         return cluster.evidence().services();
@@ -230,7 +234,19 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .anyMatch(write -> !hasCredentialError(write) && !admission().isAcceptedAnywhere(write))) {
             return Optional.of("the API rejects writes");
         }
-        return streamExpiredLeases().findFirst().map(lease -> "no " + lease.component() + " is the leader");
+        return streamExpiredLeases()
+                .filter(lease -> !isTakeoverExpected(lease))
+                .findFirst()
+                .map(lease -> "no " + lease.component() + " is the leader");
+    }
+
+    private boolean isTakeoverExpected(ObservedLease lease) {
+        return lease.age().compareTo(lease.duration().plus(TAKEOVER_PERIOD)) < 0
+                && services().stream(RunningProcess.class)
+                        .filter(process -> process.component().equals(lease.component()))
+                        .anyMatch(process -> services()
+                                .findSymptom(process.host(), process.component())
+                                .isEmpty());
     }
 
     /** Returns a sentence that lists what could not be checked, or empty if everything was checked. */

@@ -25,7 +25,11 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads the Leases, nodes, pods and webhooks of the control plane. No request grows with the number of workers. */
 final class ClusterObjectReader {
-    private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/";
+    private static final String LEASES = "/apis/coordination.k8s.io/v1/";
+
+    /** One page of this size has all Leases of a small cluster. A Lease that is not on the page is read by name. */
+    private static final int LEASE_PAGE_SIZE = 200;
+
     private static final String BY_NAME = "?fieldSelector=metadata.name=";
 
     private final Kubectl server;
@@ -46,37 +50,70 @@ final class ClusterObjectReader {
     }
 
     /** Reads the objects that concern the given hosts, which run an API server. */
-    List<ServiceObservation> read(List<HostFacts> hosts) throws NodeUnreachableException {
+    List<ServiceObservation> readControlPlane(List<HostFacts> hosts) throws NodeUnreachableException {
         try {
-            readWebhooks();
-            readLeaderLeases();
+            var leases = readLeases("leases?limit=" + LEASE_PAGE_SIZE);
+            for (var component : List.of("kube-controller-manager", ControlPlaneComponent.SCHEDULER)) {
+                findLease(leases, component, "kube-system", component)
+                        .ifPresentOrElse(
+                                found::add,
+                                () -> found.add(new SkippedCheck(
+                                        "the leader of " + component, Optional.empty(), "there is no Lease")));
+            }
             var nodes = list("/api/v1/nodes?labelSelector=node-role.kubernetes.io/control-plane");
             var pods = list("/api/v1/namespaces/kube-system/pods?labelSelector=tier=control-plane");
             for (var host : hosts) {
                 if (ComponentState.findUnit(host, KUBELET).isPresent() || ComponentState.hasStaticPods(host)) {
-                    checkHost(host, nodes, pods);
+                    checkHost(host, nodes, pods, leases);
                 }
             }
         } catch (ListFailedException e) {
-            found.add(new Symptom(
-                    server.host().name(),
-                    API_SERVER,
-                    "fails to list objects",
-                    List.of(String.valueOf(e.getMessage())),
-                    false));
-            found.add(new SkippedCheck("Leases, nodes and pods", Optional.empty(), "a request failed"));
+            addFailure("Leases, nodes and pods", e);
         }
         return found;
     }
 
-    private void readLeaderLeases() throws NodeUnreachableException, ListFailedException {
-        var now = readClock();
-        var leases = list(LEASES + "kube-system/leases");
-        for (var component : List.of("kube-controller-manager", ControlPlaneComponent.SCHEDULER)) {
-            found.add(findByName(leases, component)
-                    .<ServiceObservation>flatMap(lease -> parseLease(component, lease, now))
-                    .orElse(new SkippedCheck("the leader of " + component, Optional.empty(), "there is no Lease")));
+    /** Reads the webhooks that reject requests if they cannot be called. */
+    List<ServiceObservation> readAdmission() throws NodeUnreachableException {
+        try {
+            readWebhooks();
+        } catch (ListFailedException e) {
+            addFailure("webhooks", e);
         }
+        return found;
+    }
+
+    private void addFailure(String subject, ListFailedException failure) {
+        found.add(new Symptom(
+                server.host().name(),
+                API_SERVER,
+                "fails to list objects",
+                List.of(String.valueOf(failure.getMessage())),
+                false));
+        found.add(new SkippedCheck(subject, Optional.empty(), "a request failed"));
+    }
+
+    /** Leases with the time just before they were read, so that a slow request does not make them look old. */
+    private record LeasePage(Instant time, List<JsonNode> items) {
+        Optional<ObservedLease> find(String component, String namespace, String name) {
+            var candidates = items.stream()
+                    .filter(lease -> readText(lease, "/metadata/namespace").equals(namespace))
+                    .toList();
+            return findByName(candidates, name).flatMap(lease -> parseLease(component, lease, time));
+        }
+    }
+
+    private LeasePage readLeases(String path) throws NodeUnreachableException, ListFailedException {
+        return new LeasePage(readClock(), list(LEASES + path));
+    }
+
+    private Optional<ObservedLease> findLease(LeasePage page, String component, String namespace, String name)
+            throws NodeUnreachableException, ListFailedException {
+        var lease = page.find(component, namespace, name);
+        return lease.isPresent()
+                ? lease
+                : readLeases("namespaces/" + namespace + "/leases" + BY_NAME + encode(name))
+                        .find(component, namespace, name);
     }
 
     private static Optional<ObservedLease> parseLease(String component, JsonNode lease, Instant now) {
@@ -100,7 +137,7 @@ final class ClusterObjectReader {
         throw new ListFailedException("The clock of the host cannot be read: " + result);
     }
 
-    private void checkHost(HostFacts host, List<JsonNode> nodes, List<JsonNode> pods)
+    private void checkHost(HostFacts host, List<JsonNode> nodes, List<JsonNode> pods, LeasePage leases)
             throws NodeUnreachableException, ListFailedException {
         var name = findNodeName(host).orElse(host.identity().hostname().toLowerCase(Locale.ROOT));
         var node = findByName(nodes, name);
@@ -115,9 +152,7 @@ final class ClusterObjectReader {
             }
             return;
         }
-        var now = readClock();
-        var lease = findByName(list(LEASES + "kube-node-lease/leases" + BY_NAME + encode(name)), name)
-                .flatMap(object -> parseLease(KUBELET, object, now));
+        var lease = findLease(leases, KUBELET, "kube-node-lease", name);
         lease.ifPresent(found::add);
         lease.filter(ObservedLease::hasExpired)
                 .ifPresent(expired ->

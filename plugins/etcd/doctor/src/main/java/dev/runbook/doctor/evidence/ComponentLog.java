@@ -1,5 +1,6 @@
 package dev.runbook.doctor.evidence;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,11 +9,18 @@ import java.util.regex.Pattern;
 /**
  * The last log lines of the most recent start of a component. Understands the formats of etcd (zap and capnslog), of
  * Kubernetes (klog) and of the Go runtime. The text is untrusted and may contain secrets.
+ *
+ * @param staleCount how many of the first lines are too old to explain the present state
  */
-public record ComponentLog(List<String> lines) {
-    public static final ComponentLog EMPTY = new ComponentLog(List.of());
+public record ComponentLog(List<String> lines, int staleCount) {
+    public static final ComponentLog EMPTY = new ComponentLog(List.of(), 0);
 
-    private static final Pattern RUNTIME_PREFIX = Pattern.compile("^\\S+ std(?:out|err) ([FP]) ");
+    /** A component that has logged this many lines after an error has got past that error. */
+    private static final int RECENT_LINES = 50;
+
+    private static final Pattern ROUTINE = Pattern.compile("^I\\d{4} ");
+
+    private static final Pattern RUNTIME_PREFIX = Pattern.compile("^(\\S+) std(?:out|err) ([FP]) ");
 
     private static final Pattern FATAL = Pattern.compile("\"level\":\"(?:fatal|panic)\"|^\\S+ \\S+ C \\| |^F\\d{4} "
             + "|^(?:critical|panic|fatal error|Error|containerd): |^flag provided but not defined|^invalid \\w* ?value "
@@ -37,6 +45,12 @@ public record ComponentLog(List<String> lines) {
      * runtime has split, and a message whose reason follows on indented lines.
      */
     public static ComponentLog parse(String text) {
+        return parse(text, Instant.MIN);
+    }
+
+    /** Parses a log, and marks the lines that a container has written before the given time as stale. */
+    public static ComponentLog parse(String text, Instant since) {
+        int stale = 0;
         var messages = new ArrayList<String>();
         boolean isPartial = false;
         boolean hasDetails = false;
@@ -52,11 +66,30 @@ public record ComponentLog(List<String> lines) {
                 messages.add(line);
                 hasDetails = line.endsWith(":") || line.endsWith("=<");
             }
-            isPartial = hasPrefix && prefix.group(1).equals("P");
+            isPartial = hasPrefix && prefix.group(2).equals("P");
+            if (hasPrefix
+                    && ProcessSample.parseTime(prefix.group(1))
+                            .filter(since::isAfter)
+                            .isPresent()) {
+                stale = messages.size();
+            }
         }
-        return new ComponentLog(messages.stream()
+        return new ComponentLog(
+                removeNoise(messages), removeNoise(messages.subList(0, stale)).size());
+    }
+
+    private static List<String> removeNoise(List<String> messages) {
+        return messages.stream()
                 .filter(line -> !line.isBlank() && !PROBE_NOISE.matcher(line).find())
-                .toList());
+                .toList();
+    }
+
+    public ComponentLog withoutStaleLines() {
+        return skipLines(staleCount);
+    }
+
+    private ComponentLog skipLines(int count) {
+        return new ComponentLog(lines.subList(count, lines.size()), 0);
     }
 
     /** Returns the message with which the component exited. Later fatal lines only repeat the first one. */
@@ -72,11 +105,16 @@ public record ComponentLog(List<String> lines) {
                 .map(ComponentLog::extractMessage);
     }
 
-    /** Returns the fatal message, or else the last warning or error, or else the last message. */
+    /** Returns the fatal message, or else a recent warning or error, or else an unusual last line. Skips stale lines. */
     public Optional<String> findMostRelevantMessage() {
-        return findFatalMessage()
-                .or(() -> findLastMessage(ERROR))
-                .or(() -> lines.reversed().stream().findFirst().map(ComponentLog::extractMessage));
+        var recent = skipLines(Math.max(staleCount, lines.size() - RECENT_LINES));
+        return withoutStaleLines()
+                .findFatalMessage()
+                .or(() -> recent.findLastMessage(ERROR))
+                .or(() -> recent.lines.reversed().stream()
+                        .findFirst()
+                        .filter(ROUTINE.asPredicate().negate())
+                        .map(ComponentLog::extractMessage));
     }
 
     /** Removes the time, the source location and the stack trace from a line. */

@@ -47,6 +47,9 @@ public record EvidenceCollector(
 
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(2);
 
+    /** The minimum pause between the API requests of a watch, which cost far more than a sample of the processes. */
+    private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(8);
+
     /**
      * Gathers the evidence.
      *
@@ -54,11 +57,15 @@ public record EvidenceCollector(
      * @param onHostFinished runs on a host's thread once the host has reported its facts or has failed
      */
     public Evidence collect(List<Problem> known, Consumer<String> onHostFinished) {
+        return collect(known, onHostFinished, Optional.empty());
+    }
+
+    private Evidence collect(List<Problem> known, Consumer<String> onHostFinished, Optional<ServiceEvidence> observed) {
         var failures = new ConcurrentHashMap<>(findConnectionFailures(known));
         var facts = collectFacts(failures, onHostFinished);
         var peerUrls = listPeerUrls(facts);
-        var services = new ServiceCollector(nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))
-                .collect();
+        var services = observed.orElseGet(new ServiceCollector(
+                nodes, facts, (name, e) -> failures.put(name, describeLostHost(name, e)))::collect);
         var hosts = new ConcurrentHashMap<String, HostEvidence>();
         var storage = new ConcurrentHashMap<String, MemberStorage>();
         var reached = new LinkedHashMap<>(NodeSet.runInParallel(facts.hosts().keySet(), name -> {
@@ -121,19 +128,32 @@ public record EvidenceCollector(
                 new ServiceCollector(nodes, evidence.facts(), (name, e) -> lost.put(name, describeLostHost(name, e)));
         var exits = new ArrayList<ServiceObservation>();
         var deadline = clock.instant().plus(ServiceEvidence.STARTUP_PERIOD);
+        var nextRequests = clock.instant();
+        var stable = Optional.<ServiceEvidence>empty();
         while (exits.isEmpty()
                 && lost.isEmpty()
-                && services.findReasonToWatch().isPresent()
+                && stable.isEmpty()
                 && clock.instant().isBefore(deadline)) {
             Thread.sleep(WATCH_INTERVAL);
-            var later = collector.collect();
+            var later = collector.collectProcesses();
             services.findEarlyExits(later).stream()
                     .filter(process -> process.restarts() > 0 && !lost.containsKey(process.host()))
                     .forEach(process -> exits.addAll(collector.describeExit(process, clock)));
             services = later;
+            // Pods and Leases follow the processes, so they are only worth reading once the processes are stable.
+            if (exits.isEmpty()
+                    && later.findReasonToWatch().isEmpty()
+                    && clock.instant().isAfter(nextRequests)) {
+                stable = Optional.of(collector.collect())
+                        .filter(found -> found.findReasonToWatch().isEmpty());
+                nextRequests = clock.instant().plus(REQUEST_INTERVAL);
+            }
         }
         lost.putAll(evidence.connectionFailures());
-        var settled = collect(List.copyOf(lost.values()), _ -> {});
+        // A failure is observed again, so that it agrees with the facts that must explain it.
+        var passed = stable.filter(found -> lost.isEmpty()
+                && found.stream(ServiceObservation.Symptom.class).findAny().isEmpty());
+        var settled = collect(List.copyOf(lost.values()), _ -> {}, passed);
         return settled.withServices(settled.services().prepend(exits)).withBackup(evidence.backup());
     }
 

@@ -23,6 +23,7 @@ import dev.runbook.transport.NodeSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,6 +36,7 @@ import java.util.regex.Pattern;
 record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration ERROR_REPEAT_PERIOD = Duration.ofMinutes(1);
     private static final int MAX_FILE_BYTES = 256 * 1024;
 
     /** The directory in which the kubelet, the container runtime and runbook keep their state. */
@@ -56,14 +58,15 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
             throws NodeUnreachableException {
         var fileSystems = readFileSystems();
         var apiServerFailure = probeApiServer();
+        var configuration = host.identity().uid() == 0
+                ? HostConfiguration.collect(host, queries -> node().query(queries, QUERY_TIMEOUT))
+                : HostConfiguration.UNKNOWN;
         return new HostEvidence(
-                host.identity().uid() == 0
-                        ? HostConfiguration.collect(host, queries -> node().query(queries, QUERY_TIMEOUT))
-                        : HostConfiguration.UNKNOWN,
+                configuration,
                 measureClockOffset(),
                 fileSystems,
                 checkRuntime(),
-                readLogs(apiServerFailure.isPresent(), services),
+                readLogs(apiServerFailure.isPresent(), services, configuration),
                 apiServerFailure,
                 probePeers(peerUrls),
                 findStrayManifests(),
@@ -146,7 +149,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 new HostEvidence.RuntimeFailure(failure.get().reason(), Optional.empty(), ComponentLog.EMPTY));
     }
 
-    private Map<String, ComponentLog> readLogs(boolean apiServerFails, ServiceEvidence services)
+    private Map<String, ComponentLog> readLogs(
+            boolean apiServerFails, ServiceEvidence services, HostConfiguration configuration)
             throws NodeUnreachableException {
         var unhealthy = new ArrayList<String>();
         for (var component : ControlPlaneComponent.ALL) {
@@ -170,16 +174,27 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         }
         var logs = new HashMap<String, ComponentLog>();
         for (var component : unhealthy) {
-            logs.put(component, readLog(component));
+            logs.put(component, readLog(component, findStartOfRelevantLog(component, configuration)));
         }
         return logs;
     }
 
-    ComponentLog readLog(String component) throws NodeUnreachableException {
+    /** A running process repeats an error that persists. A log from before a change describes an earlier manifest. */
+    private Instant findStartOfRelevantLog(String component, HostConfiguration configuration) {
+        var now = host.identity().clock();
+        return ComponentState.of(host, component).hasProcess()
+                ? now.minus(ERROR_REPEAT_PERIOD)
+                : host.manifest(component)
+                        .map(manifest -> configuration.modified().get(manifest.path()))
+                        .filter(now::isAfter)
+                        .orElse(Instant.MIN);
+    }
+
+    ComponentLog readLog(String component, Instant since) throws NodeUnreachableException {
         var query = ComponentState.findUnit(host, component)
                 .<HostQuery>map(unit -> new HostQuery.UnitLogQuery(unit.unit()))
                 .orElseGet(() -> new ControlPlaneQuery.ContainerLogQuery(component));
-        return ComponentLog.parse(queryHostForText(query));
+        return ComponentLog.parse(queryHostForText(query), since);
     }
 
     private Optional<String> probeApiServer() throws NodeUnreachableException {

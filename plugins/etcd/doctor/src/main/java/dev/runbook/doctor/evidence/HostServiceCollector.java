@@ -16,8 +16,10 @@ import dev.runbook.steps.shared.ApiServerAddress;
 import dev.runbook.steps.shared.ControlPlaneComponent;
 import dev.runbook.transport.Node;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -55,27 +57,46 @@ final class HostServiceCollector {
     }
 
     List<ServiceObservation> collect() throws NodeUnreachableException {
-        if (ComponentState.hasStaticPods(host)) {
-            sampleProcess(KUBELET);
-        }
-        for (var component : ControlPlaneComponent.ALL) {
-            var sample = sampleProcess(component);
-            if (component.equals(API_SERVER)
-                    && sample.isPresent()
-                    && !sample.get().failsHealthCheck()) {
-                sendRequests(sample.get().passesHealthCheck());
-            }
+        var apiServer = sampleProcesses().get(API_SERVER);
+        if (apiServer != null && !apiServer.failsHealthCheck()) {
+            sendRequests(apiServer.passesHealthCheck());
         }
         return found;
     }
 
-    private Optional<ProcessSample> sampleProcess(String component) throws NodeUnreachableException {
-        var unit = ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
+    List<ServiceObservation> collectProcesses() throws NodeUnreachableException {
+        sampleProcesses();
+        return found;
+    }
+
+    /** Samples all components in one round trip, and returns those that are running. */
+    private Map<String, ProcessSample> sampleProcesses() throws NodeUnreachableException {
         // Static pods need a kubelet, even if its unit is masked or has another name.
-        if (unit.isEmpty() && host.manifest(component).isEmpty() && !component.equals(KUBELET)) {
-            return Optional.empty();
+        var components = Stream.concat(
+                        Stream.of(KUBELET).filter(_ -> ComponentState.hasStaticPods(host)),
+                        ControlPlaneComponent.ALL.stream()
+                                .filter(component -> host.manifest(component).isPresent()
+                                        || findUnit(component).isPresent()))
+                .toList();
+        var queries = components.stream()
+                .map(component -> new ServiceQuery(
+                        "doctor_sample_process",
+                        List.of(component, findUnit(component).orElse(""))))
+                .toList();
+        var results = ServiceQuery.sendAll(node, queries);
+        var samples = new HashMap<String, ProcessSample>();
+        for (int index = 0; index < components.size(); index++) {
+            addSample(components.get(index), results.get(index))
+                    .ifPresent(sample -> samples.put(sample.component(), sample));
         }
-        var result = new ServiceQuery("doctor_sample_process", List.of(component, unit.orElse(""))).sendTo(node);
+        return samples;
+    }
+
+    private Optional<String> findUnit(String component) {
+        return ComponentState.findUnit(host, component).map(SystemdUnitFacts::unit);
+    }
+
+    private Optional<ProcessSample> addSample(String component, HostQueryResult result) {
         if (result instanceof HostQueryResult.TextResult(var text)) {
             var sample = new ProcessSample(host.host(), component, text);
             found.addAll(sample.toObservations());
@@ -106,7 +127,7 @@ final class HostServiceCollector {
         var kubeconfig = ServiceQuery.findProperty(text, "kubeconfig").orElse("");
         var endpoint = new Kubectl(node, List.of("--kubeconfig=" + kubeconfig));
         var own = endpoint.withServer(server.get());
-        if (!isKnownToBeReady && !checkRequest(own, "/readyz", "fails its health check")) {
+        if (!isKnownToBeReady && !checkRequest(own, "/readyz", "fails its health check", false)) {
             return;
         }
         ownServer = Optional.of(own);
@@ -120,7 +141,12 @@ final class HostServiceCollector {
         var name = ClusterObjectReader.findNodeName(host);
         if (name.isPresent()
                 && new ServiceEvidence(found).findSymptom(host.host(), KUBELET).isEmpty()) {
-            checkRequest(own, "/api/v1/nodes/" + name.get() + "/proxy/healthz", "cannot query the kubelet of its host");
+            // The kubelet authorizes the request with a write through the endpoint.
+            checkRequest(
+                    own,
+                    "/api/v1/nodes/" + name.get() + "/proxy/healthz",
+                    "cannot query the kubelet of its host",
+                    true);
         }
     }
 
@@ -142,12 +168,13 @@ final class HostServiceCollector {
         return Optional.empty();
     }
 
-    private boolean checkRequest(Kubectl server, String path, String summary) throws NodeUnreachableException {
+    private boolean checkRequest(Kubectl server, String path, String summary, boolean dependsOnApi)
+            throws NodeUnreachableException {
         var error = server.get(path).error();
         // A kubelet may run static pods without a node. The nodes are checked separately.
         error.filter(message -> !message.contains("(NotFound)"))
                 .ifPresent(message -> found.add(
-                        new Symptom(host.host(), API_SERVER, summary, List.of(path + ": " + message), false)));
+                        new Symptom(host.host(), API_SERVER, summary, List.of(path + ": " + message), dependsOnApi)));
         return error.isEmpty();
     }
 

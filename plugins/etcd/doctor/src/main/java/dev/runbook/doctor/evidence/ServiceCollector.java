@@ -9,9 +9,11 @@ import dev.runbook.doctor.evidence.ServiceObservation.SkippedCheck;
 import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -28,11 +30,31 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
         List<? extends ServiceObservation> run() throws NodeUnreachableException;
     }
 
-    ServiceEvidence collect() {
+    @FunctionalInterface
+    private interface ServerTask {
+        List<? extends ServiceObservation> run(Kubectl server) throws NodeUnreachableException;
+    }
+
+    private Map<String, HostServiceCollector> createCollectors() {
         var collectors = new LinkedHashMap<String, HostServiceCollector>();
         facts.hosts().values().stream()
                 .filter(host -> host.identity().uid() == 0)
                 .forEach(host -> collectors.put(host.host(), new HostServiceCollector(nodes.node(host.host()), host)));
+        return collectors;
+    }
+
+    /** Observes only the processes and their health checks, which takes one round trip and no kubectl. */
+    ServiceEvidence collectProcesses() {
+        return new ServiceEvidence(NodeSet.runInParallel(
+                        createCollectors().entrySet(), entry -> run(entry.getKey(), entry.getValue()::collectProcesses))
+                .values()
+                .stream()
+                .flatMap(List::stream)
+                .toList());
+    }
+
+    ServiceEvidence collect() {
+        var collectors = createCollectors();
         var found = new ArrayList<ServiceObservation>();
         NodeSet.runInParallel(collectors.entrySet(), entry -> run(entry.getKey(), entry.getValue()::collect))
                 .values()
@@ -59,16 +81,17 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
                             ? new SkippedCheck("Kubernetes", Optional.empty(), "no examined host has an API server")
                             : new SkippedCheck(CLUSTER_CHECKS, Optional.empty(), "no API server could be queried"));
         }
-        // If there are several servers, the first one serves the reads while the last one serves the writes.
+        // Any server can answer these requests, so the servers share them.
+        var tasks = List.<ServerTask>of(
+                server -> new ClusterObjectReader(server).readControlPlane(apiHosts),
+                server -> new ClusterObjectReader(server).readAdmission(),
+                HostServiceCollector::writeOtherKinds);
         NodeSet.runInParallel(
                         servers,
                         server -> run(server.host().name(), () -> {
                             var results = new ArrayList<ServiceObservation>();
-                            if (server.equals(servers.getFirst())) {
-                                results.addAll(new ClusterObjectReader(server).read(apiHosts));
-                            }
-                            if (server.equals(servers.getLast())) {
-                                results.addAll(HostServiceCollector.writeOtherKinds(server));
+                            for (int index = servers.indexOf(server); index < tasks.size(); index += servers.size()) {
+                                results.addAll(tasks.get(index).run(server));
                             }
                             return results;
                         }))
@@ -84,7 +107,7 @@ record ServiceCollector(NodeSet nodes, ClusterFacts facts, BiConsumer<String, No
             evidence.add("The process exited about " + process.age().toSeconds()
                     + " s after its start. Earlier restarts: " + process.restarts() + ".");
             new HostEvidenceCollector(nodes, facts.of(process.host()), clock)
-                    .readLog(process.component())
+                    .readLog(process.component(), Instant.MIN)
                     .findMostRelevantMessage()
                     .ifPresent(message -> evidence.add(process.component() + " log: " + message));
             return List.of(new Symptom(process.host(), process.component(), "keeps restarting", evidence, false));

@@ -15,8 +15,8 @@ import java.util.Optional;
 record ServiceQuery(String function, List<String> arguments) implements PluginQuery {
     private static final ShellScript SCRIPT = ShellScript.of(ServiceQuery.class, "services.sh");
 
-    /** Exceeds the timeouts in the script, so that a slow component is not mistaken for a host that hangs. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(50);
+    /** Exceeds four health checks that time out, so that a slow component is not mistaken for a host that hangs. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
     @Override
     public ShellCall call() {
@@ -29,7 +29,12 @@ record ServiceQuery(String function, List<String> arguments) implements PluginQu
     }
 
     HostQueryResult sendTo(HostConnection host) throws NodeUnreachableException {
-        return host.query(List.of(this), TIMEOUT).getFirst();
+        return sendAll(host, List.of(this)).getFirst();
+    }
+
+    static List<HostQueryResult> sendAll(HostConnection host, List<ServiceQuery> queries)
+            throws NodeUnreachableException {
+        return queries.isEmpty() ? List.of() : host.query(List.copyOf(queries), TIMEOUT);
     }
 
     /** Returns the value of the first line {@code name=value} in the output of a function, unless it is empty. */

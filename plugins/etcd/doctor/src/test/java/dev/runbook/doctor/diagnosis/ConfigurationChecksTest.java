@@ -1,7 +1,9 @@
 package dev.runbook.doctor.diagnosis;
 
+import static dev.runbook.controlplane.facts.FactEdits.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.model.Problem;
 import dev.runbook.controlplane.configuration.ComponentSetting;
 import dev.runbook.controlplane.configuration.ConfigurationFault;
 import dev.runbook.controlplane.configuration.ConfigurationFault.Certainty;
@@ -119,5 +121,41 @@ class ConfigurationChecksTest {
                 .asString()
                 .contains("[cp3]", KEY + " is not the same as on cp1, cp2")
                 .doesNotContain("hash");
+    }
+
+    private void setFaultsOfCp2(ConfigurationFault... faults) {
+        cluster.setEvidence(
+                "cp2", "configuration", new HostConfiguration(Map.of(), List.of(faults), Map.of(), List.of()));
+    }
+
+    private void addProblemToCp2(String code, String summary) {
+        var problems = List.of(Problem.onHost("cp2", code, summary, "plan again"));
+        cluster.editFacts("cp2", host -> copy(host, Map.of("problems", problems)));
+    }
+
+    @Test
+    void reportsFileThatStopsSeveralComponentsOnce() {
+        setFaultsOfCp2(Stream.of(API_SERVER, "kubelet")
+                .map(component -> new ConfigurationFault(
+                        component, "--ca", "/ca.crt", Certainty.CERTAIN, "/ca.crt is empty", "restore it"))
+                .toArray(ConfigurationFault[]::new));
+        addProblemToCp2("bad-certificate", "cannot read /ca.crt");
+        cluster.setUnit("cp2", "kubelet.service", "failed");
+
+        assertThat(diagnoseFailureOfCp2().evidence())
+                .contains("Symptom: kubelet is not running.", "Symptom: cannot read /ca.crt.");
+        assertThat(diagnoseFailureOfCp2().steps().getFirst().description())
+                .endsWith("restart kubelet, kube-apiserver.");
+    }
+
+    @Test
+    void advisesRemedyOfFaultThatMakesMemberUnreadable() {
+        setFaultsOfCp2(new ConfigurationFault(
+                "etcd", "--data-dir", "/etcd.yaml", Certainty.LIKELY, "no volume", "mount a volume"));
+        addProblemToCp2("member-config", "--data-dir /data is not mounted");
+        cluster.editFacts("cp2", host -> copy(host, Map.of("member", Optional.empty())));
+
+        assertThat(cluster.diagnose().causes().getFirst().steps().getFirst().description())
+                .startsWith("Mount a volume.");
     }
 }

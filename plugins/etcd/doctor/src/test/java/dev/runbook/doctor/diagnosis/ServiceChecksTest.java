@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the diagnosis of clusters whose members and API servers are ready. */
@@ -146,5 +147,17 @@ class ServiceChecksTest {
         assertThat(cluster.diagnose().causes().getFirst().evidence().getFirst())
                 .contains("the reason")
                 .hasSize(600);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20,true,Degraded", "20,false,Outage", "80,true,Outage"})
+    void reportsNoOutageWhileStandbyTakesOver(int age, boolean hasStandby, String verdict) {
+        var cluster = stacked()
+                .setUnit("cp1", "kubelet.service", "inactive")
+                .observe(new ObservedLease(SCHEDULER, "cp1", Duration.ofSeconds(age), Duration.ofSeconds(15)));
+        if (hasStandby) {
+            cluster.observe(new RunningProcess("cp2", SCHEDULER, "7", Duration.ofDays(1), 0, false));
+        }
+        assertDiagnosis(cluster, verdict, "cp1: kubelet is stopped");
     }
 }

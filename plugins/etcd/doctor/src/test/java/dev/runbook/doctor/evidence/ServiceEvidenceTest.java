@@ -7,6 +7,7 @@ import dev.runbook.doctor.evidence.ServiceObservation.ObservedLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,5 +73,14 @@ class ServiceEvidenceTest {
                 "time=" + now,
                 "election=1970-01-01T01:01:00.5+01:00 stderr F E0101 00:01:00.5 1 leaderelection.go:448] " + error);
         assertThat(evidence.findSymptom("cp1", "kube-scheduler").isPresent()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"59,E,true", "61,E,false", "61,F,false", "59,I,false"})
+    void quotesNeitherStaleNorRoutineLogLines(int since, String level, boolean expected) {
+        var log = ComponentLog.parse(
+                "1970-01-01T00:01:00Z stderr F " + level + "0101 00:01:00.0 1 a.go:1] text",
+                Instant.ofEpochSecond(since));
+        assertThat(log.findMostRelevantMessage().isPresent()).isEqualTo(expected);
     }
 }
