@@ -106,8 +106,9 @@ class PointInTimeStackedTest {
                         "point in time: revision " + before + ", between",
                         "first change dropped: namespaces/accident marked for deletion",
                         "the snapshot and the log agree with the member");
-        try (var replayed = SnapshotFile.open(directory.resolve(
-                shell.run("find state -name snapshot.db").stdout().strip()))) {
+        // The first run has replayed the log. The second one has saved the state before the restore.
+        var path = shell.run("find state -name snapshot.db | sort | head -n 1").stdout();
+        try (var replayed = SnapshotFile.open(directory.resolve(path.strip()))) {
             assertThat(Long.toString(replayed.computeHashKv(before).hash())).isEqualTo(hash);
         }
         assertThat(shell.run(READ_UIDS).stdout()).isEqualTo(uids);
