@@ -220,6 +220,7 @@ class DoctorFieldReportsTest {
     }
 
     @Test
+    @Tag("thorough")
     void findsManifestWithInvalidYaml() throws IOException {
         breakComponent(cp3, SCHEDULER, "sed -i 's/^    image:/\\timage:/' " + manifestOf(SCHEDULER));
 
