@@ -171,7 +171,12 @@ public final class ComponentConfiguration {
             if (document.isObject()) {
                 return Optional.of(document);
             }
-            addFault(setting, file, Certainty.CERTAIN, file + " does not contain a YAML mapping", "restore " + file);
+            addFault(
+                    setting,
+                    file,
+                    Certainty.CERTAIN,
+                    file + (text.isBlank() ? " is empty" : " does not contain a YAML mapping"),
+                    "restore " + file);
         } catch (JacksonException e) {
             var line = e.getCause() instanceof MarkedYamlEngineException marked
                     ? marked.getProblemMark()
@@ -194,11 +199,24 @@ public final class ComponentConfiguration {
 
     /** Records a fault whose description has the form "NAME is VALUE, but OBJECTION". */
     void reject(ComponentSetting setting, Certainty certainty, String objection, String remedy) {
-        addFault(
+        addFault(setting.name(), setting.file(), certainty, describe(setting, objection), remedy);
+    }
+
+    /** Records that a setting leads to a path on the host at which there is no file. */
+    void rejectPath(ComponentSetting setting, Certainty certainty, String objection, String path) {
+        var remedy = "correct the path" + (path.equals(setting.value()) ? "" : " or the volume")
+                + ", or put the right file at " + path;
+        faults.add(new ConfigurationFault(
+                component,
                 setting.name(),
                 setting.file(),
                 certainty,
-                setting.name() + " is " + setting.formatValue() + ", but " + objection,
-                remedy);
+                describe(setting, objection),
+                remedy,
+                Optional.of(path)));
+    }
+
+    private static String describe(ComponentSetting setting, String objection) {
+        return setting.name() + " is " + setting.formatValue() + ", but " + objection;
     }
 }

@@ -1,5 +1,7 @@
 package dev.runbook.controlplane.configuration;
 
+import java.util.Optional;
+
 /**
  * A reference in the configuration of a component that does not resolve.
  *
@@ -7,11 +9,28 @@ package dev.runbook.controlplane.configuration;
  * @param file the path on the host of the file that is most likely wrong
  * @param description a statement that names the setting, without a final period
  * @param remedy an instruction that starts in lowercase and has no final period
+ * @param unusablePath the path on the host that the setting refers to, if there is no file at that path
  */
 public record ConfigurationFault(
-        String component, String setting, String file, Certainty certainty, String description, String remedy) {
+        String component,
+        String setting,
+        String file,
+        Certainty certainty,
+        String description,
+        String remedy,
+        Optional<String> unusablePath) {
     /** The setting of a fault for which the kubelet rejects the whole manifest. */
     public static final String MANIFEST = "manifest";
+
+    public ConfigurationFault(
+            String component, String setting, String file, Certainty certainty, String description, String remedy) {
+        this(component, setting, file, certainty, description, remedy, Optional.empty());
+    }
+
+    /** Returns the path that the faults of different components share if they have the same origin. */
+    public String origin() {
+        return unusablePath.orElse(file);
+    }
 
     /** Returns whether another fault, from another host or time, concerns the same setting and is equally certain. */
     public boolean isEquivalentTo(ConfigurationFault other) {

@@ -132,10 +132,9 @@ record FileReferenceResolver(ComponentConfiguration configuration, Optional<List
 
     private void readInput(ComponentSetting setting, String path, String subject) {
         var file = configuration.resources().lookUpFile(path);
-        var remedy = "correct the path, or put the right file at " + path;
         switch (file.type()) {
-            case MISSING -> configuration.reject(setting, Certainty.CERTAIN, subject + " does not exist", remedy);
-            case DIRECTORY -> configuration.reject(setting, Certainty.LIKELY, subject + " is a directory", remedy);
+            case MISSING -> configuration.rejectPath(setting, Certainty.CERTAIN, subject + " does not exist", path);
+            case DIRECTORY -> configuration.rejectPath(setting, Certainty.LIKELY, subject + " is a directory", path);
             case FILE -> file.text().ifPresent(text -> addContent(setting.name(), path, text));
             case OTHER, UNKNOWN -> {}
         }

@@ -208,7 +208,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     private String identifyFault(Cause cause) {
         return findFaults(cause).stream()
                 .findFirst()
-                .map(ConfigurationFault::file)
+                .map(ConfigurationFault::origin)
                 .orElse(cause.summary());
     }
 
@@ -245,6 +245,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                     isNodeService(component) || !isNodeService(faults.getFirst().component());
             var details = cause.evidence().stream()
                     .filter(line -> isLogRelevant || !line.startsWith(component + " log: "))
+                    .filter(line -> faults.stream().noneMatch(fault -> line.startsWith(fault.origin() + ": ")))
                     .toList();
             var explained = describeFaults(faults, differences, concat(symptoms, details));
             return cause.isError() ? explained : explained.asWarning();
@@ -325,6 +326,9 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 .filter(component -> !listWorkingPeers(component).isEmpty())
                 .flatMap(component -> new PeerComparison(cluster, component, host, others)
                         .findDifferences(SHARED.asMatchPredicate()).stream())
+                // The other components use a client CA only for their metrics.
+                .filter(difference -> difference.component().equals(API_SERVER)
+                        || !difference.setting().name().endsWith("--client-ca-file"))
                 .toList();
         return differences.stream()
                 .findFirst()
@@ -340,7 +344,16 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
 
     private Cause describeFaults(List<ConfigurationFault> faults, List<Difference> differences, List<String> symptoms) {
         var first = faults.getFirst();
-        var evidence = new ArrayList<>(describeDifferences(differences, first.file()));
+        // If other hosts work with the same settings, the file is at fault, and not the reference to the file.
+        var lostFile = first.unusablePath()
+                .filter(_ -> differences.stream()
+                                .noneMatch(difference ->
+                                        difference.setting().file().equals(first.file()))
+                        && worksOnPeer(first));
+        var file = lostFile.orElse(first.file());
+        var remedy = lostFile.map(path -> "restore " + path + ", because other hosts work with the same setting")
+                .orElse(first.remedy());
+        var evidence = new ArrayList<>(describeDifferences(differences, file));
         faults.stream()
                 .limit(MAX_FAULTS)
                 .skip(1)
@@ -354,7 +367,16 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
                 host,
                 first.component() + " is misconfigured: " + first.description(),
                 evidence,
-                buildStep(NextStep.fromHint(first.remedy()).description(), first.component(), first.file()));
+                buildStep(NextStep.fromHint(remedy).description(), first.component(), file));
+    }
+
+    private boolean worksOnPeer(ConfigurationFault fault) {
+        var own = configuration().find(fault.component(), fault.setting());
+        return own.isPresent()
+                && listWorkingPeers(fault.component()).stream()
+                        .map(peer -> cluster.evidenceOf(peer).configuration())
+                        .anyMatch(other ->
+                                other.find(fault.component(), fault.setting()).equals(own));
     }
 
     private List<String> describeDifferences(List<Difference> differences, String file) {
@@ -397,7 +419,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
         var readers = Stream.concat(
                         Stream.of(component),
                         configuration().faults().stream()
-                                .filter(fault -> fault.file().equals(file))
+                                .filter(fault -> fault.origin().equals(file))
                                 .map(ConfigurationFault::component))
                 .distinct()
                 .collect(Collectors.joining(", "));

@@ -42,6 +42,7 @@ public final class Diagnoser {
             CauseKind.DATA_FILES_DELETED,
             CauseKind.UNFINISHED_RUN,
             CauseKind.DISK_FULL,
+            CauseKind.RUNTIME_DOWN,
             CauseKind.STRAY_MANIFEST,
             CauseKind.CERTIFICATE_EXPIRY,
             CauseKind.NOT_CONFIGURED,

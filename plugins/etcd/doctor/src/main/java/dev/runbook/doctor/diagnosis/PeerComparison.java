@@ -2,6 +2,7 @@ package dev.runbook.doctor.diagnosis;
 
 import dev.runbook.controlplane.configuration.ComponentSetting;
 import dev.runbook.controlplane.facts.HostFacts;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -54,12 +55,20 @@ record PeerComparison(ClusterView cluster, String component, HostFacts host, Lis
                 .distinct()
                 .filter(isSelected.and(HISTORICAL.asMatchPredicate().negate()))
                 .flatMap(name -> compare(name).stream())
-                .flatMap(
-                        found -> compare(found.setting().parent())
-                                .or(() -> Optional.of(found).filter(this::isReadableOnBothSides))
-                                .stream())
+                .flatMap(found -> traceToOrigin(found).stream())
                 .distinct()
                 .toList();
+    }
+
+    /** Follows a difference up the chain of files that refer to each other, as far as the references differ too. */
+    private Optional<Difference> traceToOrigin(Difference difference) {
+        var visited = new HashSet<String>();
+        var origin = difference;
+        // The fields of a file are untrusted, and may be named like the setting that refers to the file.
+        while (visited.add(origin.setting().name())) {
+            origin = compare(origin.setting().parent()).orElse(origin);
+        }
+        return Optional.of(origin).filter(this::isReadableOnBothSides);
     }
 
     private boolean isReadableOnBothSides(Difference difference) {

@@ -158,4 +158,48 @@ class ConfigurationChecksTest {
         assertThat(cluster.diagnose().causes().getFirst().steps().getFirst().description())
                 .startsWith("Mount a volume.");
     }
+
+    private void setConfiguration(String host, List<ComponentSetting> settings, ConfigurationFault... faults) {
+        cluster.setEvidence(
+                host,
+                "configuration",
+                new HostConfiguration(Map.of(API_SERVER, settings), List.of(faults), Map.of(), List.of()));
+    }
+
+    @Test
+    void blamesMissingFileIfOtherHostsWorkWithSamePath() {
+        var settings = List.of(new ComponentSetting("--ca", "/ca.crt", MANIFEST, "", false));
+        List.of("cp1", "cp3").forEach(host -> setConfiguration(host, settings));
+        setConfiguration(
+                "cp2",
+                settings,
+                Stream.of(API_SERVER, "kube-scheduler")
+                        .map(component -> new ConfigurationFault(
+                                component,
+                                "--ca",
+                                "/" + component,
+                                Certainty.CERTAIN,
+                                "no file",
+                                "correct the path",
+                                Optional.of("/ca.crt")))
+                        .toArray(ConfigurationFault[]::new));
+
+        assertThat(diagnoseFailureOfCp2().steps().getFirst().description())
+                .startsWith("Restore /ca.crt")
+                .endsWith("restart kube-apiserver, kube-scheduler.");
+    }
+
+    @Test
+    void showsWrongPathInsteadOfSettingsThatItLeadsTo() {
+        var settings = List.of(
+                new ComponentSetting("--config", "/a", MANIFEST, "", false),
+                new ComponentSetting("caFile", "/ca.crt", "/a", "--config", false),
+                new ComponentSetting("the content of caFile", "CN=ca", "/ca.crt", "caFile", false));
+        List.of("cp1", "cp3").forEach(host -> setConfiguration(host, settings));
+        setConfiguration("cp2", List.of(new ComponentSetting("--config", "/b", MANIFEST, "", false)));
+
+        assertThat(diagnoseFailureOfCp2().evidence())
+                .filteredOn(line -> line.startsWith("In "))
+                .containsExactly("In kube-apiserver, --config is /b, but is /a on cp1, cp3.");
+    }
 }
