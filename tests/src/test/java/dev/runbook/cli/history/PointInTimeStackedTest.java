@@ -115,6 +115,7 @@ class PointInTimeStackedTest {
         // The restored status says that the pods are ready, so only the container runtime can confirm it.
         for (var uid : shell.run("kubectl -n accident get pods -o 'jsonpath={.items[*].metadata.uid}'")
                 .stdout()
+                .strip()
                 .split(" ", -1)) {
             Poller.pollUntil(
                     "the pod " + uid,
