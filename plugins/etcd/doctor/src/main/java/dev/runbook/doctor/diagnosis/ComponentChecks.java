@@ -26,6 +26,8 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
 
     private static final Pattern REJECTED_FLAG = Pattern.compile("(?:not defined|unknown flag): --?([a-z0-9-]+)");
     private static final Pattern MANIFEST_FLAG = Pattern.compile("- --([a-z0-9-]+)");
+    private static final Pattern DENIED_REQUEST =
+            Pattern.compile("User \\\\*\"([\\w:.@-]+)\\\\*\" cannot (\\w+) resource \\\\*\"([\\w/.-]+)");
     private static final Pattern KILLED = Pattern.compile("Main process exited, code=killed");
     private static final Pattern LOST_LEADERSHIP = Pattern.compile("[Ll]eaderelection lost");
 
@@ -156,6 +158,15 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                 Optional.of(describeStoppedComponent(
                                 component + " exited because its disk was not writable", quoteLog()))
                         .filter(_ -> !new HostChecks(cluster, commands, host).hasUnusableDisk());
+            case UNUSABLE_CHECKPOINT ->
+                Optional.of(Cause.onHost(
+                        CauseKind.KUBELET_DOWN,
+                        host,
+                        component + " exits because it cannot use a checkpoint file",
+                        quoteLog(),
+                        NextStep.createManualStep(
+                                "Drain the node, move the file that the log names to another directory, and restart "
+                                        + component + ".")));
             case VERSION_TOO_OLD ->
                 Optional.of(Cause.onHost(
                         CauseKind.MEMBER_VERSION,
@@ -333,9 +344,35 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                 .withAlternative(buildStartStep("If the reason no longer applies, start " + component + " again.")));
     }
 
+    /** Reports a denied request in the quoted log. It remains a symptom, because a wrong kubeconfig may explain it. */
+    Optional<Cause> findDeniedRequest(String symptom, List<String> evidence) {
+        return evidence.stream()
+                .filter(line -> line.startsWith(component + " log: "))
+                .flatMap(line -> DENIED_REQUEST.matcher(line).results())
+                .findFirst()
+                .map(denied -> Cause.onHost(
+                                symptomKind(),
+                                host,
+                                component + " " + symptom + ", and its user " + denied.group(1)
+                                        + " is not authorized to " + denied.group(2) + " " + denied.group(3),
+                                evidence,
+                                NextStep.createManualStep(
+                                        component.equals(ComponentState.KUBELET)
+                                                ? "Check that the hostname or --hostname-override matches the node"
+                                                        + " name in the kubelet's client certificate."
+                                                : "Restore the RBAC roles and bindings of that user. An API server"
+                                                        + " restores the default ones when it starts, unless their"
+                                                        + " autoupdate annotation is false."))
+                        .asSymptomOf(component, symptom));
+    }
+
+    private CauseKind symptomKind() {
+        return component.equals(ComponentState.KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN;
+    }
+
     Cause describeUnknownCause(String symptom, List<String> evidence) {
         return Cause.onHost(
-                        component.equals(ComponentState.KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN,
+                        symptomKind(),
                         host,
                         component + " " + symptom + ", and the cause is unknown",
                         evidence,

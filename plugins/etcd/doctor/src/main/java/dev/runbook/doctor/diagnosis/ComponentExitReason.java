@@ -14,6 +14,8 @@ enum ComponentExitReason {
     PERMISSION_DENIED("permission denied"),
     /** The disk was full or read-only. Later messages about unreadable files are consequences. */
     DISK_NOT_WRITABLE("no space left on device|read-only file system|disk quota exceeded"),
+    /** A state file of the kubelet is damaged, or was written with other settings or hardware. */
+    UNUSABLE_CHECKPOINT("could not restore state from checkpoint"),
     VERSION_TOO_OLD("cannot be downgraded|invalid downgrade|version \"[\\d.]+\" is not supported"),
     DAMAGED_DATA("tocommit\\(\\d+\\) is out of range|crc mismatch|invalid database|checksum error|snapshot file doesn't"
             + " exist|failed to find database snapshot|wal: (?:file|snapshot) not found|wal: max entry"

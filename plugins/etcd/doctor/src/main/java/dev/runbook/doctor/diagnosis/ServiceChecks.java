@@ -189,12 +189,11 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
     private Cause describeSymptom(HostFacts host, String component, String summary, List<String> evidence) {
         var checks = new ComponentChecks(cluster, commands, host, component);
         boolean quotesLog = evidence.stream().anyMatch(line -> line.startsWith(component + " log: "));
-        var cause = checks.describeUnknownCause(
-                summary,
-                quotesLog
-                        ? evidence
-                        : Stream.concat(evidence.stream(), checks.quoteLog().stream())
-                                .toList());
+        var details = quotesLog
+                ? evidence
+                : Stream.concat(evidence.stream(), checks.quoteLog().stream()).toList();
+        var cause = checks.findDeniedRequest(summary, details)
+                .orElseGet(() -> checks.describeUnknownCause(summary, details));
         return ComponentState.of(host, component).hasProcess()
                 ? cause
                 : cause.withAlternative(

@@ -18,13 +18,18 @@ public record ComponentLog(List<String> lines, int staleCount) {
     /** A component that has logged this many lines after an error has got past that error. */
     private static final int RECENT_LINES = 50;
 
-    private static final Pattern ROUTINE = Pattern.compile("^I\\d{4} ");
+    private static final Pattern ROUTINE =
+            Pattern.compile("^I\\d{4} |Referenced but unset environment variable|^Flag \\S+ has been deprecated");
+
+    private static final Pattern UNIT_EXIT =
+            Pattern.compile("Main process exited|Failed with result|Deactivated successfully|: Succeeded\\.");
 
     private static final Pattern RUNTIME_PREFIX = Pattern.compile("^(\\S+) std(?:out|err) ([FP]) ");
 
     private static final Pattern FATAL = Pattern.compile("\"level\":\"(?:fatal|panic)\"|^\\S+ \\S+ C \\| |^F\\d{4} "
             + "|^(?:critical|panic|fatal error|Error|containerd): |^flag provided but not defined|^invalid \\w* ?value "
-            + "|\"command failed\"|\"msg\":\"(?:failed to verify flags|server error)\"|Failed at step ");
+            + "|\"command failed\"|\"msg\":\"(?:failed to verify flags|server error)\"|Failed at step "
+            + "|Failed to start ContainerManager");
 
     private static final Pattern ERROR =
             Pattern.compile("\"level\":\"(?:warn|error)\"|^\\S+ \\S+ [EW] \\| |^[EW]\\d{4} |Main process exited");
@@ -95,6 +100,11 @@ public record ComponentLog(List<String> lines, int staleCount) {
     /** Returns the message with which the component exited. Later fatal lines only repeat the first one. */
     public Optional<String> findFatalMessage() {
         return lines.stream().filter(FATAL.asPredicate()).findFirst().map(ComponentLog::extractMessage);
+    }
+
+    /** Returns whether this is the log of a unit's start that has not ended yet. */
+    boolean isUnfinished() {
+        return !lines.isEmpty() && lines.stream().noneMatch(FATAL.asPredicate().or(UNIT_EXIT.asPredicate()));
     }
 
     /** Returns the last message that matches a pattern, at any log level. */

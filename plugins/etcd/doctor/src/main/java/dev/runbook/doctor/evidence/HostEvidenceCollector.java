@@ -37,6 +37,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ERROR_REPEAT_PERIOD = Duration.ofMinutes(1);
+
+    private static final int EXIT_WAIT_SECONDS = 5;
     private static final int MAX_FILE_BYTES = 256 * 1024;
 
     /** The directory in which the kubelet, the container runtime and runbook keep their state. */
@@ -194,7 +196,21 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
         var query = ComponentState.findUnit(host, component)
                 .<HostQuery>map(unit -> new HostQuery.UnitLogQuery(unit.unit()))
                 .orElseGet(() -> new ControlPlaneQuery.ContainerLogQuery(component));
-        return ComponentLog.parse(queryHostForText(query), since);
+        var log = ComponentLog.parse(queryHostForText(query), since);
+        // systemd may have restarted the unit since its state was read. The new log has the reason once it fails again.
+        boolean awaitedRestart = ComponentState.findUnit(host, component)
+                .filter(unit -> unit.properties().getOrDefault("SubState", "").startsWith("auto-restart"))
+                .isPresent();
+        for (int waited = 0; awaitedRestart && log.isUnfinished() && waited < EXIT_WAIT_SECONDS; waited++) {
+            try {
+                Thread.sleep(Duration.ofSeconds(1));
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                break;
+            }
+            log = ComponentLog.parse(queryHostForText(query), since);
+        }
+        return log;
     }
 
     private Optional<String> probeApiServer() throws NodeUnreachableException {

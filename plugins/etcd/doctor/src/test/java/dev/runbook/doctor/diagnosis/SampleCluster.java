@@ -108,6 +108,10 @@ final class SampleCluster {
                 buildEvidence(), earlier.map(SampleCluster::buildEvidence), createCommands(), Duration.ofDays(30));
     }
 
+    boolean hasLastingFault() {
+        return Diagnoser.hasLastingFault(buildEvidence(), createCommands());
+    }
+
     boolean needsConfirmation() {
         return Diagnoser.needsConfirmation(buildEvidence(), createCommands());
     }

@@ -121,6 +121,52 @@ class ServiceChecksTest {
                 "cp3: kube-scheduler keeps restarting, and the cause is unknown");
     }
 
+    /** kubernetes#72414 */
+    @Test
+    void namesPermissionThatComponentLacks() {
+        var cluster = stacked();
+        for (var host : List.of("cp1", "cp2", "cp3")) {
+            cluster.observe(new Symptom(host, SCHEDULER, "has a pod that is not ready", List.of(), true))
+                    .addLog(
+                            host,
+                            SCHEDULER,
+                            "E1229 05:59:40.1 1 reflector.go:205] \"Failed to watch\" err=\"failed to list"
+                                + " *v1.ReplicationController: replicationcontrollers is forbidden: User"
+                                + " \\\"system:kube-scheduler\\\" cannot list resource \\\"replicationcontrollers\\\""
+                                + " in API group");
+        }
+        assertDiagnosis(
+                cluster.observe(EXPIRED),
+                "Outage",
+                "cp1, cp2, cp3: kube-scheduler has a pod that is not ready, and its user system:kube-scheduler is not"
+                        + " authorized to list replicationcontrollers");
+    }
+
+    /** kubernetes#135711 and kubernetes#95041 */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "panic: could not restore state from checkpoint: invalid character '\"' after top-level value",
+                "E0525 05:33:16.5 1 kubelet.go:1480] \"Failed to start ContainerManager\" err=\"start cpu manager"
+                        + " error: could not restore state from checkpoint: configured policy"
+            })
+    void reportsUnusableCheckpoint(String log) {
+        assertDiagnosis(
+                stacked().setUnit("cp1", "kubelet.service", "failed").addLog("cp1", KUBELET, log),
+                "Degraded",
+                "cp1: kubelet exits because it cannot use a checkpoint file");
+    }
+
+    /** opsnull/follow-me-install-kubernetes-cluster#342 */
+    @ParameterizedTest
+    @CsvSource({"kube-scheduler,true", "etcd,false"})
+    void reportsPartitionWithoutWatchingUnlessMemberIsStarting(String starting, boolean expected) {
+        var cluster = stacked()
+                .blockPeerPort("cp1", "cp3")
+                .observe(new RunningProcess("cp3", starting, "7", Duration.ofSeconds(26), 1, false));
+        assertThat(cluster.hasLastingFault()).isEqualTo(expected);
+    }
+
     @Test
     void mergesOnlyHostsThatFailForSameReason() {
         var cluster = stacked();

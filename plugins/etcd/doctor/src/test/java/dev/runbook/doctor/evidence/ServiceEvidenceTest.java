@@ -50,6 +50,20 @@ class ServiceEvidenceTest {
         assertThat(process.waitFor()).as(output).isZero();
     }
 
+    /** kubernetes#135711 */
+    @Test
+    void recognizesLogOfUnitThatHasJustRestarted() {
+        var start = "kubelet.service: Referenced but unset environment variable evaluates to an empty string:"
+                + " KUBELET_EXTRA_ARGS\n";
+        assertThat(ComponentLog.parse(start).findMostRelevantMessage()).isEmpty();
+        assertThat(ComponentLog.parse(start).isUnfinished()).isTrue();
+        assertThat(ComponentLog.parse(start + "panic: could not restore state").isUnfinished())
+                .isFalse();
+        assertThat(ComponentLog.parse(start + "kubelet.service: Main process exited")
+                        .isUnfinished())
+                .isFalse();
+    }
+
     @Test
     void quotesOnlyFailedHealthChecks() {
         var output =
