@@ -31,11 +31,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Reproduces failures that operators have reported on kubeadm clusters, and follows the advice of the diagnosis. */
 @Tag("fleet")
 @Tag("kubernetes")
+@Isolated("an overloaded machine would be a second fault")
 @ExtendWith(FleetGuard.class)
 @ResourceLock(ControlPlanes.STACKED_FLEET)
 class DoctorFieldReportsTest {
