@@ -125,7 +125,7 @@ record ApiReadinessChecks(ClusterView cluster, ShellCommandBuilder commands, Hos
                         .flatMap(List::stream)
                         .distinct()
                         .toList())
-                .map(evidence -> createApiServerChecks().describeUnknownCause(symptom, evidence));
+                .map(evidence -> createApiServerChecks().describeSymptom(symptom, evidence));
     }
 
     private boolean isServingClients(HostFacts backend) {

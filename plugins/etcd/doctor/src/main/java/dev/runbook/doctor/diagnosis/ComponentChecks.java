@@ -340,7 +340,7 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                     .findLastMessage(Pattern.compile("^E\\d{4} .*" + component))
                     .ifPresent(message -> evidence.add("kubelet log: " + message));
         }
-        return Optional.of(describeUnknownCause("is not running", evidence)
+        return Optional.of(describeSymptom("is not running", evidence)
                 .withAlternative(buildStartStep("If the reason no longer applies, start " + component + " again.")));
     }
 
@@ -370,14 +370,19 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         return component.equals(ComponentState.KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN;
     }
 
-    Cause describeUnknownCause(String symptom, List<String> evidence) {
+    /** Reports a symptom, with its cause if the evidence contains a {@link KnownError}. */
+    Cause describeSymptom(String symptom, List<String> evidence) {
+        var explanation = KnownError.findExplanation(evidence)
+                .orElseGet(() -> new KnownError.Explanation(
+                        "the cause is unknown",
+                        NextStep.createInspectionStep(
+                                "Read the log of " + component + ".", commands.formatShowLog(host, component))));
         return Cause.onHost(
                         symptomKind(),
                         host,
-                        component + " " + symptom + ", and the cause is unknown",
+                        component + " " + symptom + ", and " + explanation.clause(),
                         evidence,
-                        NextStep.createInspectionStep(
-                                "Read the log of " + component + ".", commands.formatShowLog(host, component)))
+                        explanation.step())
                 .asSymptomOf(component, symptom);
     }
 }

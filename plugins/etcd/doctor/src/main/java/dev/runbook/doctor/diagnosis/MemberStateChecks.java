@@ -316,7 +316,7 @@ record MemberStateChecks(ClusterView cluster, ShellCommandBuilder commands, Host
         if (isReachableOnPeerPort() || host.memberStatus().isPresent()) {
             // Without quorum, no member has a leader, and a member that has restarted does not respond to clients.
             return Optional.of(createEtcdComponentChecks()
-                            .describeUnknownCause(
+                            .describeSymptom(
                                     host.memberStatus().isPresent() ? "has no leader" : "does not respond to clients",
                                     createEtcdComponentChecks().quoteLog()))
                     .filter(_ -> cluster.hasQuorum());

@@ -35,6 +35,8 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
             "must be logged in|\\(Unauthorized\\)|User \"[^\"]*\" cannot |error loading config file|^error: (?:tls:"
                     + " |unable to load root|invalid configuration)|Error in configuration");
 
+    private static final String MISNAMED_ENDPOINT = "the control plane endpoint has a certificate for other names";
+
     /** How long after the expiry of a Lease a takeover is overdue. A candidate that restarts begins its wait anew. */
     private static final Duration TAKEOVER_PERIOD = Duration.ofSeconds(45);
 
@@ -98,6 +100,11 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         return failed > 0 && failed == services().stream(EndpointRequest.class).count();
     }
 
+    private boolean isEndpointMisnamed() {
+        return listFailedEndpointRequests().stream()
+                .allMatch(request -> request.error().orElseThrow().contains("x509: certificate is valid for"));
+    }
+
     private Optional<Cause> checkEndpoint() {
         var failed = listFailedEndpointRequests();
         if (failed.isEmpty()) {
@@ -113,6 +120,17 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                                 .map(request -> request.url() + " responds to " + request.host() + "."))
                 .distinct()
                 .toList();
+        if (isEndpointDown() && isEndpointMisnamed()) {
+            return Optional.of(Cause.inCluster(
+                    CauseKind.ENDPOINT_DOWN,
+                    MISNAMED_ENDPOINT,
+                    evidence,
+                    NextStep.createManualStep(
+                            "If the listed names belong to an API server of this cluster, add the name of the"
+                                    + " endpoint to certSANs, and issue apiserver.crt again on every host. A"
+                                    + " renewal keeps the old names. Otherwise, point the endpoint to this"
+                                    + " cluster.")));
+        }
         return Optional.of(Cause.onHosts(
                 CauseKind.ENDPOINT_DOWN,
                 isEndpointDown()
@@ -192,8 +210,8 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         var details = quotesLog
                 ? evidence
                 : Stream.concat(evidence.stream(), checks.quoteLog().stream()).toList();
-        var cause = checks.findDeniedRequest(summary, details)
-                .orElseGet(() -> checks.describeUnknownCause(summary, details));
+        var cause =
+                checks.findDeniedRequest(summary, details).orElseGet(() -> checks.describeSymptom(summary, details));
         return ComponentState.of(host, component).hasProcess()
                 ? cause
                 : cause.withAlternative(
@@ -227,7 +245,8 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
     /** Describes why users cannot work with the cluster although etcd and an API server are ready. */
     Optional<String> describeOutage() {
         if (isEndpointDown()) {
-            return Optional.of("the control plane endpoint does not respond");
+            return Optional.of(
+                    isEndpointMisnamed() ? MISNAMED_ENDPOINT : "the control plane endpoint does not respond");
         }
         if (admission().listFailedWrites().stream()
                 .anyMatch(write -> !hasCredentialError(write) && !admission().isAcceptedAnywhere(write))) {

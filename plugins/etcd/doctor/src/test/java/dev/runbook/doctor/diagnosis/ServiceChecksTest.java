@@ -121,6 +121,48 @@ class ServiceChecksTest {
                 "cp3: kube-scheduler keeps restarting, and the cause is unknown");
     }
 
+    /** kubeadm#3308 */
+    @Test
+    void namesAdministratorWithoutRoleBinding() {
+        var error = Optional.of(
+                "Error from server (Forbidden): pods is forbidden: User \"kubernetes-admin\" cannot create resource"
+                        + " \"pods\" in API group");
+        assertDiagnosis(
+                respondWith(OK, error),
+                "Degraded",
+                "cp1, cp2, cp3: kube-apiserver cannot be used with the host's admin.conf, and the user"
+                        + " kubernetes-admin is not authorized");
+    }
+
+    /** pharos-cluster#434 */
+    @Test
+    void blamesCertificateThatLacksNameOfEndpoint() {
+        var error = Optional.of(
+                "Unable to connect to the server: tls: failed to verify certificate: x509: certificate is valid for"
+                        + " old.example, cp1, not api.example");
+        var title = "the control plane endpoint has a certificate for other names";
+        assertDiagnosis(respondWith(error, OK), "Outage: " + title, title);
+    }
+
+    /** kubernetes#52389, kubespray#10268 and kubeadm#2327 */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "kubelet|Node cp2: container runtime network not ready: NetworkReady=false"
+                        + " reason:NetworkPluginNotReady|the CNI plugin is not initialized (NetworkPluginNotReady)",
+                "kube-scheduler|kubelet log: OCI runtime create failed: exec: \\\\\\\"runc\\\\\\\": executable file"
+                        + " not found in $PATH|the container runtime cannot find the program runc",
+                "kube-controller-manager|kube-controller-manager log: \"Error starting controllers\" err=\"Controller:"
+                        + " Invalid --cluster-cidr, mask size|its log rejects the value of --cluster-cidr"
+            })
+    void namesCauseThatErrorStates(String component, String line, String cause) {
+        assertDiagnosis(
+                stacked().observe(new Symptom("cp2", component, "fails", List.of(line), false)),
+                "Degraded",
+                "cp2: " + component + " fails, and " + cause);
+    }
+
     /** kubernetes#72414 */
     @Test
     void namesPermissionThatComponentLacks() {
