@@ -91,7 +91,7 @@ class LiveRunTest {
     void removesControlCharactersAndSecretsFromHostOutput() {
         assertThat(LiveRunTracker.toSanitizedLine("a\u001b[2Jb\r\nc\t password = hunter2"))
                 .isEqualTo("a [2Jb c password = ********");
-        assertThat(LiveRunTracker.toSanitizedLine("x".repeat(1000))).hasSize(501);
+        assertThat(LiveRunTracker.toSanitizedLine("x".repeat(1000))).hasSize(500);
     }
 
     @Test
