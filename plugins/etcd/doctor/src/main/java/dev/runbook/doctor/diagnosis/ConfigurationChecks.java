@@ -53,7 +53,7 @@ record ConfigurationChecks(ClusterView cluster, ShellCommandBuilder commands, Ho
     /** If these settings differ, every host is ready, but rejects the tokens or cannot read the objects of the others. */
     private static final Pattern SHARED = Pattern.compile(
             "--(etcd-prefix|service-cluster-ip-range)|the content of --"
-                + "(encryption-provider-config|service-account-.*key-file|(client|root)-ca-file|cluster-signing-cert-file)");
+                    + "(encryption-provider-config|service-account-.*key-file|(client|root)-ca-file|cluster-signing-cert-file)");
 
     private static final Pattern SANDBOX_FAILURE = Pattern.compile("(?i)(create|run) ?(pod)?sandbox");
 

@@ -11,8 +11,8 @@ enum KnownError {
             "as a dry run failed: .*User \"([\\w:.@-]+)\" cannot create resource",
             "the user %s is not authorized",
             "Restore the ClusterRoleBinding of that user. kubeadm 1.29 and later bind the group kubeadm:cluster-admins"
-                + " to the role cluster-admin. /etc/kubernetes/super-admin.conf on the first control plane host works"
-                + " without the binding."),
+                    + " to the role cluster-admin. /etc/kubernetes/super-admin.conf on the first control plane host works"
+                    + " without the binding."),
     NETWORK_PLUGIN(
             "^Node .*reason:(NetworkPluginNotReady)",
             "the CNI plugin is not initialized (%s)",

@@ -173,9 +173,9 @@ class ServiceChecksTest {
                             host,
                             SCHEDULER,
                             "E1229 05:59:40.1 1 reflector.go:205] \"Failed to watch\" err=\"failed to list"
-                                + " *v1.ReplicationController: replicationcontrollers is forbidden: User"
-                                + " \\\"system:kube-scheduler\\\" cannot list resource \\\"replicationcontrollers\\\""
-                                + " in API group");
+                                    + " *v1.ReplicationController: replicationcontrollers is forbidden: User"
+                                    + " \\\"system:kube-scheduler\\\" cannot list resource \\\"replicationcontrollers\\\""
+                                    + " in API group");
         }
         assertDiagnosis(
                 cluster.observe(EXPIRED),

@@ -123,9 +123,9 @@ public final class PatchManifestStep extends ControlPlaneStep<PatchManifestStep.
                 "patch-manifest",
                 Parameters.class,
                 "Changes flags, hostPath volumes, environment variables or the data directory in a static pod manifest"
-                    + " or in the files of a systemd unit, and preserves all other content. A running etcd or API"
-                    + " server pod is restarted, on one host at a time. A unit picks up the change at its next start."
-                    + " The plan is refused if the change breaks a reference, such as a path that no volume covers.");
+                        + " or in the files of a systemd unit, and preserves all other content. A running etcd or API"
+                        + " server pod is restarted, on one host at a time. A unit picks up the change at its next start."
+                        + " The plan is refused if the change breaks a reference, such as a path that no volume covers.");
     }
 
     @Override
