@@ -141,7 +141,6 @@ public record Cause(
                         cause -> List.of(
                                 cause.kind,
                                 cause.severity,
-                                cause.summary,
                                 cause.computeFingerprint(),
                                 cause.steps.stream().map(NextStep::description).toList()),
                         LinkedHashMap::new,
@@ -178,12 +177,12 @@ public record Cause(
         return ControlCharacterEscaper.escapeLine(SecretMasker.maskSecrets(text), OutputStyle.PLAIN);
     }
 
-    /** Returns the evidence without the host names and the numbers, which differ even if the fault is the same. */
+    /** Identifies the fault. Host names and numbers in quoted errors differ even if the fault is the same. */
     private List<String> computeFingerprint() {
-        return evidence.stream()
+        var errors = evidence.stream()
                 .filter(_ -> IDENTIFIED_BY_EVIDENCE.contains(kind))
                 .map(line -> hosts.stream().reduce(line, (text, host) -> text.replace(host, "")))
-                .map(line -> line.replaceAll("[0-9a-f]{8,}|\\d+", ""))
-                .toList();
+                .map(line -> line.replaceAll("[0-9a-f]{8,}|\\d+", ""));
+        return Stream.concat(Stream.of(failure.flatMap(ComponentFailure::symptom).orElse(summary)), errors).toList();
     }
 }

@@ -6,6 +6,7 @@ import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.doctor.evidence.ComponentLog;
 import dev.runbook.doctor.evidence.ComponentState;
+import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
 import dev.runbook.etcd.config.startup.EtcdFlags;
 import dev.runbook.formats.text.SpellingSuggester;
 import dev.runbook.steps.shared.ControlPlaneComponent;
@@ -337,23 +338,26 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         if (findSystemdUnit().isEmpty() && componentLog().findFatalMessage().isEmpty()) {
             cluster.evidenceOf(host)
                     .logOf(ComponentState.KUBELET)
-                    .findLastMessage(Pattern.compile("^E\\d{4} .*" + component))
+                    .findLastMessage(Pattern.compile("^E\\d{4} (?!.*CrashLoopBackOff).*" + component))
                     .ifPresent(message -> evidence.add("kubelet log: " + message));
+            // Only the status of the pod says why a container was killed.
+            cluster.evidence().services().stream(Symptom.class)
+                    .filter(symptom -> symptom.host().equals(host.host()) && symptom.component().equals(component))
+                    .forEach(symptom -> evidence.addAll(0, symptom.evidence()));
         }
-        return Optional.of(describeSymptom("is not running", evidence)
+        return Optional.of(describeSymptom("is not running", evidence.stream().distinct().toList())
                 .withAlternative(buildStartStep("If the reason no longer applies, start " + component + " again.")));
     }
 
-    /** Reports a denied request in the quoted log. It remains a symptom, because a wrong kubeconfig may explain it. */
+    /** Reports a denied request in the evidence. It remains a symptom, because a wrong kubeconfig may explain it. */
     Optional<Cause> findDeniedRequest(String symptom, List<String> evidence) {
         return evidence.stream()
-                .filter(line -> line.startsWith(component + " log: "))
                 .flatMap(line -> DENIED_REQUEST.matcher(line).results())
                 .findFirst()
                 .map(denied -> Cause.onHost(
                                 symptomKind(),
                                 host,
-                                component + " " + symptom + ", and its user " + denied.group(1)
+                                component + " " + symptom + ", and the user " + denied.group(1)
                                         + " is not authorized to " + denied.group(2) + " " + denied.group(3),
                                 evidence,
                                 NextStep.createManualStep(
@@ -362,7 +366,8 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                                                         + " name in the kubelet's client certificate."
                                                 : "Restore the RBAC roles and bindings of that user. An API server"
                                                         + " restores the default ones when it starts, unless their"
-                                                        + " autoupdate annotation is false."))
+                                                        + " autoupdate annotation is false. Since kubeadm 1.29,"
+ + " super-admin.conf on the first host works without a binding."))
                         .asSymptomOf(component, symptom));
     }
 
@@ -370,19 +375,26 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         return component.equals(ComponentState.KUBELET) ? CauseKind.KUBELET_DOWN : CauseKind.UNKNOWN;
     }
 
-    /** Reports a symptom, with its cause if the evidence contains a {@link KnownError}. */
+    /** Reports a symptom, with the reason that an error in the evidence states. */
     Cause describeSymptom(String symptom, List<String> evidence) {
-        var explanation = KnownError.findExplanation(evidence)
-                .orElseGet(() -> new KnownError.Explanation(
-                        "the cause is unknown",
-                        NextStep.createInspectionStep(
-                                "Read the log of " + component + ".", commands.formatShowLog(host, component))));
+        var reason = ErrorChain.findReason(evidence);
+        // A container that was never started has no log.
+        var logged = componentLog().lines().isEmpty() && host.manifest(component).isPresent()
+                        && !componentState().hasProcess()
+                        && ComponentState.findUnit(host, ComponentState.KUBELET).isPresent()
+                ? ComponentState.KUBELET
+                : component;
         return Cause.onHost(
                         symptomKind(),
                         host,
-                        component + " " + symptom + ", and " + explanation.clause(),
+                        component + " " + symptom
+                                + reason.map(text -> ", and the error is: " + text).orElse(", and the cause is unknown"),
                         evidence,
-                        explanation.step())
+                        NextStep.createInspectionStep(
+                                reason.isPresent()
+                                        ? "Correct what the error names. The log of " + logged + " has the context."
+                                        : "Read the log of " + logged + ".",
+                                commands.formatShowLog(host, logged)))
                 .asSymptomOf(component, symptom);
     }
 }

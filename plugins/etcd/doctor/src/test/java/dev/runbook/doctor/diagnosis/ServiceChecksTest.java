@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -90,7 +91,7 @@ class ServiceChecksTest {
                                 new DryRunWrite("cp1", "Pod", OK),
                                 new DryRunWrite("cp2", "Pod", Optional.of("violates PodSecurity"))),
                 "Degraded",
-                "cp2: kube-apiserver is ready but rejects writes, and the cause is unknown");
+                "cp2: kube-apiserver is ready but rejects writes, and the error is: violates PodSecurity");
     }
 
     @Test
@@ -131,7 +132,7 @@ class ServiceChecksTest {
                 respondWith(OK, error),
                 "Degraded",
                 "cp1, cp2, cp3: kube-apiserver cannot be used with the host's admin.conf, and the user"
-                        + " kubernetes-admin is not authorized");
+                        + " kubernetes-admin is not authorized to create pods");
     }
 
     /** pharos-cluster#434 */
@@ -144,18 +145,9 @@ class ServiceChecksTest {
         assertDiagnosis(respondWith(error, OK), "Outage: " + title, title);
     }
 
-    /** kubernetes#52389, kubespray#10268 and kubeadm#2327 */
+    /** The lines are from Kubernetes 1.34, in the states of kubernetes#52389, kubespray#10268 and kubeadm#2327. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "kubelet|Node cp2: container runtime network not ready: NetworkReady=false"
-                        + " reason:NetworkPluginNotReady|the CNI plugin is not initialized (NetworkPluginNotReady)",
-                "kube-scheduler|kubelet log: OCI runtime create failed: exec: \\\\\\\"runc\\\\\\\": executable file"
-                        + " not found in $PATH|the container runtime cannot find the program runc",
-                "kube-controller-manager|kube-controller-manager log: \"Error starting controllers\" err=\"Controller:"
-                        + " Invalid --cluster-cidr, mask size|its log rejects the value of --cluster-cidr"
-            })
+    @CsvFileSource(resources = "/error-chains.csv", delimiter = '|', quoteCharacter = '`')
     void namesCauseThatErrorStates(String component, String line, String cause) {
         assertDiagnosis(
                 stacked().observe(new Symptom("cp2", component, "fails", List.of(line), false)),
@@ -180,7 +172,7 @@ class ServiceChecksTest {
         assertDiagnosis(
                 cluster.observe(EXPIRED),
                 "Outage",
-                "cp1, cp2, cp3: kube-scheduler has a pod that is not ready, and its user system:kube-scheduler is not"
+                "cp1, cp2, cp3: kube-scheduler has a pod that is not ready, and the user system:kube-scheduler is not"
                         + " authorized to list replicationcontrollers");
     }
 
