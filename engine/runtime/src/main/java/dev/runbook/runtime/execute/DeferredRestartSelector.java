@@ -63,10 +63,14 @@ final class DeferredRestartSelector {
                                 Objects.requireNonNull(state.undoableSteps().get(deferred.restartStep())), host));
     }
 
+    /** An undo replaces the status of a failed action, so a resumed rollback knows it by the actions that never followed. */
     private static boolean hasFailed(StepState step, String host) {
-        return IntStream.range(0, step.actionsOn(host).size())
-                .mapToObj(index -> step.status(host, index))
-                .anyMatch(status -> status == ActionStatus.FAILED || status == ActionStatus.IN_DOUBT);
+        var actions = step.actionsOn(host);
+        return IntStream.range(0, actions.size()).anyMatch(index -> switch (step.status(host, index)) {
+            case FAILED, IN_DOUBT -> true;
+            case NOT_STARTED -> actions.get(index).direction().appliesToNormalRun();
+            case DONE, ALREADY_DONE, UNDONE -> false;
+        });
     }
 
     private static boolean hasChangedHost(StepState step, String host) {

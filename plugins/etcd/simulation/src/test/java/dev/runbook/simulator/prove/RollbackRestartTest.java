@@ -11,6 +11,9 @@ import dev.runbook.runtime.plan.SamplePlans;
 import dev.runbook.simulation.SimulatedCluster;
 import dev.runbook.simulator.InjectedFaultType;
 import dev.runbook.simulator.SimulationContext;
+import dev.runbook.runtime.journal.RunEvent;
+import dev.runbook.simulator.prove.FailureScenario.ProcessCrash;
+import dev.runbook.simulator.prove.FailureScenario.RecoveryCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -182,19 +185,7 @@ class RollbackRestartTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void repairsMemberThatFailsToStartBeforeRestartingTheOthers(boolean isBrokenFirst) throws IOException {
-        var harmless = "- {copy: {content: new, dest: /etc/settings}, hosts: 'etcd:!etcd3'}\n";
-        var breaking = """
-            - hosts: etcd3
-              copy:
-                dest: /etc/default/etcd
-                content: |
-                  ETCD_DATA_DIR=/var/lib/etcd/default
-                  ETCD_INITIAL_CLUSTER=a=https://a:2380
-                  ETCD_DISCOVERY=https://discovery.example
-            """;
-        var changes = isBrokenFirst ? breaking + harmless : harmless + breaking;
-
-        var run = execute(plan(SampleFacts.external(), changes + "- {restart-etcd: {}, hosts: etcd}\n"));
+        var run = execute(planBrokenMember(isBrokenFirst, "{restart-etcd: {}, hosts: etcd}"));
 
         assertRolledBackWithoutOutage(run);
         assertThat(listActionsAfter(RESTORE_FILE, run.nodes().node("etcd2").executedUndoActions()))
@@ -232,6 +223,39 @@ class RollbackRestartTest {
     }
 
     /** Runs steps that fail, and returns the undo actions of the host. */
+    @ParameterizedTest
+    @ValueSource(strings = {"{restart-etcd: {}, hosts: etcd}", "{service: {name: etcd, state: restarted}, hosts: etcd}"})
+    void repairsFailedMemberFirstInResumedRollback(String restart) throws IOException {
+        var plan = planBrokenMember(true, restart);
+        var records = execute(plan).records();
+        int start = (int) records.stream().takeWhile(event -> !(event instanceof RunEvent.RollbackBegan)).count();
+        assertThat(start).isLessThan(records.size());
+
+        for (int count = start; count < records.size(); count++) {
+            for (boolean isJournalLost : List.of(false, true)) {
+                var crash = new ProcessCrash(count, true, RecoveryCommand.RESUME, isJournalLost);
+                var run = new FailureScenarioExecution(plan, FailureScenario.of(crash), SimulationContext.createForDryRun()).run();
+
+                assertThat(run).as("%s", crash).satisfies(RollbackRestartTest::assertRolledBackWithoutOutage);
+            }
+        }
+    }
+
+    private Plan planBrokenMember(boolean isBrokenFirst, String restart) throws IOException {
+        var harmless = "- {copy: {content: new, dest: /etc/settings}, hosts: 'etcd:!etcd3'}\n";
+        var breaking = """
+            - hosts: etcd3
+              copy:
+                dest: /etc/default/etcd
+                content: |
+                  ETCD_DATA_DIR=/var/lib/etcd/default
+                  ETCD_INITIAL_CLUSTER=a=https://a:2380
+                  ETCD_DISCOVERY=https://discovery.example
+            """;
+        var changes = isBrokenFirst ? breaking + harmless : harmless + breaking;
+        return plan(SampleFacts.external(), changes + "- " + restart + "\n");
+    }
+
     private List<String> rollBack(String host, String steps) throws IOException {
         var run = execute(plan(host.startsWith("etcd") ? SampleFacts.external() : STACKED, steps));
         assertRolledBackWithoutOutage(run);
