@@ -60,7 +60,7 @@ public final class BlockInFileStep extends AbstractStepType<BlockInFileStep.Para
             block.filter(_ -> state == State.PRESENT)
                     .ifPresent(text -> FileWritePlanner.requirePrivateModeForSecrets(text, attributes));
             new BlockEdit(
-                            SecretText.of(""),
+                            block.filter(_ -> state == State.PRESENT).orElse(SecretText.of("")),
                             marker.replace(MARK, markerBegin),
                             marker.replace(MARK, markerEnd),
                             insertafter,

@@ -155,6 +155,7 @@ class FileParametersTest extends LocalShellsTestBase {
         lineinfile: {path: DIR/app.conf, line: a, regexp: '(?>a)'}   ; not supported
         lineinfile: {path: DIR/app.conf, regexp: '', state: absent}  ; would match every line
         blockinfile: {path: DIR/app.conf, block: a, marker: '# app'} ; contains {mark}
+        blockinfile: {path: DIR/a, block: BEGIN, marker: '{mark}'}   ; its own marker
         """)
     void refusesBeforeAnyChange(String step, String reason) throws Exception {
         assertThat(plan("steps:\n- " + step)).isNotInstanceOf(PlanResult.PreparedPlan.class);

@@ -33,6 +33,10 @@ public record BlockEdit(
                     "`marker` must be one line that contains {mark}, and `marker_begin` must differ from `marker_end`;"
                             + " otherwise every run would add the block again");
         }
+        if (text.toString().lines().anyMatch(List.of(beginMarker, endMarker)::contains)) {
+            throw new IllegalArgumentException(
+                    "`block` contains one of its own marker lines, so a later run could not find the whole block; remove that line, or set another `marker`");
+        }
     }
 
     @Override
