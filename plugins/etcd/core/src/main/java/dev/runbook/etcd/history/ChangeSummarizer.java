@@ -108,8 +108,13 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
 
     private void addToGroup(LoggedChange change, boolean deletion) {
         var group = new ChangeGroup(change, deletion);
-        if (!groups.isEmpty() && !group.isCascading() && isContinuation(groups.getLast(), change, deletion)) {
-            groups.getLast().add(change);
+        // On a busy cluster, unrelated writes fall between the deletions of one command.
+        var continued = groups.reversed().stream()
+                .filter(earlier -> earlier.isDeletion() == deletion)
+                .findFirst()
+                .filter(earlier -> !group.isCascading() && isContinuation(earlier, change, deletion));
+        if (continued.isPresent()) {
+            continued.get().add(change);
         } else if (change.revision() <= lastRevision) {
             group.add(change);
             groups.add(group);
@@ -122,7 +127,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
 
     private boolean isContinuation(ChangeGroup group, LoggedChange change, boolean deletion) {
         var last = group.last();
-        if (group.isDeletion() != deletion || group.isCascading()) {
+        if (group.isCascading() || (deletion && group.keys().contains(change.keyAsText()))) {
             return false;
         }
         if (last.revision() == change.revision() && last.index() == change.index()) {

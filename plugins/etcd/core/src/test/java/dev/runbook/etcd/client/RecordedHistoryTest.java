@@ -10,6 +10,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.etcd.history.ChangeGroup;
+import dev.runbook.etcd.history.ChangeSummarizer;
 import dev.runbook.etcd.history.InferredHistory;
 import dev.runbook.etcd.history.LoggedChange;
 import dev.runbook.etcd.history.MemberLog;
@@ -108,6 +110,26 @@ class RecordedHistoryTest {
                         .isGreaterThanOrEqualTo((acknowledged.size() - acknowledged.indexOf(found.getFirst())) * 9 / 10)
                         .isGreaterThan(40);
             }
+        }
+    }
+
+    @Test
+    void groupsDeletionsAcrossUnrelatedWritesButNotAcrossPauses() throws Exception {
+        var shop = "/registry/configmaps/shop/";
+        for (var name : List.of("a", "b", "later")) {
+            renewLease(name.equals("later") ? 60 : 0);
+            send(shop + name, send(shop + name, 0, "value"), "");
+            send("/registry/configmaps/other/" + name, 0, "value");
+        }
+        try (var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
+            var history = new InferredHistory(readLog().lastSpan(), Optional.of(current.read()));
+            var summary = new ChangeSummarizer(history.clock(), ChangeSummarizer.Detail.OVERVIEW, 20, Long.MAX_VALUE);
+            history.forEachChange(summary);
+
+            assertThat(summary.groups())
+                    .filteredOn(ChangeGroup::isDeletion)
+                    .map(ChangeGroup::keys)
+                    .containsExactly(List.of(shop + "later"), List.of(shop + "a", shop + "b"));
         }
     }
 
