@@ -230,6 +230,16 @@ class DoctorFieldReportsTest {
         cluster.awaitWorking(cp3);
     }
 
+    /** See kubernetes/kubernetes#78971. */
+    @Test
+    @Tag("thorough")
+    void findsKubeletThatReadsAnotherDirectory() throws IOException {
+        cluster.change(cp3, COMPONENTS, "mkdir -p /run/pods; sed -i '/^staticPodPath:/s# .*# /run/pods#' /var/lib/kubelet/config.yaml");
+
+        follow(expectFirstCause(cp3, "reads static pods from /run/pods"), cluster::repair);
+        cluster.awaitWorking(cp3);
+    }
+
     @Test
     @Tag("thorough")
     void separatesUnrelatedFaultsOnTwoHosts() throws IOException {

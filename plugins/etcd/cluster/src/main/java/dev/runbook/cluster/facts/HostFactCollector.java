@@ -1,5 +1,6 @@
 package dev.runbook.cluster.facts;
 
+import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.FileFacts;
@@ -31,7 +32,6 @@ import java.util.stream.Stream;
 /** Gathers the facts of one host, using a few round trips and one connection to its member. */
 public final class HostFactCollector {
     private static final String KUBELET_CONFIG = "/var/lib/kubelet/config.yaml";
-    private static final String KUBEADM_MANIFESTS = "/etc/kubernetes/manifests";
     private static final Pattern STATIC_POD_PATH = Pattern.compile("(?m)^staticPodPath:\\s*[\"']?([^\"'\\s#]+)");
     static final List<String> PODS = List.of("etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler");
     private static final List<String> UNITS = List.of(
@@ -42,7 +42,7 @@ public final class HostFactCollector {
             "kube-scheduler.service");
     /** The host directories in which a run creates subdirectories and systemd drop-in files. */
     private static final List<String> MODIFIED_DIRECTORIES = List.of(
-            "/etc", "/etc/kubernetes", "/etc/systemd/system", "/etc/systemd/system/etcd.service.d", KUBEADM_MANIFESTS);
+            "/etc", "/etc/kubernetes", "/etc/systemd/system", "/etc/systemd/system/etcd.service.d", KubeadmFiles.MANIFESTS);
 
     private static final List<String> UNIT_PROPERTIES = List.of(
             "LoadState",
@@ -89,7 +89,7 @@ public final class HostFactCollector {
     boolean mayRunControlPlane() throws NodeUnreachableException {
         var units =
                 listUnitNames().filter(unit -> !unit.equals("kubelet.service")).toList();
-        return !(host.queryUncached(new ControlPlaneDetectionQuery(KUBELET_CONFIG, KUBEADM_MANIFESTS, units))
+        return !(host.queryUncached(new ControlPlaneDetectionQuery(KUBELET_CONFIG, KubeadmFiles.MANIFESTS, units))
                 instanceof HostQueryResult.NotFoundResult);
     }
 
@@ -160,7 +160,7 @@ public final class HostFactCollector {
         buildEtcdBinaryQueries().forEach(queries::add);
         queries.add(CachingHostQueryClient.buildTextQuery(KUBELET_CONFIG));
         listUnitNames().forEach(unit -> queries.addAll(buildUnitQueries(unit)));
-        queries.addAll(ManifestFactCollector.buildManifestQueries(KUBEADM_MANIFESTS));
+        queries.addAll(ManifestFactCollector.buildManifestQueries(KubeadmFiles.MANIFESTS));
         MODIFIED_DIRECTORIES.forEach(directory -> queries.add(new HostQuery.RealPathQuery(directory)));
         queries.add(new ControlPlaneQuery.RunningContainersQuery());
         return queries;
@@ -193,7 +193,7 @@ public final class HostFactCollector {
                 .map(text -> STATIC_POD_PATH.matcher(text.text()))
                 .filter(matcher -> matcher.find())
                 .map(matcher -> matcher.group(1));
-        var directory = configured.orElse(KUBEADM_MANIFESTS);
+        var directory = configured.orElse(KubeadmFiles.MANIFESTS);
         return directory.endsWith("/") ? directory.substring(0, directory.length() - 1) : directory;
     }
 

@@ -19,6 +19,9 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
                     + " (?:Container|Pod)|limit to request ratio|does not support dry run|image policy webhook backend"
                     + " denied");
 
+    /** Matches the denial by an admission policy that cannot be evaluated for any object (kubernetes#130887). */
+    private static final Pattern BROKEN_POLICY = Pattern.compile("failed to configure (?:policy|binding)|compilation error");
+
     private static final Pattern TIMEOUT = Pattern.compile("(?i)deadline exceeded|timeout exceeded|i/o timeout");
 
     private ServiceEvidence services() {
@@ -33,7 +36,7 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     boolean isRejectedByPolicy(DryRunWrite write) {
-        return write.error().filter(POLICY_DECISION.asPredicate()).isPresent() && !isAcceptedAnywhere(write);
+        return write.error().filter(POLICY_DECISION.asPredicate()).filter(BROKEN_POLICY.asPredicate().negate()).isPresent() && !isAcceptedAnywhere(write);
     }
 
     boolean isAcceptedAnywhere(DryRunWrite write) {

@@ -52,8 +52,7 @@ public record Cause(
         hosts = List.copyOf(hosts);
         summary = maskSecretsAndEscape(summary);
         evidence = evidence.stream()
-                .map(Cause::maskSecretsAndEscape)
-                .map(line -> MessageShortener.shorten(line, MAX_EVIDENCE_LENGTH))
+                .map(Cause::toEvidence)
                 .toList();
         steps = List.copyOf(steps);
     }
@@ -171,6 +170,10 @@ public record Cause(
                                 .toList()))
                 .toList();
         return new Cause(first.kind, first.severity, hosts, first.summary, evidence, steps);
+    }
+
+    static String toEvidence(String text) {
+        return MessageShortener.shorten(maskSecretsAndEscape(text), MAX_EVIDENCE_LENGTH);
     }
 
     static String maskSecretsAndEscape(String text) {

@@ -1,5 +1,6 @@
 package dev.runbook.doctor.diagnosis;
 
+import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.controlplane.facts.ApiServerFacts;
@@ -24,6 +25,9 @@ import java.util.regex.Pattern;
 record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFacts host, String component) {
     /** Makes the kubelet read the manifests at once, and resets its restart back-off of up to five minutes. */
     static final List<String> RESTART_KUBELET = List.of("systemctl", "restart", ControlPlaneComponent.KUBELET_UNIT);
+
+    /** What the kubelet logs if it cannot start a pod. The pod's own log is then that of an earlier container. */
+    private static final String START_FAILURE = "Error syncing pod";
 
     private static final Pattern REJECTED_FLAG = Pattern.compile("(?:not defined|unknown flag): --?([a-z0-9-]+)");
     private static final Pattern MANIFEST_FLAG = Pattern.compile("- --([a-z0-9-]+)");
@@ -94,6 +98,12 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                                     host, "find", "/etc", "/root", "/home", "/tmp", "-name", component + "*.yaml*"))));
         }
         var directory = host.manifests().orElseThrow().path();
+        if (moved.startsWith(KubeadmFiles.MANIFESTS + "/")) {
+            return Optional.of(Cause.onHost(CauseKind.NOT_CONFIGURED, host,
+                    "the kubelet reads static pods from " + directory + ", but the manifests are in " + KubeadmFiles.MANIFESTS,
+                    List.of(moved + " exists."),
+                    NextStep.createManualStep("Correct staticPodPath or --pod-manifest-path, and restart the kubelet.")));
+        }
         return Optional.of(Cause.onHost(
                 CauseKind.NOT_CONFIGURED,
                 host,
@@ -338,8 +348,8 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         if (findSystemdUnit().isEmpty() && componentLog().findFatalMessage().isEmpty()) {
             cluster.evidenceOf(host)
                     .logOf(ComponentState.KUBELET)
-                    .findLastMessage(Pattern.compile("^E\\d{4} (?!.*CrashLoopBackOff).*" + component))
-                    .ifPresent(message -> evidence.add("kubelet log: " + message));
+                    .findLastMessage(Pattern.compile("^E\\d{4} (?!.*(?:CrashLoopBackOff|mirror pod)).*" + component))
+                    .ifPresent(message -> evidence.add(message.contains(START_FAILURE) ? 0 : evidence.size(), "kubelet log: " + message));
             // Only the status of the pod says why a container was killed.
             cluster.evidence().services().stream(Symptom.class)
                     .filter(symptom -> symptom.host().equals(host.host()) && symptom.component().equals(component))
@@ -378,17 +388,15 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     /** Reports a symptom, with the reason that an error in the evidence states. */
     Cause describeSymptom(String symptom, List<String> evidence) {
         var reason = ErrorChain.findReason(evidence);
-        // A container that was never started has no log.
-        var logged = componentLog().lines().isEmpty() && host.manifest(component).isPresent()
-                        && !componentState().hasProcess()
-                        && ComponentState.findUnit(host, ComponentState.KUBELET).isPresent()
-                ? ComponentState.KUBELET
-                : component;
+        // A container that was never started has no log, or only that of an earlier container.
+        boolean isUnstarted = host.manifest(component).isPresent() && !componentState().hasProcess()
+                && (componentLog().lines().isEmpty() || evidence.stream().anyMatch(line -> line.contains(START_FAILURE)));
+        var logged = isUnstarted && ComponentState.findUnit(host, ComponentState.KUBELET).isPresent() ? ComponentState.KUBELET : component;
         return Cause.onHost(
                         symptomKind(),
                         host,
                         component + " " + symptom
-                                + reason.map(text -> ", and the error is: " + text).orElse(", and the cause is unknown"),
+                                + reason.map(ErrorChain::toClause).orElse(", and the cause is unknown"),
                         evidence,
                         NextStep.createInspectionStep(
                                 reason.isPresent()

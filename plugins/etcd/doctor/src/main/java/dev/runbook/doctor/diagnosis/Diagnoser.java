@@ -167,7 +167,7 @@ public final class Diagnoser {
                 Stream.of(
                                 runs.listNotes(),
                                 certificates.listNotes(),
-                                latency.listNotes(),
+                                latency.listNotes(), services.listNotes(),
                                 listClusterNotes(),
                                 new WalChecks(cluster).listNotes())
                         .flatMap(List::stream)

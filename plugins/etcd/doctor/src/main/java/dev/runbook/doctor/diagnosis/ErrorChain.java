@@ -19,7 +19,7 @@ final class ErrorChain {
 
     /** Matches the errors that only repeat that something is down or slow. */
     private static final Pattern SYMPTOM = Pattern.compile("(?i)deadline exceeded|context canceled|timed out|took too long"
-            + "|connection refused|failed to connect|back-off|unready status|stopped posting|has not reported"
+            + "|(?:connection|was) refused|failed to connect|back-off|unready status|stopped posting|has not reported"
             + "|main process exited|HTTP/1|HTTP status|^\\[-]|^[\\d.]*$");
 
     private ErrorChain() {}
@@ -38,6 +38,11 @@ final class ErrorChain {
                 .filter(SYMPTOM.asPredicate().negate())
                 .map(reason -> MessageShortener.shorten(reason, MAX_REASON_LENGTH))
                 .findFirst();
+    }
+
+    /** Formats a reason so that it can follow the description of a symptom. */
+    static String toClause(String reason) {
+        return ", and the error is: " + reason;
     }
 
     private static String extractError(String message) {

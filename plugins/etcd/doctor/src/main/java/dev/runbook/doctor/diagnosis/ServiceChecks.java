@@ -136,7 +136,7 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 isEndpointDown()
                         ? List.of()
                         : failed.stream().map(EndpointRequest::host).toList(),
-                "the control plane endpoint does not respond",
+                "the control plane endpoint does not respond" + ErrorChain.findReason(evidence).map(ErrorChain::toClause).orElse(""),
                 evidence,
                 NextStep.createManualStep(
                         isEndpointDown()
@@ -185,6 +185,15 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 .anyMatch(file -> file.host().equals(host.host())
                         && file.path().equals(KubeadmFiles.ADMIN)
                         && file.notAfter().isBefore(cluster.evidence().time()));
+    }
+
+    /** Quotes a policy that rejected a test object. Only the user can tell whether it also rejects real objects. */
+    List<String> listNotes() {
+        return services().stream(DryRunWrite.class)
+                .filter(admission()::isRejectedByPolicy)
+                .map(write -> Cause.toEvidence(AdmissionChecks.describe(write)))
+                .limit(1)
+                .toList();
     }
 
     private Optional<Cause> checkWrites(HostFacts host) {

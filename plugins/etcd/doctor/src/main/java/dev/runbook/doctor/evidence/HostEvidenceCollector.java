@@ -3,6 +3,7 @@ package dev.runbook.doctor.evidence;
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
+import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
@@ -47,8 +48,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
     private static final List<String> RUNTIME_UNITS =
             List.of("crio.service", "cri-docker.service", "containerd.service");
 
-    /** The directories to which operators usually move a manifest to stop a static pod. */
-    private static final List<String> PARKING_DIRECTORIES = List.of("/etc/kubernetes", "/root", "/tmp", "/var/tmp");
+    /** The default directory of manifests, and those to which operators usually move a manifest to stop its pod. */
+    private static final List<String> PARKING_DIRECTORIES = List.of(KubeadmFiles.MANIFESTS, "/etc/kubernetes", "/root", "/tmp", "/var/tmp");
 
     /** Matches the responses of an API server that is running but does not let anonymous clients read /readyz. */
     private static final Pattern ANONYMOUS_REQUEST_REJECTED = Pattern.compile("HTTP/1\\.[01] 40[13]");
@@ -269,6 +270,9 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 continue;
             }
             for (var directory : PARKING_DIRECTORIES) {
+                if (directory.equals(host.manifests().get().path())) {
+                    continue;
+                }
                 var path = directory + "/" + component + ".yaml";
                 queryHost(new HostQuery.FileStatQuery(path), HostQueryResult.PathInfo.class)
                         .filter(file -> file.kind() == HostQueryResult.FileType.FILE

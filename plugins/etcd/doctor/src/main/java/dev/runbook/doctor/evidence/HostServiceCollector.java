@@ -188,8 +188,9 @@ final class HostServiceCollector {
         var path = (version.contains("/") ? "/apis/" : "/api/") + version + "/namespaces/default/"
                 + kind.toLowerCase(Locale.ROOT) + "s";
         var object = "{\"apiVersion\": \"%s\", \"kind\": \"%s\", %s}".formatted(version, kind, fields);
-        return new DryRunWrite(
-                server.host().name(), kind, server.createAsDryRun(path, object).error());
+        // Without the random part of the name, the same fault has the same message on every host.
+        var error = server.createAsDryRun(path, object).error().map(text -> text.replaceAll("(runbook-doctor)-\\w{5}", "$1"));
+        return new DryRunWrite(server.host().name(), kind, error);
     }
 
     private void skip(String subject, String reason) {

@@ -81,6 +81,16 @@ class ServiceChecksTest {
         var cluster = respondWith(OK, Optional.of("admission webhook \"a.b.c\" denied the request: no owner label"));
         assertThat(assertDiagnosis(cluster, "Healthy").verdict())
                 .endsWith("Not checked: creating a Pod (a policy rejects the test object).");
+        assertThat(cluster.diagnose().notes()).anyMatch(note -> note.endsWith("no owner label"));
+    }
+
+    /** kubernetes#130887 */
+    @Test
+    void reportsPolicyThatCannotBeEvaluated() {
+        var reason = "no params found for policy binding with `Deny` parameterNotFoundAction";
+        var error = "ValidatingAdmissionPolicy 'a' with binding 'b' denied request: failed to configure binding: ";
+        assertDiagnosis(respondWith(OK, Optional.of(error + reason)), "Outage",
+            "cp1, cp2, cp3: kube-apiserver is ready but rejects writes, and the error is: " + reason);
     }
 
     @Test

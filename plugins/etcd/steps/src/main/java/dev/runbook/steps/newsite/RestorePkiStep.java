@@ -132,7 +132,6 @@ public final class RestorePkiStep extends ControlPlaneStep<RestorePkiStep.Parame
      * the correct file system and security label, and are then renamed one by one.
      */
     private static final class ArchiveInstallPlanner {
-        private static final String KUBEADM_MANIFESTS = "/etc/kubernetes/manifests";
 
         /** System directories that already exist on every machine and must keep their own permissions. */
         private static final Set<String> SYSTEM_DIRECTORIES = Set.of(
@@ -160,7 +159,7 @@ public final class RestorePkiStep extends ControlPlaneStep<RestorePkiStep.Parame
             this.context = context;
             this.manifests = manifests;
             this.manifestDirectory =
-                    context.facts().manifests().map(ManifestDirectory::path).orElse(KUBEADM_MANIFESTS);
+                    context.facts().manifests().map(ManifestDirectory::path).orElse(KubeadmFiles.MANIFESTS);
             this.directories = paths.stream()
                     .filter(ArchiveEntryMetadata::isDirectory)
                     .filter(directory -> !SYSTEM_DIRECTORIES.contains(directory.path()))
