@@ -98,8 +98,9 @@ record DoctorSession(Terminal terminal, EvidenceCollector collector, ShellComman
         }
         return collector.awaitSettled(
                 evidence,
-                reason -> terminal.printNote("Watching the cluster for up to "
-                        + ServiceEvidence.STARTUP_PERIOD.toSeconds() + " s before a second examination, because " + reason + "."));
+                reason -> terminal.printNote(
+                        "Watching the cluster for up to " + ServiceEvidence.STARTUP_PERIOD.toSeconds()
+                                + " s before a second examination, because " + reason + "."));
     }
 
     /** A diagnosis with the latest evidence on which it rests. */

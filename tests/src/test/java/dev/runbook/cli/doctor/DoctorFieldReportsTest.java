@@ -33,6 +33,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reproduces failures that operators have reported on kubeadm clusters, and follows the advice of the diagnosis. */
 @Tag("fleet")
@@ -57,6 +59,7 @@ class DoctorFieldReportsTest {
 
     @AfterEach
     void repairCluster() {
+        cp3.healPartition();
         cluster.close();
     }
 
@@ -234,7 +237,10 @@ class DoctorFieldReportsTest {
     @Test
     @Tag("thorough")
     void findsKubeletThatReadsAnotherDirectory() throws IOException {
-        cluster.change(cp3, COMPONENTS, "mkdir -p /run/pods; sed -i '/^staticPodPath:/s# .*# /run/pods#' /var/lib/kubelet/config.yaml");
+        cluster.change(
+                cp3,
+                COMPONENTS,
+                "mkdir -p /run/pods; sed -i '/^staticPodPath:/s# .*# /run/pods#' /var/lib/kubelet/config.yaml");
 
         follow(expectFirstCause(cp3, "reads static pods from /run/pods"), cluster::repair);
         cluster.awaitWorking(cp3);
@@ -285,11 +291,28 @@ class DoctorFieldReportsTest {
         }
     }
 
-    @Test
+    /** The other members stop when they reach the forced member. They keep running only if they have removed it. */
+    @ParameterizedTest
+    @CsvSource({"true, rejoin", "false, restore-lost-quorum"})
     @Tag("thorough")
-    void statesCostOfRejoinAfterForceNewCluster() throws IOException {
+    void statesCostOfRepairAfterForceNewCluster(boolean isRemovedFirst, String runbook) throws IOException {
         var name = "only-on-cp3";
         var cachedList = CONFIG_MAPS + "?resourceVersion=0";
+        if (isRemovedFirst) {
+            var member = fleet.runEtcdctl(cp1, "member", "list")
+                    .requireSuccess("list the members")
+                    .lines()
+                    .filter(line -> line.contains(", cp3,"))
+                    .findFirst()
+                    .orElseThrow();
+            // A forced member still contacts its old peers when it starts, and exits if they have removed it.
+            cp3.partitionFrom(List.of(cp1, cp2));
+            Poller.pollUntil(
+                    "the removal of cp3",
+                    TIMEOUT,
+                    () -> fleet.runEtcdctl(cp1, "member", "remove", member.substring(0, member.indexOf(',')))
+                            .stderr());
+        }
         cluster.change(cp3, List.of(ETCD), addFlag(ETCD, "--force-new-cluster"));
         Poller.pollUntil(
                 "a write on cp3",
@@ -297,19 +320,21 @@ class DoctorFieldReportsTest {
                 () -> fleet.sendApiRequest(cp3, "POST", CONFIG_MAPS, "{\"metadata\": {\"name\": \"" + name + "\"}}")
                         .stderr());
         cluster.repair(cp3);
+        cp3.healPartition();
         assertThat(fleet.sendApiRequest(cp3, "GET", cachedList, "").requireSuccess("list"))
                 .contains(name);
 
-        var cause = diagnose().causes().getFirst();
-        var rejoin = cause.steps().stream()
-                .filter(step -> step.script().matches("(?s).*rejoin.*member=cp3.*"))
+        var causes = diagnose().causes();
+        var repair = causes.stream()
+                .flatMap(cause -> cause.steps().stream())
+                .filter(step -> step.script().contains("apply " + runbook + " "))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("no step rejoins cp3: " + cause));
-        operator.paste(rejoin.script());
+                .orElseThrow(() -> new AssertionError("no step runs " + runbook + ": " + causes));
+        operator.paste(repair.script());
 
-        assertThat(cause.hosts() + cause.text()).contains("cp3");
-        assertThat(rejoin.isDataLossStated())
-                .as("the cost states the lost writes: %s", rejoin.cost())
+        assertThat(causes.getFirst().hosts()).containsExactly("cp3");
+        assertThat(repair.isDataLossStated())
+                .as("the cost states the lost writes: %s", repair.cost())
                 .isTrue();
         cluster.awaitWorking(cp3);
         assertThat(fleet.sendApiRequest(cp3, "GET", cachedList, "").requireSuccess("list"))

@@ -1,6 +1,5 @@
 package dev.runbook.cluster.facts;
 
-import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.facts.FileFacts;
@@ -15,6 +14,7 @@ import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.facts.ManifestDirectory;
 import dev.runbook.controlplane.facts.MemberFacts;
+import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.controlplane.staticpod.StaticPod;
 import dev.runbook.runtime.facts.CachingHostQueryClient;
 import dev.runbook.transport.Node;
@@ -42,7 +42,11 @@ public final class HostFactCollector {
             "kube-scheduler.service");
     /** The host directories in which a run creates subdirectories and systemd drop-in files. */
     private static final List<String> MODIFIED_DIRECTORIES = List.of(
-            "/etc", "/etc/kubernetes", "/etc/systemd/system", "/etc/systemd/system/etcd.service.d", KubeadmFiles.MANIFESTS);
+            "/etc",
+            "/etc/kubernetes",
+            "/etc/systemd/system",
+            "/etc/systemd/system/etcd.service.d",
+            KubeadmFiles.MANIFESTS);
 
     private static final List<String> UNIT_PROPERTIES = List.of(
             "LoadState",

@@ -20,7 +20,8 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
                     + " denied");
 
     /** Matches the denial by an admission policy that cannot be evaluated for any object (kubernetes#130887). */
-    private static final Pattern BROKEN_POLICY = Pattern.compile("failed to configure (?:policy|binding)|compilation error");
+    private static final Pattern BROKEN_POLICY =
+            Pattern.compile("failed to configure (?:policy|binding)|compilation error");
 
     private static final Pattern TIMEOUT = Pattern.compile("(?i)deadline exceeded|timeout exceeded|i/o timeout");
 
@@ -36,7 +37,11 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
     }
 
     boolean isRejectedByPolicy(DryRunWrite write) {
-        return write.error().filter(POLICY_DECISION.asPredicate()).filter(BROKEN_POLICY.asPredicate().negate()).isPresent() && !isAcceptedAnywhere(write);
+        return write.error()
+                        .filter(POLICY_DECISION.asPredicate())
+                        .filter(BROKEN_POLICY.asPredicate().negate())
+                        .isPresent()
+                && !isAcceptedAnywhere(write);
     }
 
     boolean isAcceptedAnywhere(DryRunWrite write) {

@@ -51,9 +51,7 @@ public record Cause(
     public Cause {
         hosts = List.copyOf(hosts);
         summary = maskSecretsAndEscape(summary);
-        evidence = evidence.stream()
-                .map(Cause::toEvidence)
-                .toList();
+        evidence = evidence.stream().map(Cause::toEvidence).toList();
         steps = List.copyOf(steps);
     }
 
@@ -186,6 +184,8 @@ public record Cause(
                 .filter(_ -> IDENTIFIED_BY_EVIDENCE.contains(kind))
                 .map(line -> hosts.stream().reduce(line, (text, host) -> text.replace(host, "")))
                 .map(line -> line.replaceAll("[0-9a-f]{8,}|\\d+", ""));
-        return Stream.concat(Stream.of(failure.flatMap(ComponentFailure::symptom).orElse(summary)), errors).toList();
+        return Stream.concat(
+                        Stream.of(failure.flatMap(ComponentFailure::symptom).orElse(summary)), errors)
+                .toList();
     }
 }

@@ -254,17 +254,36 @@ final class ClusterView {
     }
 
     /**
+     * Returns whether etcd fails its initial corruption check while a former peer runs alone. That peer keeps the cluster
+     * ID, so the check compares two histories and says nothing about damage (seen with etcd 3.5.16 under kubeadm 1.34).
+     */
+    private boolean disagreesWithSeparatedPeer(HostFacts host) {
+        return findSeparatedPeer().isPresent()
+                && etcdLogOf(host)
+                        .findFatalMessage()
+                        .filter(message -> message.contains("inconsistency with peers"))
+                        .isPresent();
+    }
+
+    private Optional<HostFacts> findSeparatedPeer() {
+        return etcdHosts().stream()
+                .filter(host -> host.isLeader()
+                        && belongsToOtherCluster(host)
+                        && findIdentity(host).map(ClusterIdentity::id).equals(clusterId()))
+                .findFirst();
+    }
+
+    /**
      * Returns the host that has removed all other members from its own member list, as --force-new-cluster does, if the
      * other members have stopped for that reason.
      */
     Optional<HostFacts> findHostThatRemovedPeers() {
-        if (hasQuorum() || etcdHostsWithData(MemberDataState.INTACT).stream().noneMatch(this::wasToldOfRemoval)) {
+        if (hasQuorum()
+                || etcdHostsWithData(MemberDataState.INTACT).stream()
+                        .noneMatch(host -> wasToldOfRemoval(host) || disagreesWithSeparatedPeer(host))) {
             return Optional.empty();
         }
-        return etcdHostsWithData(MemberDataState.FOREIGN).stream()
-                .filter(host -> host.isLeader()
-                        && findIdentity(host).map(ClusterIdentity::id).equals(clusterId()))
-                .findFirst();
+        return findSeparatedPeer().filter(host -> dataStateOf(host) == MemberDataState.FOREIGN);
     }
 
     boolean isMajorityWithEqualHashes(List<HostFacts> hosts) {
@@ -443,7 +462,7 @@ final class ClusterView {
             return Optional.empty();
         }
         return ComponentExitReason.of(etcdLogOf(host))
-                .filter(ComponentExitReason.DAMAGED_DATA::equals)
+                .filter(reason -> reason == ComponentExitReason.DAMAGED_DATA && !disagreesWithSeparatedPeer(host))
                 .flatMap(_ -> etcdLogOf(host).findFatalMessage())
                 .map(message -> "etcd log: " + message)
                 .or(() -> findDataOnDisk(host, MemberDataOnDisk.UnrecoverableData.class)

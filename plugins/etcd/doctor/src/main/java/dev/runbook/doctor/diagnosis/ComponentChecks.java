@@ -1,10 +1,10 @@
 package dev.runbook.doctor.diagnosis;
 
-import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.api.facts.FileFacts;
 import dev.runbook.api.facts.SystemdUnitFacts;
 import dev.runbook.controlplane.facts.ApiServerFacts;
 import dev.runbook.controlplane.facts.HostFacts;
+import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.doctor.evidence.ComponentLog;
 import dev.runbook.doctor.evidence.ComponentState;
 import dev.runbook.doctor.evidence.ServiceObservation.Symptom;
@@ -99,10 +99,14 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
         }
         var directory = host.manifests().orElseThrow().path();
         if (moved.startsWith(KubeadmFiles.MANIFESTS + "/")) {
-            return Optional.of(Cause.onHost(CauseKind.NOT_CONFIGURED, host,
-                    "the kubelet reads static pods from " + directory + ", but the manifests are in " + KubeadmFiles.MANIFESTS,
+            return Optional.of(Cause.onHost(
+                    CauseKind.NOT_CONFIGURED,
+                    host,
+                    "the kubelet reads static pods from " + directory + ", but the manifests are in "
+                            + KubeadmFiles.MANIFESTS,
                     List.of(moved + " exists."),
-                    NextStep.createManualStep("Correct staticPodPath or --pod-manifest-path, and restart the kubelet.")));
+                    NextStep.createManualStep(
+                            "Correct staticPodPath or --pod-manifest-path, and restart the kubelet.")));
         }
         return Optional.of(Cause.onHost(
                 CauseKind.NOT_CONFIGURED,
@@ -349,13 +353,16 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
             cluster.evidenceOf(host)
                     .logOf(ComponentState.KUBELET)
                     .findLastMessage(Pattern.compile("^E\\d{4} (?!.*(?:CrashLoopBackOff|mirror pod)).*" + component))
-                    .ifPresent(message -> evidence.add(message.contains(START_FAILURE) ? 0 : evidence.size(), "kubelet log: " + message));
+                    .ifPresent(message -> evidence.add(
+                            message.contains(START_FAILURE) ? 0 : evidence.size(), "kubelet log: " + message));
             // Only the status of the pod says why a container was killed.
             cluster.evidence().services().stream(Symptom.class)
-                    .filter(symptom -> symptom.host().equals(host.host()) && symptom.component().equals(component))
+                    .filter(symptom -> symptom.host().equals(host.host())
+                            && symptom.component().equals(component))
                     .forEach(symptom -> evidence.addAll(0, symptom.evidence()));
         }
-        return Optional.of(describeSymptom("is not running", evidence.stream().distinct().toList())
+        return Optional.of(describeSymptom(
+                        "is not running", evidence.stream().distinct().toList())
                 .withAlternative(buildStartStep("If the reason no longer applies, start " + component + " again.")));
     }
 
@@ -377,7 +384,7 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
                                                 : "Restore the RBAC roles and bindings of that user. An API server"
                                                         + " restores the default ones when it starts, unless their"
                                                         + " autoupdate annotation is false. Since kubeadm 1.29,"
- + " super-admin.conf on the first host works without a binding."))
+                                                        + " super-admin.conf on the first host works without a binding."))
                         .asSymptomOf(component, symptom));
     }
 
@@ -389,9 +396,14 @@ record ComponentChecks(ClusterView cluster, ShellCommandBuilder commands, HostFa
     Cause describeSymptom(String symptom, List<String> evidence) {
         var reason = ErrorChain.findReason(evidence);
         // A container that was never started has no log, or only that of an earlier container.
-        boolean isUnstarted = host.manifest(component).isPresent() && !componentState().hasProcess()
-                && (componentLog().lines().isEmpty() || evidence.stream().anyMatch(line -> line.contains(START_FAILURE)));
-        var logged = isUnstarted && ComponentState.findUnit(host, ComponentState.KUBELET).isPresent() ? ComponentState.KUBELET : component;
+        boolean isUnstarted = host.manifest(component).isPresent()
+                && !componentState().hasProcess()
+                && (componentLog().lines().isEmpty()
+                        || evidence.stream().anyMatch(line -> line.contains(START_FAILURE)));
+        var logged = isUnstarted
+                        && ComponentState.findUnit(host, ComponentState.KUBELET).isPresent()
+                ? ComponentState.KUBELET
+                : component;
         return Cause.onHost(
                         symptomKind(),
                         host,

@@ -167,7 +167,8 @@ public final class Diagnoser {
                 Stream.of(
                                 runs.listNotes(),
                                 certificates.listNotes(),
-                                latency.listNotes(), services.listNotes(),
+                                latency.listNotes(),
+                                services.listNotes(),
                                 listClusterNotes(),
                                 new WalChecks(cluster).listNotes())
                         .flatMap(List::stream)

@@ -18,9 +18,10 @@ final class ErrorChain {
     private static final Pattern ERROR_FIELD = Pattern.compile("\\berr=\"((?:[^\"\\\\]++|\\\\.)*+)");
 
     /** Matches the errors that only repeat that something is down or slow. */
-    private static final Pattern SYMPTOM = Pattern.compile("(?i)deadline exceeded|context canceled|timed out|took too long"
-            + "|(?:connection|was) refused|failed to connect|back-off|unready status|stopped posting|has not reported"
-            + "|main process exited|HTTP/1|HTTP status|^\\[-]|^[\\d.]*$");
+    private static final Pattern SYMPTOM =
+            Pattern.compile("(?i)deadline exceeded|context canceled|timed out|took too long"
+                    + "|(?:connection|was) refused|failed to connect|back-off|unready status|stopped posting|has not reported"
+                    + "|main process exited|HTTP/1|HTTP status|^\\[-]|^[\\d.]*$");
 
     private ErrorChain() {}
 

@@ -136,7 +136,10 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
                 isEndpointDown()
                         ? List.of()
                         : failed.stream().map(EndpointRequest::host).toList(),
-                "the control plane endpoint does not respond" + ErrorChain.findReason(evidence).map(ErrorChain::toClause).orElse(""),
+                "the control plane endpoint does not respond"
+                        + ErrorChain.findReason(evidence)
+                                .map(ErrorChain::toClause)
+                                .orElse(""),
                 evidence,
                 NextStep.createManualStep(
                         isEndpointDown()

@@ -180,14 +180,17 @@ final class ClusterObjectReader {
             return Optional.empty();
         }
         return Optional.of(readText(object, "/metadata/name") + ": "
-                + describeMemoryKill(object).or(() -> ready.map(condition -> readText(condition, "/message")))
+                + describeMemoryKill(object)
+                        .or(() -> ready.map(condition -> readText(condition, "/message")))
                         .filter(message -> !message.isEmpty())
                         .orElse("the kubelet has not reported it as ready"));
     }
 
     private static Optional<String> describeMemoryKill(JsonNode pod) {
         return Optional.of("the container was killed because it ran out of memory (OOMKilled)")
-                .filter(_ -> pod.at("/status/containerStatuses").findValuesAsString("reason").contains("OOMKilled"));
+                .filter(_ -> pod.at("/status/containerStatuses")
+                        .findValuesAsString("reason")
+                        .contains("OOMKilled"));
     }
 
     private void readWebhooks() throws NodeUnreachableException, ListFailedException {

@@ -3,7 +3,6 @@ package dev.runbook.doctor.evidence;
 import static dev.runbook.steps.shared.ControlPlaneComponent.API_SERVER;
 import static dev.runbook.steps.shared.ControlPlaneComponent.ETCD;
 
-import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.ProbeResult;
@@ -15,6 +14,7 @@ import dev.runbook.controlplane.action.ControlPlaneQuery;
 import dev.runbook.controlplane.configuration.HostConfiguration;
 import dev.runbook.controlplane.facts.HostFacts;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
+import dev.runbook.controlplane.model.KubeadmFiles;
 import dev.runbook.controlplane.staticpod.StaticPod;
 import dev.runbook.runtime.execute.RunOwnershipTransfer;
 import dev.runbook.steps.shared.ApiServerAddress;
@@ -49,7 +49,8 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
             List.of("crio.service", "cri-docker.service", "containerd.service");
 
     /** The default directory of manifests, and those to which operators usually move a manifest to stop its pod. */
-    private static final List<String> PARKING_DIRECTORIES = List.of(KubeadmFiles.MANIFESTS, "/etc/kubernetes", "/root", "/tmp", "/var/tmp");
+    private static final List<String> PARKING_DIRECTORIES =
+            List.of(KubeadmFiles.MANIFESTS, "/etc/kubernetes", "/root", "/tmp", "/var/tmp");
 
     /** Matches the responses of an API server that is running but does not let anonymous clients read /readyz. */
     private static final Pattern ANONYMOUS_REQUEST_REJECTED = Pattern.compile("HTTP/1\\.[01] 40[13]");

@@ -189,7 +189,9 @@ final class HostServiceCollector {
                 + kind.toLowerCase(Locale.ROOT) + "s";
         var object = "{\"apiVersion\": \"%s\", \"kind\": \"%s\", %s}".formatted(version, kind, fields);
         // Without the random part of the name, the same fault has the same message on every host.
-        var error = server.createAsDryRun(path, object).error().map(text -> text.replaceAll("(runbook-doctor)-\\w{5}", "$1"));
+        var error = server.createAsDryRun(path, object)
+                .error()
+                .map(text -> text.replaceAll("(runbook-doctor)-\\w{5}", "$1"));
         return new DryRunWrite(server.host().name(), kind, error);
     }
 

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that advice that loses data rests on enough evidence, and that similar harmless states are told apart. */
 class DataLossAdviceTest {
+    private static final String HASH_DIFFERS = "{\"level\":\"fatal\",\"msg\":\"discovery failed\",\"error\":\"a2 found"
+            + " data inconsistency with peers\"}";
     private static final String REMOVED = "{\"level\":\"warn\",\"msg\":\"server error\",\"error\":\"the member has been"
             + " permanently removed from the cluster\"}";
 
@@ -133,12 +135,10 @@ class DataLossAdviceTest {
                 CauseKind.QUORUM_LOST);
     }
 
-    @Test
-    void offersBothSidesAfterForcedMemberHasRemovedItsPeers() {
-        var cluster = stacked()
-                .crashMember("cp2", REMOVED)
-                .crashMember("cp3", REMOVED)
-                .runAlone("cp1", "c1", 490);
+    @ParameterizedTest
+    @ValueSource(strings = {REMOVED, HASH_DIFFERS})
+    void offersBothSidesAfterForcedMemberHasRemovedItsPeers(String log) {
+        var cluster = stacked().crashMember("cp2", log).crashMember("cp3", log).runAlone("cp1", "c1", 490);
         assertThat(assertOnlyCause(cluster, CauseKind.SPLIT_CLUSTER).steps())
                 .extracting(NextStep::losesData)
                 .containsExactly(false, true, true);

@@ -760,7 +760,9 @@ class DiagnoserTest {
                 .diagnose()
                 .causes()
                 .getFirst();
-        assertThat(cause.formatTitle()).startsWith("etcd2: etcd is not running, and the error is: \\u001b[31mlogin failed with password=********");
+        assertThat(cause.formatTitle())
+                .startsWith(
+                        "etcd2: etcd is not running, and the error is: \\u001b[31mlogin failed with password=********");
         assertThat(cause.evidence().getFirst())
                 .startsWith("etcd log: panic: \\u001b[31mlogin failed with password=******** x")
                 .hasSize(600);

@@ -89,8 +89,10 @@ class ServiceChecksTest {
     void reportsPolicyThatCannotBeEvaluated() {
         var reason = "no params found for policy binding with `Deny` parameterNotFoundAction";
         var error = "ValidatingAdmissionPolicy 'a' with binding 'b' denied request: failed to configure binding: ";
-        assertDiagnosis(respondWith(OK, Optional.of(error + reason)), "Outage",
-            "cp1, cp2, cp3: kube-apiserver is ready but rejects writes, and the error is: " + reason);
+        assertDiagnosis(
+                respondWith(OK, Optional.of(error + reason)),
+                "Outage",
+                "cp1, cp2, cp3: kube-apiserver is ready but rejects writes, and the error is: " + reason);
     }
 
     @Test

@@ -6,12 +6,12 @@ import dev.runbook.controlplane.facts.ClusterFacts;
 import dev.runbook.controlplane.facts.FactEdits;
 import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.runtime.execute.RunOutcome;
+import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.runtime.plan.SamplePlans;
 import dev.runbook.simulation.SimulatedCluster;
 import dev.runbook.simulator.InjectedFaultType;
 import dev.runbook.simulator.SimulationContext;
-import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.simulator.prove.FailureScenario.ProcessCrash;
 import dev.runbook.simulator.prove.FailureScenario.RecoveryCommand;
 import java.io.IOException;
@@ -224,17 +224,22 @@ class RollbackRestartTest {
 
     /** Runs steps that fail, and returns the undo actions of the host. */
     @ParameterizedTest
-    @ValueSource(strings = {"{restart-etcd: {}, hosts: etcd}", "{service: {name: etcd, state: restarted}, hosts: etcd}"})
+    @ValueSource(
+            strings = {"{restart-etcd: {}, hosts: etcd}", "{service: {name: etcd, state: restarted}, hosts: etcd}"})
     void repairsFailedMemberFirstInResumedRollback(String restart) throws IOException {
         var plan = planBrokenMember(true, restart);
         var records = execute(plan).records();
-        int start = (int) records.stream().takeWhile(event -> !(event instanceof RunEvent.RollbackBegan)).count();
+        int start = (int) records.stream()
+                .takeWhile(event -> !(event instanceof RunEvent.RollbackBegan))
+                .count();
         assertThat(start).isLessThan(records.size());
 
         for (int count = start; count < records.size(); count++) {
             for (boolean isJournalLost : List.of(false, true)) {
                 var crash = new ProcessCrash(count, true, RecoveryCommand.RESUME, isJournalLost);
-                var run = new FailureScenarioExecution(plan, FailureScenario.of(crash), SimulationContext.createForDryRun()).run();
+                var run = new FailureScenarioExecution(
+                                plan, FailureScenario.of(crash), SimulationContext.createForDryRun())
+                        .run();
 
                 assertThat(run).as("%s", crash).satisfies(RollbackRestartTest::assertRolledBackWithoutOutage);
             }
