@@ -59,6 +59,7 @@ class HintsTest {
             "--scope",
             "--add-age",
             "--patches",
+            "--pod-manifest-path",
             "--clusterrole",
             "--user",
             "--field-manager",
