@@ -103,7 +103,6 @@ public record HistoryPrinter(
         var object = group.first().object();
         boolean isReplaced =
                 history instanceof ReplayWindow window && window.source().copy().isPresent();
-        boolean isListed = group.count() == group.keys().size();
         if (!group.isDeletion()
                 || isReplaced
                 || object.resource().isEmpty()
@@ -111,18 +110,22 @@ public record HistoryPrinter(
                 || group.first().kind() == LoggedChange.Kind.RANGE_DELETION) {
             return Optional.empty();
         }
-        var targets = group.isCascading() ? List.of(group.first().keyAsText()) : group.keys();
-        var command = new ArrayList<>(List.of("undelete"));
-        if (group.isCascading() || isListed) {
-            targets.forEach(key -> command.add(toArgument(key)));
-        } else if (!object.namespace().isEmpty()
-                && object.namespace().equals(group.last().object().namespace())) {
-            command.add(object.toNamespaceKey().toString());
-        } else {
+        // A volume that was deleted after its claim has usually lost its disk. The plan explains how to get it back.
+        var targets = group.listEnclosingKeys().stream()
+                .filter(key -> isVolume(object) || !isVolume(RegistryKey.of(key)))
+                .map(HistoryPrinter::toArgument)
+                .toList();
+        if (targets.isEmpty()) {
             return Optional.empty();
         }
+        var command = new ArrayList<>(List.of("undelete"));
+        command.addAll(targets);
         return Optional.of(formatCommand(
                 command, snapshot.map(name -> List.of("--from", name)).orElse(List.of())));
+    }
+
+    private static boolean isVolume(RegistryKey object) {
+        return object.resource().equals("persistentvolumes");
     }
 
     /** Shortens a key if that is unambiguous. Neither form can be mistaken for an option. */

@@ -1,5 +1,6 @@
 package dev.runbook.etcd.history;
 
+import dev.runbook.etcd.objects.RegistryKey;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -7,10 +8,13 @@ import java.util.Set;
 /** Changes that a user perceives as one, such as the deletion of a namespace with all of its objects. */
 public final class ChangeGroup {
     private static final int MAX_KEYS = 20;
+    private static final String NAMESPACES = "/registry/namespaces/";
 
     private final LoggedChange first;
     private final boolean deletion;
     private final Set<String> keys = new LinkedHashSet<>();
+    private final Set<String> scopes = new LinkedHashSet<>();
+    private String namespace = "";
     private LoggedChange last;
     private long count;
 
@@ -27,7 +31,17 @@ public final class ChangeGroup {
             if (keys.size() < MAX_KEYS) {
                 keys.add(change.keyAsText());
             }
+            var object = change.object();
+            namespace = namespace.isEmpty() ? object.namespace() : namespace;
+            if (scopes.size() <= MAX_KEYS) {
+                scopes.add(object.namespace().isEmpty() ? change.keyAsText() : NAMESPACES + object.namespace());
+            }
         }
+    }
+
+    /** One command often deletes the objects of one namespace together with cluster-scoped objects. */
+    boolean canInclude(RegistryKey object) {
+        return namespace.isEmpty() || object.namespace().isEmpty() || namespace.equals(object.namespace());
     }
 
     void addAll(ChangeGroup later) {
@@ -60,6 +74,20 @@ public final class ChangeGroup {
     /** Returns the first 20 keys. */
     public List<String> keys() {
         return List.copyOf(keys);
+    }
+
+    /**
+     * Returns at most 20 keys whose objects are, or contain, all deleted objects. The list is empty if more keys would be
+     * needed.
+     */
+    public List<String> listEnclosingKeys() {
+        if (isCascading()) {
+            return List.of(first.keyAsText());
+        }
+        if (count == keys.size()) {
+            return keys();
+        }
+        return scopes.size() <= MAX_KEYS ? List.copyOf(scopes) : List.of();
     }
 
     /** Returns whether this is the deletion of a namespace or a CustomResourceDefinition through the API. */

@@ -23,7 +23,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
     /** The number of consecutive writes that an overview lists before it merges the older writes. */
     private static final int LISTED_WRITES = 3;
 
-    /** Deletions in one namespace form a group if they are at most this far apart. */
+    /** Deletions form a group if they are at most this far apart. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(3);
 
     public enum Detail {
@@ -137,7 +137,7 @@ public final class ChangeSummarizer implements Consumer<LoggedChange> {
         var now = clock.estimate(change.index()).earliest();
         return deletion
                 && detail != Detail.ALL
-                && last.object().namespace().equals(change.object().namespace())
+                && group.canInclude(change.object())
                 && before.isPresent()
                 && now.filter(before.get().plus(MAX_PAUSE)::isAfter).isPresent();
     }

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -121,15 +122,39 @@ class RecordedHistoryTest {
             send(shop + name, send(shop + name, 0, "value"), "");
             send("/registry/configmaps/other/" + name, 0, "value");
         }
+
+        assertThat(listDeletions())
+                .map(ChangeGroup::keys)
+                .containsExactly(List.of(shop + "later"), List.of(shop + "a", shop + "b"));
+    }
+
+    /** The point before the last of several rows would lie within the accident. */
+    @Test
+    void groupsDeletionsOfOneNamespaceWithClusterScopedObjects() throws Exception {
+        var keys = new ArrayList<>(List.of("clusterroles/shop"));
+        IntStream.range(0, 25).forEach(number -> keys.add("configmaps/shop/c" + number));
+        keys.addAll(List.of("persistentvolumes/data", "configmaps/other/a"));
+        renewLease(0);
+        for (var key : keys) {
+            send("/registry/" + key, send("/registry/" + key, 0, "value"), "");
+        }
+
+        assertThat(listDeletions())
+                .map(ChangeGroup::listEnclosingKeys)
+                .containsExactly(
+                        List.of("/registry/configmaps/other/a"),
+                        List.of(
+                                "/registry/clusterroles/shop",
+                                "/registry/namespaces/shop",
+                                "/registry/persistentvolumes/data"));
+    }
+
+    private List<ChangeGroup> listDeletions() throws Exception {
         try (var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
             var history = new InferredHistory(readLog().lastSpan(), Optional.of(current.read()));
             var summary = new ChangeSummarizer(history.clock(), ChangeSummarizer.Detail.OVERVIEW, 20, Long.MAX_VALUE);
             history.forEachChange(summary);
-
-            assertThat(summary.groups())
-                    .filteredOn(ChangeGroup::isDeletion)
-                    .map(ChangeGroup::keys)
-                    .containsExactly(List.of(shop + "later"), List.of(shop + "a", shop + "b"));
+            return summary.groups().stream().filter(ChangeGroup::isDeletion).toList();
         }
     }
 
