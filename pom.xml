@@ -50,6 +50,7 @@
     <commons-io.version>2.20.0</commons-io.version>
     <commons-text.version>1.15.0</commons-text.version>
     <commons-exec.version>1.6.0</commons-exec.version>
+    <httpcore.version>5.5.1</httpcore.version>
     <cel.version>0.14.0</cel.version>
     <picocli.version>4.7.7</picocli.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
@@ -196,6 +197,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-exec</artifactId>
         <version>${commons-exec.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>${httpcore.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.cel</groupId>

@@ -22,6 +22,10 @@
       <artifactId>commons-exec</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+    </dependency>
+    <dependency>
       <groupId>dev.runbook</groupId>
       <artifactId>runbook-api</artifactId>
       <type>test-jar</type>

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.runbook.controlplane.facts.MemberUnreachableReason;
 import dev.runbook.etcd.client.EtcdClientException;
 import dev.runbook.etcd.client.KeyEntry;
-import dev.runbook.etcd.client.MetricsClient;
 import dev.runbook.etcd.client.ReadOnlyEtcdClient;
 import dev.runbook.etcd.client.ReadOnlyEtcdClient.ReadConsistency;
 import dev.runbook.etcd.objects.RegistryKey;

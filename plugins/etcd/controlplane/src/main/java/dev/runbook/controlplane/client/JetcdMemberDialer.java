@@ -2,7 +2,6 @@ package dev.runbook.controlplane.client;
 
 import dev.runbook.etcd.client.DatabaseFile;
 import dev.runbook.etcd.client.EtcdClientException;
-import dev.runbook.etcd.client.MetricsClient;
 import dev.runbook.etcd.client.ReadOnlyEtcdClient;
 import dev.runbook.etcd.client.SnapshotProgressListener;
 import dev.runbook.etcd.client.SnapshotTransferResult;
@@ -29,7 +28,7 @@ public final class JetcdMemberDialer implements MemberDialer {
     public EtcdMemberClient dial(MemberEndpoint route) throws MemberUnreachableException {
         try {
             var tls = loadTlsMaterial(route);
-            return new JetcdMemberClient(open(route, tls), createMetricsClient(route, tls));
+            return new JetcdMemberClient(open(route, tls), new MetricsClient(route, tls));
         } catch (EtcdClientException e) {
             throw JetcdMemberClient.toMemberUnreachableException(e);
         }
@@ -48,15 +47,6 @@ public final class JetcdMemberDialer implements MemberDialer {
         } catch (EtcdClientException e) {
             throw JetcdMemberClient.toMemberUnreachableException(e);
         }
-    }
-
-    private static MetricsClient createMetricsClient(MemberEndpoint route, Optional<TlsMaterial> tls) {
-        return new MetricsClient(
-                new InetSocketAddress(route.host(), route.port()),
-                tls,
-                InetSocketAddress.createUnresolved(
-                        route.access().host(), route.access().port()),
-                DEADLINE);
     }
 
     private static Optional<TlsMaterial> loadTlsMaterial(MemberEndpoint route) throws EtcdClientException {

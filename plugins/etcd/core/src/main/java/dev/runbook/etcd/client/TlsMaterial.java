@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 
 /** The certificates and key for a TLS connection, held only in memory. {@link #toString} does not reveal the key. */
 public final class TlsMaterial {
@@ -115,5 +116,10 @@ public final class TlsMaterial {
     public String toString() {
         return identity.map(client -> "TLS with client certificate " + client)
                 .orElse("TLS without a client certificate");
+    }
+
+    /** Creates a TLS context that trusts only these CAs, and that presents the client certificate if there is one. */
+    public SSLContext createSslContext() throws EtcdClientException {
+        return GrpcChannelFactory.createSslContext(this).context();
     }
 }

@@ -147,7 +147,8 @@ record ObjectRewriter(TunnelledApiClient client, RotatableConfiguration configur
         var objects = new ArrayList<ObjectName>();
         var next = "";
         do {
-            var page = client.listMetadata(resource.buildPath("") + "?limit=500&continue=" + encode(next));
+            // An object has up to 256 KiB of annotations, and a page must stay below the client's limit of 32 MiB.
+            var page = client.listMetadata(resource.buildPath("") + "?limit=100&continue=" + encode(next));
             for (var item : page.path("items")) {
                 objects.add(new ObjectName(
                         item.at("/metadata/namespace").asString(""),

@@ -1,6 +1,7 @@
 package dev.runbook.controlplane.action.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -16,7 +17,7 @@ import dev.runbook.controlplane.client.UnreachableMemberDialer;
 import dev.runbook.controlplane.model.EtcdConnectionConfig;
 import dev.runbook.etcd.client.TestPki;
 import dev.runbook.transport.factory.NodeFactory;
-import dev.runbook.transport.shell.HttpsProbe;
+import dev.runbook.transport.shell.TunnelledHttpClient;
 import dev.runbook.transport.shell.script.ShellSettings;
 import dev.runbook.transport.ssh.SshSettings;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,6 +75,32 @@ class HttpsProbeTest {
         }
     }
 
+    @Test
+    void addressesAndVerifiesTheServerInsteadOfTheTunnel() throws Exception {
+        var pki = TestPki.create(directory);
+        var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.setHttpsConfigurator(createClientAuthConfigurator(pki));
+        server.createContext(
+                "/",
+                exchange -> respond(
+                        exchange,
+                        "127.0.0.1:6443".equals(exchange.getRequestHeaders().getFirst("Host")) ? 200 : 421));
+        server.start();
+        var tls = Optional.of(TunnelledHttpClient.createSslContext(
+                Optional.of(Files.readString(Path.of(pki.path("ca.crt")))), Optional.empty()));
+        try (var named = new TunnelledHttpClient(
+                        server.getAddress(), InetSocketAddress.createUnresolved("127.0.0.1", 6443), tls, TIMEOUT);
+                var other = new TunnelledHttpClient(
+                        server.getAddress(), InetSocketAddress.createUnresolved("127.0.0.99", 6443), tls, TIMEOUT)) {
+            assertThat(named.get("/").status()).isEqualTo(200);
+            assertThatThrownBy(() -> other.get("/"))
+                    .isInstanceOf(SSLException.class)
+                    .hasMessageContaining("127.0.0.99");
+        } finally {
+            server.stop(0);
+        }
+    }
+
     private ProbeResult probeApiServer(TestPki pki, int port, String clientName) throws Exception {
         var ready = new Probe.HttpsHealthProbe("127.0.0.1", port, "/readyz", Optional.of(pki.path("ca.crt")));
         var identity = new EtcdConnectionConfig.ClientCertificate(
@@ -110,11 +137,8 @@ class HttpsProbeTest {
                         .split(" "));
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(KeyStore.getInstance(Path.of(pki.path("server.p12")).toFile(), PASSWORD), PASSWORD);
-        var context = SSLContext.getInstance("TLS");
-        context.init(
-                keys.getKeyManagers(),
-                HttpsProbe.createTrustManagers(Files.readString(Path.of(pki.path("ca.crt")))),
-                null);
+        var context = TunnelledHttpClient.createSslContext(
+                Optional.of(Files.readString(Path.of(pki.path("ca.crt")))), Optional.of(keys.getKeyManagers()[0]));
         return new HttpsConfigurator(context) {
             @Override
             public void configure(HttpsParameters parameters) {
