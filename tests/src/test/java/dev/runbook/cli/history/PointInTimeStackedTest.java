@@ -9,6 +9,7 @@ import dev.runbook.cli.testing.OperatorShell;
 import dev.runbook.etcd.snapshot.SnapshotFile;
 import dev.runbook.fleet.LoginAccount;
 import dev.runbook.fleet.Poller;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -128,6 +129,40 @@ class PointInTimeStackedTest {
         }
         assertThat(List.of(history, undeleted, restored).toString()).doesNotContain("canary-value");
         shell.run("kubectl delete namespace accident --wait=false");
+    }
+
+    @Test
+    void undoesDeletionOfManifestWithClusterScopedObjects(@TempDir Path directory) throws Exception {
+        var cluster = ControlPlanes.stacked();
+        cluster.awaitHealthy();
+        var shell = new OperatorShell(directory);
+        shell.define("HOSTS", String.join(" ", cluster.connectionArguments(LoginAccount.ROOT)));
+        shell.export("KUBECONFIG", cluster.fleet().directory().resolve("admin.conf"));
+        Files.writeString(directory.resolve("app.yml"), """
+            ---
+            {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: app}}
+            ---
+            {apiVersion: v1, kind: ConfigMap, metadata: {name: app}}
+            ---
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: {name: app}
+            spec: {volumeName: app, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+            ---
+            apiVersion: v1
+            kind: PersistentVolume
+            metadata: {name: app}
+            spec: {hostPath: {path: /srv/app}, accessModes: [ReadWriteOnce], capacity: {storage: 1Mi}}
+            """);
+        var awaitBinding = "kubectl wait --for 'jsonpath={.status.phase}=Bound' pvc/app --timeout 2m";
+        shell.run("kubectl create -f app.yml; " + awaitBinding + "; kubectl delete -f app.yml");
+
+        var history = shell.run("runbook history HOSTS");
+        assertThat(history.stdout()).containsPattern("> .* clusterroles/app and 3 other objects deleted");
+        shell.follow(history, "runbook undelete");
+
+        assertThat(shell.run("kubectl get -f app.yml -o name").stdout()).hasLineCount(4);
+        shell.run(awaitBinding + "; kubectl delete -f app.yml");
     }
 
     /** Does what an API server does every five minutes. */
