@@ -70,16 +70,23 @@ class RestoreStackedTest {
         }
     }
 
+    /**
+     * With etcd's own corruption check, a member would exit at once, and timing would decide which step notices that. The
+     * fault is on the host that also compares the members, so no other host can fail first.
+     */
     @Test
     void rollsBackEveryHostWhenRestoredValueIsWrong() {
+        var state = "        initial-cluster-state: existing\n";
         var fault = InjectedFault.inStep(
                         "a byte of a restored value is wrong",
-                        "cp2",
+                        "cp1",
                         FaultsStackedTest.START,
                         "LC_ALL=C sed -i 's/%s/%s/' /var/lib/etcd/member/snap/db"
                                 .formatted(ControlPlane.VALUE, ControlPlane.VALUE.toUpperCase(Locale.ROOT)),
                         FaultsStackedTest.VERIFY,
                         "KV hash")
+                .withRunbook(
+                        text -> text.replace(state, state + "        experimental-initial-corrupt-check: \"false\"\n"))
                 .withTimeout(FaultsStackedTest.VERIFY, "20s");
 
         FaultTestHarness.create(ControlPlanes.stacked(), directory).assertFailsAndRollsBack(fault, directory);
