@@ -172,7 +172,7 @@ public final class TunnelledHttpClient implements AutoCloseable {
         }
     }
 
-    /** Reading to the end releases the connection. Otherwise it is aborted, because closing it would read the rest. */
+    /** Reads a body. After an error, aborts the connection, because closing it would read the remaining data. */
     private String readBody(ClassicHttpResponse response) throws IOException {
         if (response.getEntity() == null) {
             return "";

@@ -39,7 +39,7 @@ public final class ChangeGroup {
         }
     }
 
-    /** One command often deletes the objects of one namespace together with cluster-scoped objects. */
+    /** A group spans one namespace and any cluster-scoped objects, as a typical manifest does. */
     boolean canInclude(RegistryKey object) {
         return namespace.isEmpty() || object.namespace().isEmpty() || namespace.equals(object.namespace());
     }

@@ -128,7 +128,7 @@ class RecordedHistoryTest {
                 .containsExactly(List.of(shop + "later"), List.of(shop + "a", shop + "b"));
     }
 
-    /** The point before the last of several rows would lie within the accident. */
+    /** If these deletions were listed separately, the suggested restore would undo only the last one. */
     @Test
     void groupsDeletionsOfOneNamespaceWithClusterScopedObjects() throws Exception {
         var keys = new ArrayList<>(List.of("clusterroles/shop"));
