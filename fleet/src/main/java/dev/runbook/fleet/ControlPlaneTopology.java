@@ -7,6 +7,11 @@ import java.util.function.Consumer;
 
 /** Sets up a control plane with external or stacked etcd on unconfigured test hosts. */
 sealed interface ControlPlaneTopology permits BareHostsTopology, ExternalEtcdTopology, StackedEtcdTopology {
+    /**
+     * The default timeout of etcdctl, which a later option overrides. All hosts share the machine's cores, so a healthy
+     * member can take several seconds to answer while the control plane starts.
+     */
+    String ETCDCTL_TIMEOUT = "--command-timeout=30s";
 
     /** Builds the container image for the test hosts if it is missing, and returns the image name. */
     String ensureImage(Consumer<String> progress);

@@ -102,7 +102,7 @@ record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa) impl
     }
 
     private String checkHealth(TestClusterNode node) {
-        ExecResult health = runEtcdctl(node, "endpoint", "health");
+        ExecResult health = runEtcdctl(node, "endpoint", "health", TestCluster.FAIL_FAST);
         return health.succeeded() ? "" : node.name() + ": " + health.stdout() + health.stderr();
     }
 
@@ -117,7 +117,7 @@ record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa) impl
                                 "--cacert=" + PKI + "/ca.crt",
                                 "--cert=" + PKI + "/healthcheck-client.crt",
                                 "--key=" + PKI + "/healthcheck-client.key",
-                                "--command-timeout=3s"),
+                                ETCDCTL_TIMEOUT),
                         Stream.of(arguments))
                 .toList());
         // The process timeout must exceed any --command-timeout value that the caller passes to etcdctl.

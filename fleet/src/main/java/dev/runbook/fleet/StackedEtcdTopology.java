@@ -150,7 +150,7 @@ record StackedEtcdTopology(KubernetesVersion kubernetes, DebianSuite etcd, int m
                                 "--cacert=" + PKI + "/etcd/ca.crt",
                                 "--cert=" + PKI + "/etcd/healthcheck-client.crt",
                                 "--key=" + PKI + "/etcd/healthcheck-client.key",
-                                "--command-timeout=3s"),
+                                ETCDCTL_TIMEOUT),
                         Stream.of(arguments))
                 .toList());
         return node.exec("""

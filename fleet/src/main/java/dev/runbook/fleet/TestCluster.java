@@ -14,8 +14,11 @@ import java.util.stream.Stream;
 
 /** A running multi-node control plane for tests. Closing it removes all of its containers, networks and files. */
 public final class TestCluster implements AutoCloseable {
+    /** An option for {@link #runEtcdctl}, for callers that retry or that expect no answer. */
+    public static final String FAIL_FAST = "--command-timeout=3s";
+
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(1);
 
     private final String id;
     private final ControlPlaneTopology controlPlane;
@@ -197,7 +200,7 @@ public final class TestCluster implements AutoCloseable {
         awaitHealthy(START_TIMEOUT);
     }
 
-    /** Runs etcdctl with client certificates against the etcd member on the given host. */
+    /** Runs etcdctl with client certificates against the etcd member on the given host. Waits up to 30 s. */
     public ExecResult runEtcdctl(TestClusterNode node, String... arguments) {
         return controlPlane.runEtcdctl(node, arguments);
     }

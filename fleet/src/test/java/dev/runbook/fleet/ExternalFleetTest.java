@@ -103,7 +103,9 @@ class ExternalFleetTest {
 
         node.partitionFrom(List.of(fleet.node("etcd1"), fleet.node("etcd2")));
         assertThat(SshProbe.checkConnection(node.address())).isEmpty();
-        assertThat(fleet.runEtcdctl(node, "endpoint", "health").succeeded()).isFalse();
+        assertThat(fleet.runEtcdctl(node, "endpoint", "health", TestCluster.FAIL_FAST)
+                        .succeeded())
+                .isFalse();
         node.healPartition();
         fleet.awaitHealthy(Duration.ofSeconds(30));
     }

@@ -238,7 +238,7 @@ final class BreakableCluster implements AutoCloseable {
      */
     private void transferLeadership(List<TestClusterNode> hosts) {
         for (var target : hosts) {
-            var status = fleet.runEtcdctl(target, "endpoint", "status");
+            var status = fleet.runEtcdctl(target, "endpoint", "status", TestCluster.FAIL_FAST);
             var source = hosts.get((hosts.indexOf(target) + 1) % hosts.size());
             if (status.succeeded()
                     && fleet.runEtcdctl(source, "move-leader", status.stdout().split(", ", -1)[1])

@@ -29,7 +29,7 @@ class PointInTimeExternalTest {
     private static final String WRITER = """
         cd /etc/etcd/pki; n=0; : >/run/acknowledged
         while n=$((n + 1)); etcdctl --cacert ca.crt --cert healthcheck-client.crt --key healthcheck-client.key \\
-            --endpoints https://127.0.0.1:2379 --command-timeout 3s put point/$n value; do echo point/$n >>/run/acknowledged; done
+            --endpoints https://127.0.0.1:2379 --command-timeout 30s put point/$n value; do echo point/$n >>/run/acknowledged; done
         """;
 
     @TempDir
@@ -70,6 +70,8 @@ class PointInTimeExternalTest {
                         + "/member/snap/db; systemctl kill -s KILL etcd; systemctl stop etcd; shred -n 0 -z " + DATA
                         + "/member/snap/db")
                 .requireSuccess("destroy the database"));
+        // A write that is still waiting must not reach the restored cluster.
+        first.exec("pkill -x etcdctl || [ $? = 1 ]").requireSuccess("stop the writer");
         var diagnosis = shell.run("runbook doctor HOSTS --backups store", ExitCode.CHANGES);
         var acknowledged = first.exec("cat /run/acknowledged")
                 .requireSuccess("read the acknowledged keys")

@@ -167,7 +167,7 @@ final class SiteMigrationFixture implements AutoCloseable {
                 newSite.nodes(), host -> host.exec("""
                     find /etc/kubernetes /var/lib/etcd /var/lib/kubelet/*.* -type f ! -path '*runbook-*'
                     grep -rlE 'PRIVATE KEY|key-data' /etc/kubernetes /var/lib/runbook
-                    /usr/local/lib/fleet/crictl ps -q; systemctl is-active kubelet | cut -c -5
+                    /usr/local/lib/fleet/crictl --timeout 20s ps -q; systemctl is-active kubelet | cut -c -5
                     """).stdout());
     }
 

@@ -181,7 +181,7 @@ class TopologyStackedTest {
     /** Returns the container IDs of the API servers. */
     private static List<String> listApiServerContainers(List<TestClusterNode> apiHosts) {
         return apiHosts.stream()
-                .map(host -> host.exec("/usr/local/lib/fleet/crictl ps -q --name kube-apiserver")
+                .map(host -> host.exec("/usr/local/lib/fleet/crictl --timeout 20s ps -q --name kube-apiserver")
                         .requireSuccess("list the containers of " + host.name())
                         .strip())
                 .toList();

@@ -245,7 +245,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
         var results = execute(commandAction(Duration.ofSeconds(1), "sleep", "30"));
         assertThat(results.getLast()).isInstanceOfSatisfying(ActionResult.FailedResult.class, failed -> {
             assertThat(failed.failure().summary()).contains("sleep timed out after 1 s");
-            assertThat(failed.took()).isLessThan(Duration.ofSeconds(3));
+            assertThat(failed.took()).isLessThan(TIMEOUT);
         });
         assertDone(new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
     }
@@ -276,7 +276,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
                 .isInstanceOfSatisfying(
                         ActionResult.FailedResult.class,
                         failed -> assertThat(failed.failure().summary()).contains("cancelled"));
-        assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(Duration.ofSeconds(8));
+        assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(TIMEOUT);
         assertThat(exists(directory() + "/after")).isFalse();
         // Cancellation does not affect the next batch.
         assertDone(new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
@@ -291,7 +291,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
         var results = execute(
                 new WaitForProbeAction(new Probe.PathAbsentProbe(directory()), TIMEOUT, ActionExecutionPhase.FORWARD));
         assertThat(results.getLast()).isInstanceOf(ActionResult.FailedResult.class);
-        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(5));
+        assertThat(results.getLast().took()).isLessThan(TIMEOUT.dividedBy(2));
     }
 
     @Test

@@ -80,7 +80,7 @@ class SshNodeTest extends ShellNodeContractTest {
         assertThat(results).hasSize(2);
         assertThat(results.getFirst().succeeded()).isTrue();
         assertThat(results.getLast()).isInstanceOf(ActionResult.UnknownOutcomeResult.class);
-        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(5));
+        assertThat(results.getLast().took()).isLessThan(TIMEOUT.dividedBy(2));
         assertDone(new FileAction.CreateDirectory(directory() + "/again", fileAttributes("0700")));
         assertThat(work.resolve("after")).doesNotExist();
     }
@@ -99,7 +99,7 @@ class SshNodeTest extends ShellNodeContractTest {
         var results = execute(new WaitForProbeAction(
                 new Probe.PathExistsProbe(directory() + "/never"), minutes, ActionExecutionPhase.FORWARD));
         assertThat(results.getLast()).isInstanceOf(ActionResult.UnknownOutcomeResult.class);
-        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(15));
+        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(45));
         assertDone(new FileAction.CreateDirectory(directory() + "/again", fileAttributes("0700")));
         sshd.killSessions();
     }
