@@ -79,14 +79,7 @@ class DoctorFieldReportsTest {
                               "rules": [{"apiGroups": ["*"], "apiVersions": ["*"], "resources": ["*"], "operations": ["CREATE", "UPDATE"]}]}]}
                             """)
                     .requireSuccess("create the webhook");
-            var probe = "{\"metadata\": {\"name\": \"probe\"}}";
-            Poller.pollUntil(
-                    "the webhook",
-                    TIMEOUT,
-                    () -> fleet.sendApiRequest(cp1, "POST", CONFIG_MAPS + "?dryRun=All", probe)
-                                    .succeeded()
-                            ? "writes succeed"
-                            : "");
+            awaitRejectedWrites();
 
             var cause = diagnoseWithoutDataLoss().getFirst();
 
@@ -159,6 +152,46 @@ class DoctorFieldReportsTest {
         } finally {
             fleet.sendApiRequest(cp1, "DELETE", secrets + "/encrypted", "").requireSuccess("delete the Secret");
         }
+    }
+
+    @Test
+    @Tag("thorough")
+    void findsPolicyThatRejectsEveryNewObject() {
+        var api = "/apis/admissionregistration.k8s.io/v1/";
+        try {
+            fleet.sendApiRequest(cp1, "POST", api + "validatingadmissionpolicies", """
+                {"metadata": {"name": "freeze"}, "spec": {"validations": [{"expression": "false"}], "matchConstraints": {
+                  "resourceRules": [{"apiGroups": ["", "apps"], "apiVersions": ["*"], "resources": ["*"], "operations": ["CREATE"]}]}}}
+                """)
+                    .requireSuccess("create the policy");
+            fleet.sendApiRequest(cp1, "POST", api + "validatingadmissionpolicybindings", """
+                {"metadata": {"name": "freeze"}, "spec": {"policyName": "freeze", "validationActions": ["Deny"]}}
+                """)
+                    .requireSuccess("bind the policy");
+            awaitRejectedWrites();
+
+            assertThat(diagnoseWithoutDataLoss().getFirst().text()).contains("rejects every test object", "'freeze'");
+        } finally {
+            fleet.runKubectl(
+                            "delete",
+                            "validatingadmissionpolicybinding,validatingadmissionpolicy",
+                            "freeze",
+                            "--ignore-not-found")
+                    .requireSuccess("delete the policy");
+        }
+        cluster.awaitWorking(cp1);
+    }
+
+    @Test
+    @Tag("thorough")
+    void findsMemoryLimitThatIsTooLow() {
+        var scheduler = "kube-scheduler";
+        breakComponent(
+                cp2,
+                scheduler,
+                "sed -i 's#^    resources:$#&\\n      limits: {memory: 12Mi}#' " + manifestOf(scheduler));
+
+        expectFirstCause(cp2, scheduler, "memory");
     }
 
     /** See kubernetes/website#9760. */
@@ -349,6 +382,19 @@ class DoctorFieldReportsTest {
         cluster.change(host, List.of(component), script);
         cluster.awaitEffect(host, component);
         assertThat(cluster.checkComponents()).contains(host.name());
+    }
+
+    private void awaitRejectedWrites() {
+        var probe = "{\"metadata\": {\"name\": \"probe\"}}";
+        for (var host : fleet.nodes()) {
+            Poller.pollUntil(
+                    "a rejected write on " + host.name(),
+                    TIMEOUT,
+                    () -> fleet.sendApiRequest(host, "POST", CONFIG_MAPS + "?dryRun=All", probe)
+                                    .succeeded()
+                            ? "writes succeed"
+                            : "");
+        }
     }
 
     private JsonDiagnosis diagnose() {

@@ -15,6 +15,11 @@ public interface ChangeHistory {
     /** Returns the revision before the first change, or 0 if it is unknown. */
     long firstRevision();
 
+    /** Returns whether {@link #firstRevision} may be too low, because it counts requests that may have failed. */
+    default boolean isStartEstimated() {
+        return false;
+    }
+
     /** Returns the revision of the last change, or 0 if it is unknown. */
     long lastRevision();
 
@@ -23,7 +28,8 @@ public interface ChangeHistory {
 
     /** Describes the period. The times are rounded so that both are within it. */
     default String describe() {
-        return (lastRevision() == 0 ? "unknown revisions" : "revisions " + firstRevision() + " to " + lastRevision())
+        var start = (isStartEstimated() ? "about " : "") + firstRevision();
+        return (lastRevision() == 0 ? "unknown revisions" : "revisions " + start + " to " + lastRevision())
                 + firstTime()
                         .map(first -> " (" + LogClock.formatRoundedUp(first) + " to "
                                 + LogClock.format(clock().last().orElseThrow().minusNanos(1)) + ")")

@@ -205,6 +205,11 @@ public final class InferredHistory implements ChangeHistory {
     }
 
     @Override
+    public boolean isStartEstimated() {
+        return estimated.get(0) && firstRevision() < compactRevision();
+    }
+
+    @Override
     public long lastRevision() {
         return database.map(KeyspaceView::revision).orElse(revisions.length == 0 ? 0 : revisions[revisions.length - 1]);
     }

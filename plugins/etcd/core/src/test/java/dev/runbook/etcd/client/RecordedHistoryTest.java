@@ -31,12 +31,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,9 +96,15 @@ class RecordedHistoryTest {
         call(etcd, "kv/compaction", Map.of("revision", acknowledged.size() - 20, "physical", true));
         var entries = readLog().lastSpan();
         try (var current = SnapshotFile.open(saveSnapshot(etcd, directory.resolve("now.db")))) {
+            var revisionAt = new TreeMap<>(Map.of(0L, 1L));
+            new InferredHistory(entries, Optional.of(current.read()))
+                    .forEachChange(change -> revisionAt.put(change.index(), change.revision()));
             for (long first = 2; first < 400; first += 13) {
+                var history = new InferredHistory(purgeBefore(first, entries), Optional.of(current.read()));
+                long start = Collections.max(revisionAt.headMap(first).values());
+                assertThat(history.describe()).matches("revisions (about \\d+|" + start + ") to .*");
                 var found = new ArrayList<String>();
-                new InferredHistory(purgeBefore(first, entries), Optional.of(current.read())).forEachChange(change -> {
+                history.forEachChange(change -> {
                     if (change.source() != LoggedChange.Source.LOG_WITH_ESTIMATED_REVISION) {
                         found.add(change.revision() + " " + change.key() + " " + WalRequest.toKey(change.value()));
                     }

@@ -50,6 +50,25 @@ record AdmissionChecks(ClusterView cluster, ShellCommandBuilder commands) {
                         other.kind().equals(write.kind()) && other.error().isEmpty());
     }
 
+    /**
+     * Reports policies that reject every test object. This is not an outage, because they may apply only to the
+     * namespace of the test.
+     */
+    Optional<Cause> checkPolicies() {
+        var writes = services().stream(DryRunWrite.class).toList();
+        if (writes.isEmpty() || !writes.stream().allMatch(this::isRejectedByPolicy)) {
+            return Optional.empty();
+        }
+        return Optional.of(Cause.inCluster(
+                CauseKind.ADMISSION_POLICY,
+                "a policy rejects every test object, and may block the writes of users",
+                writes.stream().map(AdmissionChecks::describe).distinct().toList(),
+                NextStep.createManualStep(
+                        "Apply one of your own manifests with --dry-run=server. If it is rejected too, correct"
+                                + " the policy that the error names. Otherwise, let the policy admit"
+                                + " ConfigMaps in the namespace default, so that writes can be checked.")));
+    }
+
     List<Cause> findWebhookCauses() {
         return services().stream(RequiredWebhook.class)
                 .flatMap(webhook -> checkWebhook(webhook).stream())

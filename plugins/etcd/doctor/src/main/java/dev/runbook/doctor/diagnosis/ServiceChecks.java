@@ -70,6 +70,8 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (Stream.concat(known.stream(), causes.stream()).noneMatch(Cause::isError)) {
             streamExpiredLeases().map(this::describeExpiredLease).forEach(causes::add);
         }
+        // The policy may be intended, so it must not hide the causes above.
+        admission().checkPolicies().ifPresent(causes::add);
         return causes;
     }
 
@@ -192,6 +194,9 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
 
     /** Quotes a policy that rejected a test object. Only the user can tell whether it also rejects real objects. */
     List<String> listNotes() {
+        if (admission().checkPolicies().isPresent()) {
+            return List.of();
+        }
         return services().stream(DryRunWrite.class)
                 .filter(admission()::isRejectedByPolicy)
                 .map(write -> Cause.toEvidence(AdmissionChecks.describe(write)))

@@ -78,10 +78,20 @@ class ServiceChecksTest {
 
     @Test
     void statesInVerdictThatPolicyRejectedTestObject() {
-        var cluster = respondWith(OK, Optional.of("admission webhook \"a.b.c\" denied the request: no owner label"));
+        var cluster = respondWith(OK, Optional.of("admission webhook \"a.b.c\" denied the request: no owner label"))
+                .observe(new DryRunWrite("cp1", "ConfigMap", OK));
         assertThat(assertDiagnosis(cluster, "Healthy").verdict())
                 .endsWith("Not checked: creating a Pod (a policy rejects the test object).");
         assertThat(cluster.diagnose().notes()).anyMatch(note -> note.endsWith("no owner label"));
+    }
+
+    @Test
+    void isNotHealthyIfNoWritePassesAdmission() {
+        var denial = Optional.of("admission webhook \"a.b.c\" denied the request: frozen");
+        assertDiagnosis(
+                respondWith(OK, denial).observe(new DryRunWrite("cp1", "ConfigMap", denial)),
+                "Degraded",
+                "a policy rejects every test object, and may block the writes of users");
     }
 
     /** kubernetes#130887 */

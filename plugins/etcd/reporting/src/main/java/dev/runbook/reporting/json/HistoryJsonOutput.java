@@ -9,7 +9,7 @@ import java.util.Optional;
 public sealed interface HistoryJsonOutput extends EtcdJsonOutput {
     @Doc("The period that was examined.")
     record HistoryWindow(
-            @Doc("The revision before the first change, or 0 if it is unknown.")
+            @Doc("The revision before the first change, or 0 if it is unknown. Without a snapshot, an estimate.")
             long firstRevision,
 
             @Doc("The revision of the last change, or 0 if it is unknown.")
