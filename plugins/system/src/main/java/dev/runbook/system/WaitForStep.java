@@ -50,6 +50,15 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
                         "exactly one of `path`, `unit`, `url` or `command` must be specified");
             }
             url.ifPresent(text -> {
+                // The plan and the journal show the URL, and so do the messages below.
+                if (text.matches("[^/]*//[^/?#]*@.*")) {
+                    throw new IllegalArgumentException(
+                            "url must not contain credentials; use a `uri` step with `retries` and a secret input");
+                }
+                if (text.matches("[^/]*//[^/?#]*_.*")) {
+                    throw new IllegalArgumentException(
+                            "the host name in url must not contain an underscore; use a `uri` step with `retries`");
+                }
                 var address = URI.create(text);
                 if (!text.matches("https?://.+") || address.getHost() == null) {
                     throw new IllegalArgumentException(

@@ -403,6 +403,7 @@ class CommandResultsTest extends LocalShellsTestBase {
         jinja-syntax     | steps: [{command: "{{ x }} -v"}]
         wrong-type       | steps: [{debug: x}]; environment: [a]
         invalid-value    | steps: [{file: {path: /tmp/x, state: link}}]
+        invalid-value    | steps: [{wait-for: {url: "https://user:password@127.0.0.1/"}}]
         wrong-file-type  | steps: [{hosts: a, file: {path: DIR/runbook.yml, state: link, src: x}}]
         jinja-syntax     | steps: [{debug: x, when: "{{ x }}"}]
         jinja-syntax     | steps: [{debug: x, when: ["{{ x }}"]}]

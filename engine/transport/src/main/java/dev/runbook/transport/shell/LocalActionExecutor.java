@@ -207,6 +207,7 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
             Supplier<String> timeoutDiagnosis) {
         var deadline = Deadline.after(await.deadline());
         var nextLockCheck = Deadline.after(LOCK_CHECK_INTERVAL);
+        var previous = "";
         while (true) {
             var result = evaluateProbeOnce(probe, deadline);
             if (result instanceof ProbeResult.ProbeSuccess(var reservation)) {
@@ -232,10 +233,15 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
                 if (probe.isAdvisory()) {
                     return new ActionResult.SuccessResult(watch.elapsed(), Optional.of(found));
                 }
+                // An attempt that the deadline has cut short reports only its own timeout.
+                if (deadline.isExpired() && !found.contains(previous)) {
+                    found += "; previous attempt: " + previous;
+                }
                 return failure.toFailedResult(
                         ActionResultParser.formatWaitFailure(watch.elapsed(), found + timeoutDiagnosis.get()),
                         watch.elapsed());
             }
+            previous = found;
             try {
                 Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException e) {

@@ -9,12 +9,19 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.hc.core5.http.ClassicHttpResponse;
@@ -84,9 +91,27 @@ public final class TunnelledHttpClient implements AutoCloseable {
                 .setSocketConfig(
                         SocketConfig.custom().setSoTimeout(this.timeout).build())
                 .setConnectionFactory(new DefaultBHttpClientConnectionFactory(HEADER_LIMITS, CharCodingConfig.DEFAULT))
-                .setSslSetupHandler(parameters -> parameters.setEndpointIdentificationAlgorithm("HTTPS"));
+                .setSslSessionVerifier((_, session) -> checkValidityPeriod(session))
+                .setSslSetupHandler(parameters -> identifyServer(parameters, server.getHostString()));
         tls.ifPresent(bootstrap::setSslContext);
         requester = bootstrap.create();
+    }
+
+    private static void identifyServer(SSLParameters parameters, String host) {
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        // Unlike curl, the JDK sends a server name (SNI) on its own only if the name contains a dot.
+        if (host.matches("\\p{Alpha}([\\p{Alnum}-]{0,61}\\p{Alnum})?")) {
+            parameters.setServerNames(List.of(new SNIHostName(host)));
+        }
+    }
+
+    /** A server is not healthy if other clients reject it because of the dates in its certificate. */
+    private static void checkValidityPeriod(SSLSession session) throws SSLException {
+        try {
+            ((X509Certificate) session.getPeerCertificates()[0]).checkValidity();
+        } catch (CertificateException e) {
+            throw new SSLException("the server certificate has expired or is not yet valid: " + e.getMessage(), e);
+        }
     }
 
     /**

@@ -7,9 +7,12 @@ import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.HostQuery;
 import dev.runbook.api.action.NodeUnreachableException;
+import dev.runbook.api.action.PluginProbe;
 import dev.runbook.api.action.Probe;
+import dev.runbook.api.action.ProbeResult;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
+import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
@@ -35,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -280,6 +284,40 @@ public abstract class ShellJournalContract extends NodeContractTest {
         assertThat(exists(directory() + "/after")).isFalse();
         // Cancellation does not affect the next batch.
         assertDone(new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
+    }
+
+    @Test
+    void reportsLastAnswerOfWaitWhoseFinalAttemptTimesOut() {
+        var probe = new StallingProbe(new AtomicBoolean());
+        var results = execute(new WaitForProbeAction(probe, Duration.ofSeconds(2), ActionExecutionPhase.FORWARD));
+        assertThat(results.getLast())
+                .isInstanceOfSatisfying(
+                        ActionResult.FailedResult.class,
+                        failed -> assertThat(failed.failure().summary()).contains("status 503"));
+    }
+
+    /** Gets an answer at the first attempt, and none after that. */
+    private record StallingProbe(AtomicBoolean answered) implements PluginProbe {
+        @Override
+        public String describe() {
+            return "the server is ready";
+        }
+
+        @Override
+        public Evaluation evaluation() {
+            return (ControllerCheck) (_, timeout) -> {
+                if (!answered.getAndSet(true)) {
+                    return new ProbeResult.ProbeFailure("status 503");
+                }
+                TestWaits.sleep(timeout.plusMillis(1));
+                return new ProbeResult.ProbeFailure("no answer");
+            };
+        }
+
+        @Override
+        public ProbeResult simulate(SimulatedHost host) {
+            throw new AssertionError("the host is real");
+        }
     }
 
     @Test

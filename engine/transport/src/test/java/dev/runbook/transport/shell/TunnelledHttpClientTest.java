@@ -8,11 +8,13 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,24 @@ class TunnelledHttpClientTest {
                 var impatient = connect(Duration.ofMillis(300))) {
             assertThat(patient.getWithoutBody("/").statusLine()).isEqualTo("HTTP/1.1 200 OK");
             assertThatThrownBy(() -> impatient.get("/")).isInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    @Test
+    void sendsServerNameThatHasNoDot() throws Exception {
+        try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var http = new TunnelledHttpClient(
+                        (InetSocketAddress) listener.getLocalSocketAddress(),
+                        InetSocketAddress.createUnresolved("node01", 443),
+                        Optional.of(SSLContext.getDefault()),
+                        Duration.ofSeconds(1))) {
+            assertThatThrownBy(() -> http.get("/")).isInstanceOf(IOException.class);
+
+            try (var connection = listener.accept()) {
+                assertThat(new String(connection.getInputStream().readAllBytes(), UTF_8))
+                        .as("the ClientHello")
+                        .contains("node01");
+            }
         }
     }
 

@@ -127,6 +127,10 @@ public final class VerificationSummary {
             return;
         }
         var probe = await.probe();
+        if (result.isIgnoredFailure()) {
+            Optional.ofNullable(verified.get(host)).ifPresent(checks -> checks.remove(toCheckDeduplicationKey(probe)));
+            return;
+        }
         var caveat = result instanceof ActionResult.SuccessResult(var _, var note, var _)
                 ? note.map(text -> "; however, " + text).orElse("")
                 : "";

@@ -82,6 +82,21 @@ class VerificationSummaryTest {
     }
 
     @Test
+    void doesNotListCheckWhoseLastFailureWasIgnored() {
+        var text = new VerificationSummary();
+        var check = new WaitForProbeAction(
+                new Probe.HttpsHealthProbe("127.0.0.1", 443, "/", Optional.empty()),
+                Duration.ZERO,
+                ActionExecutionPhase.FORWARD);
+        var failure = Optional.of(ActionResult.SuccessResult.IGNORED_FAILURE + "server returned 503");
+
+        text.processEvent(actionEndedEvent(text, check, new ActionResult.SuccessResult(Duration.ZERO)));
+        text.processEvent(actionEndedEvent(text, check, new ActionResult.SuccessResult(Duration.ZERO, failure)));
+
+        assertThat(text.render()).isEmpty();
+    }
+
+    @Test
     void doesNotListInconclusiveCheckAsVerified() {
         assertThat(verifiedChecksWith(Optional.empty())).hasSize(1);
         assertThat(verifiedChecksWith(Optional.of("etcd has no leases of Kubernetes, so nothing was checked")))

@@ -84,6 +84,7 @@ public final class ApiDowntimeCalculator implements DowntimeTracker {
                     markDowntimeStarted(ended.at());
                 }
                 if (ended.result().succeeded()
+                        && !ended.result().isIgnoredFailure()
                         && recordFirstApiServerResponse(
                                 ActionExecutionPhase.FORWARD,
                                 ended.step(),
