@@ -50,7 +50,7 @@ public final class WaitForStep extends AbstractStepType<WaitForStep.Parameters> 
                         "exactly one of `path`, `unit`, `url` or `command` must be specified");
             }
             url.ifPresent(text -> {
-                // The plan and the journal show the URL, and so do the messages below.
+                // Credentials in the URL would appear in the plan, the journal and error messages.
                 if (text.matches("[^/]*//[^/?#]*@.*")) {
                     throw new IllegalArgumentException(
                             "url must not contain credentials; use a `uri` step with `retries` and a secret input");

@@ -233,7 +233,7 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
                 if (probe.isAdvisory()) {
                     return new ActionResult.SuccessResult(watch.elapsed(), Optional.of(found));
                 }
-                // An attempt that the deadline has cut short reports only its own timeout.
+                // If the deadline interrupted this attempt, the previous result is more likely to show the cause.
                 if (deadline.isExpired() && !found.contains(previous)) {
                     found += "; previous attempt: " + previous;
                 }

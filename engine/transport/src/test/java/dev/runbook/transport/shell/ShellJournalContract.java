@@ -296,7 +296,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
                         failed -> assertThat(failed.failure().summary()).contains("status 503"));
     }
 
-    /** Gets an answer at the first attempt, and none after that. */
+    /** A probe that reports status 503 at the first attempt, and times out at every later attempt. */
     private record StallingProbe(AtomicBoolean answered) implements PluginProbe {
         @Override
         public String describe() {

@@ -70,7 +70,7 @@ record ServiceChecks(ClusterView cluster, ShellCommandBuilder commands) {
         if (Stream.concat(known.stream(), causes.stream()).noneMatch(Cause::isError)) {
             streamExpiredLeases().map(this::describeExpiredLease).forEach(causes::add);
         }
-        // The policy may be intended, so it must not hide the causes above.
+        // Check policies last, because an error would suppress the checks of writes and Leases.
         admission().checkPolicies().ifPresent(causes::add);
         return causes;
     }
