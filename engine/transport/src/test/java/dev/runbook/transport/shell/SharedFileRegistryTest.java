@@ -146,6 +146,26 @@ class SharedFileRegistryTest {
         assertThat(directory.toFile().list()).containsExactlyInAnyOrder("source", "a", "b", "state-a", "state-b");
     }
 
+    /** The end of an upload removes the compressed copy, which can happen after the server has chosen that copy. */
+    @Test
+    void forwardsUploadThatEndsWhileServerStarts() throws Exception {
+        var copy = Files.writeString(directory.resolve("snapshot.db.part.zstd"), "compressed");
+        var script = """
+            mkfifo() { rm %s; command mkfifo "$@"; }
+            rb_serve_file %s/snapshot.db 60
+            """.formatted(copy, directory);
+        var start = new ShellLauncher("a", "root", new PrivilegeEscalation.NoPrivilegeEscalation(), settings("a"));
+        try (var shell = start.launchShell(new LocalTransport(), true)) {
+            shell.sendScript(BatchScriptRenderer.renderQuery(0, List.of("eval", script)));
+            var offer =
+                    shell.awaitMarker("offered", Deadline.after(TIMEOUT)).text().split(" ", 4);
+            var key = Files.writeString(directory.resolve("key"), offer[3]);
+
+            assertThat(copy).doesNotExist();
+            assertThat(download(offer, "-cert " + key + " -key " + key)).isEqualTo("compressed");
+        }
+    }
+
     @Test
     void uploadsDirectlyWhenSourceHostIsUnreachable() throws Exception {
         var bytes = new byte[3_000_001];
@@ -170,18 +190,18 @@ class SharedFileRegistryTest {
                     BatchScriptRenderer.renderQuery(0, List.of("rb_serve_file", directory + "/snapshot.db", "20")));
             var offer =
                     shell.awaitMarker("offered", Deadline.after(TIMEOUT)).text().split(" ", 4);
-            assertThat(download(offer[0], "")).isEmpty();
+            assertThat(download(offer, "")).isEmpty();
             var key = Files.writeString(directory.resolve("key"), offer[3]);
-            assertThat(download(offer[0], "-cert " + key + " -key " + key)).isEqualTo("all Secrets");
+            assertThat(download(offer, "-cert " + key + " -key " + key)).isEqualTo("all Secrets");
             var other = directory.resolve("other");
             run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=runbook -keyout " + other + " -out " + other);
-            assertThat(download(offer[0], "-cert " + other + " -key " + other)).isEmpty();
+            assertThat(download(offer, "-cert " + other + " -key " + other)).isEmpty();
         }
     }
 
-    private static String download(String port, String options) throws Exception {
-        return run("echo 'GET /snapshot.db HTTP/1.0' | timeout 5 openssl s_client -quiet -connect 127.0.0.1:" + port
-                + " " + options);
+    private static String download(String[] offer, String options) throws Exception {
+        return run("echo 'GET /%s HTTP/1.0' | timeout 20 openssl s_client -quiet -connect 127.0.0.1:%s %s"
+                .formatted(offer[2], offer[0], options));
     }
 
     private static String run(String script) throws Exception {

@@ -11,7 +11,7 @@ rb_serve_file() { # path seconds
         -keyout - 2>/dev/null) || rb_fail "openssl is not installed on this host or failed to generate a key"
     rb_read_uptime
     rb_deadline=$((rb_uptime + 10))
-    until [ -f "$1" ] || [ -f "$1.part.zstd" ] || [ -f "$1.part.gzip" ]; do
+    until rb_open_compressed_copy "$1" || [ -f "$1" ]; do
         rb_read_uptime
         [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "$1 does not exist"
         sleep 0.1
@@ -19,16 +19,11 @@ rb_serve_file() { # path seconds
     rb_find_parent "$1"
     cd "$rb_directory"
     rb_name=${1##*/}
-    rb_compression=none
-    for rb_item in zstd gzip; do
-        [ ! -f "$1.part.$rb_item" ] || rb_compression=$rb_item
-    done
     rb_follower=
     if [ "$rb_compression" != none ]; then
         rb_name=$rb_name.part.pipe$$
         mkfifo -m 600 "$rb_name"
-        # shellcheck disable=SC2094 # the function only checks that the file exists
-        rb_follow "$1.part.$rb_compression" <"$1.part.$rb_compression" >"$rb_name" 3<&- 4>&- &
+        rb_follow "$1.part.$rb_compression" <&5 >"$rb_name" 3<&- 4>&- &
         rb_follower=$!
     fi
     rb_start_tls_server "$2" 2>/dev/null | {
@@ -48,6 +43,18 @@ rb_serve_file() { # path seconds
         kill "$rb_follower" 2>/dev/null || :
         rm -f -- "$rb_name"
     fi
+}
+
+# Opens the compressed copy of a running upload as descriptor 5, and sets rb_compression. Fails if there is no such copy.
+# The upload can end and remove the copy at any time, so only an open descriptor guarantees that the data can be read.
+rb_open_compressed_copy() { # path
+    for rb_compression in zstd gzip; do
+        if [ -f "$1.part.$rb_compression" ] && { command exec 5<"$1.part.$rb_compression"; } 2>/dev/null; then
+            return 0
+        fi
+    done
+    rb_compression=none
+    return 1
 }
 
 # Prints a growing file, and follows the file until it is removed.
@@ -122,6 +129,8 @@ CA
 
 # Waits for the process that writes the .part file, and reports its progress. Terminates the process if no data arrives.
 rb_await_download() { # path process seconds connected-pattern
+    # On a busy host, the process may not have created the file by the first check.
+    : >>"$1.part"
     rb_size=0
     rb_idle_timeout=$3
     rb_read_uptime
