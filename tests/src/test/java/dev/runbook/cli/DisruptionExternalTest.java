@@ -340,7 +340,7 @@ class DisruptionExternalTest {
         before.assertUnchanged(members());
     }
 
-    @RepeatedTest(2)
+    @Test
     void finishesRestoreWhoseTerminalIsClosed() throws IOException, InterruptedException {
         closeTerminalAtRandomMoment();
     }

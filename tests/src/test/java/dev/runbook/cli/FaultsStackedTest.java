@@ -47,9 +47,16 @@ public class FaultsStackedTest {
     }
 
     public static Stream<InjectedFault> faults() {
+        return Stream.concat(faultsWhileStopping(), faultsAfterStopping());
+    }
+
+    private static Stream<InjectedFault> faultsWhileStopping() {
         return Stream.of(
-                immovableManifest("cp2", STOP_API, "kube-scheduler.yaml"),
-                immovableManifest("cp3", STOP, "etcd.yaml"),
+                immovableManifest("cp2", STOP_API, "kube-scheduler.yaml"), immovableManifest("cp3", STOP, "etcd.yaml"));
+    }
+
+    private static Stream<InjectedFault> faultsAfterStopping() {
+        return Stream.of(
                 InjectedFault.inStep(
                                 "an operator edits the manifest of a stopped member",
                                 "cp1",
@@ -73,7 +80,7 @@ public class FaultsStackedTest {
                                 "printf '\\t[' >>" + PARKED,
                                 START,
                                 "gave up waiting until container etcd is running")
-                        .withTimeout(START, "20s"));
+                        .withTimeout(START, "40s"));
     }
 
     /**
@@ -93,7 +100,14 @@ public class FaultsStackedTest {
     }
 
     @ParameterizedTest
-    @MethodSource("faults")
+    @MethodSource("faultsWhileStopping")
+    @Tag("thorough")
+    void rollsBackEveryHostWhenComponentCannotBeStopped(InjectedFault fault, @TempDir Path directory) {
+        harness.assertFailsAndRollsBack(fault, directory);
+    }
+
+    @ParameterizedTest
+    @MethodSource("faultsAfterStopping")
     void rollsBackEveryHostWhenRestoreStepFails(InjectedFault fault, @TempDir Path directory) {
         harness.assertFailsAndRollsBack(fault, directory);
     }

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests upgrades of real members that are interrupted, incomplete, or blocked by the members' data. */
 @Tag("fleet")
+@Tag("thorough")
 @ExtendWith(FleetGuard.class)
 class UpgradeRecoveryTest {
     private static final Path UPGRADE = CliRunner.shippedRunbook("upgrade-etcd.yml");
@@ -28,7 +29,6 @@ class UpgradeRecoveryTest {
     private Path directory;
 
     @Test
-    @Tag("thorough")
     void finishesFailedUpgradeAfterClusterVersionHasIncreased() throws IOException {
         var binaries = "binaries=" + EtcdTestBinaries.extract(DebianSuite.TRIXIE, directory);
         var version = "version=" + DebianSuite.TRIXIE.etcdVersion();
