@@ -87,7 +87,7 @@ class RestoreStackedTest {
                         "KV hash")
                 .withRunbook(
                         text -> text.replace(state, state + "        experimental-initial-corrupt-check: \"false\"\n"))
-                .withTimeout(FaultsStackedTest.VERIFY, "20s");
+                .withTimeout(FaultsStackedTest.VERIFY, "40s");
 
         FaultTestHarness.create(ControlPlanes.stacked(), directory).assertFailsAndRollsBack(fault, directory);
     }

@@ -50,7 +50,8 @@ class EtcdutlFromImageTest {
                 var decompressed = new GZIPInputStream(compressed)) {
             Files.write(snapshot, decompressed.readAllBytes());
         }
-        var settings = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(3));
+        var settings =
+                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
         try (var node = new RemoteShellNode(
                 "cp1",
                 "root",

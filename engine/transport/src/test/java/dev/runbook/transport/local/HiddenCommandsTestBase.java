@@ -31,7 +31,8 @@ public abstract class HiddenCommandsTestBase {
         assertThat(new ProcessBuilder("unshare", "--mount", "true").start().waitFor())
                 .as("this user may make namespaces")
                 .isZero();
-        var settings = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(5), Duration.ofSeconds(3));
+        var settings =
+                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
         var node = new RemoteShellNode(
                 "cp1",
                 "root",

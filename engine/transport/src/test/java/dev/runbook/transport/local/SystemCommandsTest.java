@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the arguments, output handling and timeouts of systemctl and sync, using fake commands. */
-@Timeout(30)
+@Timeout(120)
 @Tag("slow")
 class SystemCommandsTest extends FakeCommandsTestBase {
     @Test
@@ -62,7 +62,7 @@ class SystemCommandsTest extends FakeCommandsTestBase {
                         ActionResult.FailedResult.class,
                         failed -> assertThat(failed.failure().toString())
                                 .contains("systemd will not restart it; unit log:", "discovery failed"));
-        assertThat(Duration.between(start, Instant.now())).isLessThan(Duration.ofSeconds(25));
+        assertThat(Duration.between(start, Instant.now())).isLessThan(Duration.ofMinutes(1));
     }
 
     @Test

@@ -44,7 +44,7 @@ class SharedFileRegistryTest {
     private final SharedFileRegistry shared = new SharedFileRegistry();
 
     private ShellSettings settings(String host) {
-        return new ShellSettings(directory + "/state-" + host, List.of(), TIMEOUT, Duration.ofSeconds(3));
+        return new ShellSettings(directory + "/state-" + host, List.of(), TIMEOUT, Duration.ofSeconds(15));
     }
 
     private RemoteShellNode connect(String host) throws Exception {

@@ -68,7 +68,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
     }
 
     protected ShellSettings settings() {
-        return new ShellSettings(temporary + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(3));
+        return new ShellSettings(temporary + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
     }
 
     @Override
@@ -323,7 +323,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
     @Test
     void stopsWaitingWhenBatchIsCancelled() {
         Thread.ofVirtual().start(() -> {
-            TestWaits.sleep(Duration.ofMillis(500));
+            TestWaits.waitUntil(() -> !waitMessages.isEmpty());
             node.cancel();
         });
         var results = execute(
@@ -343,7 +343,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
         TestWaits.waitUntil(() -> Files.exists(work.resolve("begun")));
         try (var newer = openAnother()) {
             newer.acquireLock(claim(2, "you@there"));
-            older.join(Duration.ofSeconds(5));
+            older.join(Duration.ofSeconds(15));
             assertThat(older.isAlive()).isFalse();
         }
         assertThat(work.resolve("late")).doesNotExist();

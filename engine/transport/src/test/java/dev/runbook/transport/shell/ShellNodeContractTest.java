@@ -195,7 +195,7 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
             try (var newer = openAnother()) {
                 newer.acquireLock(claim(2, "you@there"));
             }
-            assertThat(left.waitFor(1, TimeUnit.SECONDS)).isTrue();
+            assertThat(left.waitFor(15, TimeUnit.SECONDS)).isTrue();
         } finally {
             left.destroy();
         }
@@ -222,7 +222,7 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
                 "root",
                 new PrivilegeEscalation.NoPrivilegeEscalation(),
                 opener(),
-                new ShellSettings(small + "/state", List.of(), TIMEOUT, Duration.ofSeconds(3)))) {
+                new ShellSettings(small + "/state", List.of(), TIMEOUT, Duration.ofSeconds(15)))) {
             node = inside;
             work = small;
             inside.acquireLock(claim(1, "me@here"));

@@ -73,7 +73,7 @@ class StoreDownloadTest {
                 "root",
                 new PrivilegeEscalation.NoPrivilegeEscalation(),
                 LocalTransport::new,
-                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(3)),
+                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15)),
                 new SharedFileRegistry(),
                 _ -> (DownloadUrlProvider) _ -> Optional.of(address))) {
             node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));

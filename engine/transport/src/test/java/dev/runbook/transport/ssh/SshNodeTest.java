@@ -68,8 +68,7 @@ class SshNodeTest extends ShellNodeContractTest {
     @Test
     void reportsUnknownActionOutcomeAndReconnectsAfterConnectionDrops() throws Exception {
         Thread.ofVirtual().start(() -> {
-            TestWaits.waitUntil(() -> Files.exists(work.resolve("first")));
-            TestWaits.sleep(Duration.ofMillis(300));
+            TestWaits.waitUntil(() -> !waitMessages.isEmpty());
             sshd.killSessions();
         });
         var results = execute(
@@ -88,7 +87,7 @@ class SshNodeTest extends ShellNodeContractTest {
     @Test
     void abandonsUnresponsiveConnectionLongBeforeDeadline() throws Exception {
         Thread.ofVirtual().start(() -> {
-            TestWaits.sleep(Duration.ofMillis(500));
+            TestWaits.waitUntil(() -> !waitMessages.isEmpty());
             try {
                 sshd.freezeSessions();
             } catch (IOException e) {

@@ -13,6 +13,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,9 +24,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that tunneled connections never break the underlying SSH connection. */
-@Timeout(60)
+@Timeout(180)
 @Tag("root")
 class SshTunnelTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
     @TempDir
     private Path directory;
 
@@ -34,8 +38,10 @@ class SshTunnelTest {
     @BeforeEach
     void start() throws Exception {
         sshd = TestSshd.start(directory.resolve("sshd"));
-        transport = new SshConnector(sshd.settings())
-                .connect("cp1", sshd.connection().withSshClientType(client()));
+        // Replies to keep-alive and channel requests queue behind the streamed data, so they need more time than usual.
+        var settings =
+                new SshSettings(List.of(sshd.knownHosts()), false, TIMEOUT, TIMEOUT, List.of(), Optional.empty());
+        transport = new SshConnector(settings).connect("cp1", sshd.connection().withSshClientType(client()));
     }
 
     protected HostConnectionConfig.SshConnection.SshClientType client() {
@@ -54,7 +60,7 @@ class SshTunnelTest {
 
     private void assertAlive() throws Exception {
         try (var channel = transport.start("exit 7", false)) {
-            assertThat(channel.awaitTermination(Duration.ofSeconds(5))).isEqualTo(new ProcessTermination.NormalExit(7));
+            assertThat(channel.awaitTermination(TIMEOUT)).isEqualTo(new ProcessTermination.NormalExit(7));
         }
     }
 
@@ -66,11 +72,13 @@ class SshTunnelTest {
             var tunnel = transport.openTunnel("127.0.0.1", server.getLocalPort());
             for (var count = 0; count < 20; count++) {
                 try (var socket = connectThrough(tunnel)) {
-                    assertThat(socket.getInputStream().read()).isZero();
+                    assertThat(socket.getInputStream().read())
+                            .as(() -> "tunnel failure: " + tunnel.lastFailure())
+                            .isZero();
                 }
             }
             assertAlive();
-            TestWaits.waitUntil(() -> disconnects.get() == 20);
+            TestWaits.waitUntil(TIMEOUT, () -> disconnects.get() == 20);
             assertAlive();
         }
     }
@@ -111,7 +119,9 @@ class SshTunnelTest {
         try (var server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> streamToClients(server, disconnects));
             try (var socket = connectThrough(tunnel)) {
-                assertThat(socket.getInputStream().read()).isZero();
+                assertThat(socket.getInputStream().read())
+                        .as(() -> "tunnel failure: " + tunnel.lastFailure())
+                        .isZero();
             }
         }
         assertAlive();

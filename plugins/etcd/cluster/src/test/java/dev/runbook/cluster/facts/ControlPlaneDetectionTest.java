@@ -74,7 +74,7 @@ class ControlPlaneDetectionTest {
         var become = new HostConnectionConfig.PrivilegeEscalation.SudoEscalation(
                 "root", Optional.empty(), List.of("unshare", "--mount", enter.toString()));
         var settings = new ShellSettings(
-                "/var/lib/runbook", List.of(directory.toString()), Duration.ofSeconds(30), Duration.ofSeconds(3));
+                "/var/lib/runbook", List.of(directory.toString()), Duration.ofSeconds(30), Duration.ofSeconds(15));
         var node = new RemoteShellNode("a", "root", become, LocalTransport::new, settings);
         try (var fleet = new NodeSet(new LinkedHashMap<>(Map.of("a", node)))) {
             var collector = new ClusterFactCollector(fleet, Map.of(), _ -> false);

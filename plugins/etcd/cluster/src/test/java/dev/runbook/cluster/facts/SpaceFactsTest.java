@@ -27,7 +27,7 @@ class SpaceFactsTest {
         var snap = Files.createDirectories(data.resolve("member/snap"));
         Files.writeString(snap.resolve("db"), "database");
         var leftover = Files.writeString(snap.resolve("db.tmp.123"), "part");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
         try (var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",

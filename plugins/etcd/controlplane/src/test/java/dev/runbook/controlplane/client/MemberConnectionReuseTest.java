@@ -60,7 +60,7 @@ class MemberConnectionReuseTest {
     @Test
     void reusesEtcdConnectionUntilHostIsLockedOrMemberStops(@TempDir Path directory) throws Exception {
         LocalBinaries.require("etcd");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(10), Duration.ofSeconds(5));
+        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
         var counted = new CountingDialer(new JetcdMemberDialer(), new AtomicInteger());
         var factory = new NodeFactory(SshSettings.defaults(directory), shell, counted);
         var local = new HostConnectionConfig.LocalConnection(

@@ -59,7 +59,7 @@ class RetainedDataInUseTest {
                 mount --bind "$0/var" /var/lib; exec "$@"' %s "$@"
             """.formatted(host));
         Files.setPosixFilePermissions(become, PosixFilePermissions.fromString("rwxr-xr-x"));
-        var settings = new ShellSettings("/var/lib/runbook", List.of(), Duration.ofSeconds(30), Duration.ofSeconds(3));
+        var settings = new ShellSettings("/var/lib/runbook", List.of(), Duration.ofSeconds(30), Duration.ofSeconds(15));
         node = new RemoteShellNode(
                 "cp1",
                 "sre",

@@ -31,7 +31,7 @@ class HashKvTimeoutTest {
         @Override
         public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> responseObserver) {
             try {
-                Thread.sleep(3000);
+                Thread.sleep(11_000);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -47,7 +47,7 @@ class HashKvTimeoutTest {
                 .build()
                 .start();
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort());
-        try (var reader = ReadOnlyEtcdClient.open(address, Optional.empty(), "etcd1:2379", Duration.ofSeconds(2))) {
+        try (var reader = ReadOnlyEtcdClient.open(address, Optional.empty(), "etcd1:2379", Duration.ofSeconds(10))) {
             assertThat(reader.hashKv(12).hash()).isEqualTo(7);
         } finally {
             server.shutdownNow();

@@ -86,7 +86,7 @@ public final class LocalEtcd implements AutoCloseable {
     }
 
     ReadOnlyEtcdClient reader() throws EtcdClientException {
-        return ReadOnlyEtcdClient.open(address(), Optional.empty(), "127.0.0.1", Duration.ofSeconds(3));
+        return ReadOnlyEtcdClient.open(address(), Optional.empty(), "127.0.0.1", Duration.ofSeconds(20));
     }
 
     public LocalEtcd awaitReady() throws EtcdClientException, InterruptedException {

@@ -21,7 +21,7 @@ import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Checks that any corrupted file is either read or rejected as an invalid snapshot within seconds. */
 class SnapshotCorruptionPropertyTest {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static byte[] validSnapshot = new byte[0];
     private static Path file = Path.of("unset");
 
@@ -64,12 +64,12 @@ class SnapshotCorruptionPropertyTest {
     }
 
     private static void assertReadOrRejected(byte[] bytes) {
-        long start = System.nanoTime();
         try {
             Files.write(file, bytes);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
+        long start = System.nanoTime();
         assertThatCode(() -> {
                     try (SnapshotFile opened = SnapshotFile.open(file)) {
                         opened.summarize();

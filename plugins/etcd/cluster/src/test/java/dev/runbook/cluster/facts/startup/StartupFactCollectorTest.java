@@ -69,8 +69,8 @@ class StartupFactCollectorTest {
                 new ShellSettings(
                         directory + "/state",
                         List.of(directory.toString()),
-                        Duration.ofSeconds(5),
-                        Duration.ofSeconds(3)),
+                        Duration.ofSeconds(20),
+                        Duration.ofSeconds(15)),
                 UnreachableMemberDialer.INSTANCE);
     }
 
