@@ -66,7 +66,9 @@ class UndeleteFromHistoryTest {
             cluster.runShell("""
                 kubectl create namespace shop
                 for name in old changed; do kubectl -n shop create configmap $name --from-literal from=backup; done
-                kubectl -n shop wait --for create serviceaccount/default configmap/kube-root-ca.crt --timeout 3m
+                # kubectl does not wait if two objects are missing: see findings/kubectl-wait-for-create.sh.
+                kubectl -n shop wait --for create serviceaccount/default --timeout 3m
+                kubectl -n shop wait --for create configmap/kube-root-ca.crt --timeout 3m
                 """);
             var backup = Files.move(cluster.saveSnapshot(), directory.resolve("backup.db"));
             long purged = readLog().lastIndex();
