@@ -1,6 +1,7 @@
 package dev.runbook.api.model;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,20 @@ public sealed interface HostQueryResult {
 
         public NodeIdentity(String user, int uid, String hostname, Instant clock) {
             this(user, uid, hostname, clock, Optional.empty(), Optional.empty());
+        }
+
+        /**
+         * Returns how far the host's clock is certainly ahead of the controller's, or a negative duration if it is
+         * behind. The host may have read its clock at any time during the query, so a slow login does not count as skew.
+         *
+         * @param sent the controller's time before it sent the query
+         * @param received the controller's time after it received this result
+         */
+        public Duration computeClockSkew(Instant sent, Instant received) {
+            if (clock.isBefore(sent)) {
+                return Duration.between(sent, clock);
+            }
+            return clock.isAfter(received) ? Duration.between(received, clock) : Duration.ZERO;
         }
     }
 

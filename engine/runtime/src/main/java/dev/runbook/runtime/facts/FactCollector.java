@@ -14,7 +14,6 @@ import dev.runbook.transport.LoginRejectedException;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeSet;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -143,15 +142,13 @@ public final class FactCollector {
     public static LoginFacts collectLoginFacts(Node node, Clock clock) throws NodeUnreachableException {
         var host = new CachingHostQueryClient(node);
         var before = clock.instant();
-        // Query the host's clock separately, because time spent on other queries would be counted as clock skew.
+        // Query the host's clock separately, because time spent on other queries would hide clock skew.
         host.query(List.of(new HostQuery.HostIdentityQuery()));
-        // Avoid Duration.dividedBy, because its first call initializes large lookup tables.
-        var half = Duration.ofNanos(Duration.between(before, clock.instant()).toNanos() / 2);
+        var after = clock.instant();
         var identity = host.getResult(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
                 .orElseThrow(() -> new NodeUnreachableException(
                         "the host did not report the user ID of the login user",
                         "check the login shell of the user that runbook logs in as"));
-        var skew = Duration.between(before.plus(half), identity.clock());
-        return new LoginFacts(node.name(), identity, skew);
+        return new LoginFacts(node.name(), identity, identity.computeClockSkew(before, after));
     }
 }

@@ -14,6 +14,8 @@ import dev.runbook.transport.NodeSet;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests fact gathering with and without the facts of a plugin. */
 class FactCollectorTest {
@@ -68,6 +72,22 @@ class FactCollectorTest {
 
         assertThat(result.facts().hosts()).containsOnlyKeys("web1");
         assertThat(result.unreachable()).map(Problem::code).containsExactly(FactCollector.HOST_HANGS);
+    }
+
+    /** The host's clock shows 0, and the other times are those of the controller, in seconds. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "slow login,       -25,    0,    0",
+        "slow response,      0,   25,    0",
+        "host is ahead,   -625, -600,  600",
+        "host is behind,   600,  601, -600",
+    })
+    void doesNotCountDelayAsClockSkew(String situation, long sent, long received, long skew) throws Exception {
+        InstantSource time = () -> Instant.ofEpochSecond(roundTrips.isEmpty() ? sent : received);
+
+        var login = FactCollector.collectLoginFacts(createNode("web1"), time.withZone(ZoneOffset.UTC));
+
+        assertThat(login.clockSkew()).as(situation).hasSeconds(skew);
     }
 
     private FactCollector.Result collect(List<FactGatherer> gatherers, String... hosts) {

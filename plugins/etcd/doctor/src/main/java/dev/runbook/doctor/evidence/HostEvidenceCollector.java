@@ -99,17 +99,12 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 .orElse("");
     }
 
-    /** Measures the offset again, because the value in the facts is distorted by the time of the SSH login. */
+    /** Measures the offset again, because the value in the facts is accurate only to the duration of the SSH login. */
     private Duration measureClockOffset() throws NodeUnreachableException {
         var before = clock.instant();
-        var hostTime = queryHost(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
-                .map(HostQueryResult.NodeIdentity::clock)
-                .orElse(before);
-        var after = clock.instant();
-        if (hostTime.isBefore(before)) {
-            return Duration.between(before, hostTime);
-        }
-        return hostTime.isAfter(after) ? Duration.between(after, hostTime) : Duration.ZERO;
+        return queryHost(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
+                .map(identity -> identity.computeClockSkew(before, clock.instant()))
+                .orElse(Duration.ZERO);
     }
 
     private List<HostQueryResult.FileSystemInfo> readFileSystems() throws NodeUnreachableException {
