@@ -135,8 +135,9 @@ public final class RunLock implements AutoCloseable {
                         var requester =
                                 Files.readString(directory.resolve("stop")).strip();
                         stopRequestedBy = Optional.of(requester);
-                        listener.onNotice("Stopping immediately: " + requester + " is taking over this run.");
+                        // Stop first, because the notice blocks if nobody reads the output.
                         interrupt.requestStop(RunCancellationSignal.CancellationMode.STOP_NOW);
+                        listener.onNotice("Stopping immediately: " + requester + " is taking over this run.");
                     }
                 } catch (IOException e) {
                     // The stop file may be in the middle of being replaced, so check again on the next poll.
