@@ -50,8 +50,7 @@ class EtcdutlFromImageTest {
                 var decompressed = new GZIPInputStream(compressed)) {
             Files.write(snapshot, decompressed.readAllBytes());
         }
-        var settings =
-                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var settings = ShellSettings.forDirectory(directory + "/state");
         try (var node = new RemoteShellNode(
                 "cp1",
                 "root",

@@ -30,8 +30,7 @@ public abstract class FakeCommandsTestBase {
 
     @BeforeEach
     protected void open() throws Exception {
-        var settings = new ShellSettings(
-                directory + "/state", List.of(directory.toString()), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var settings = ShellSettings.forDirectory(directory + "/state", directory.toString());
         node = new RemoteShellNode(
                 "cp1", "root", new PrivilegeEscalation.NoPrivilegeEscalation(), LocalTransport::new, settings);
         node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));

@@ -16,7 +16,6 @@ import dev.runbook.transport.shell.wire.HostTransport;
 import dev.runbook.transport.shell.wire.PortForwardTunnel;
 import dev.runbook.transport.shell.wire.RemoteProcessChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +30,7 @@ public abstract class HiddenCommandsTestBase {
         assertThat(new ProcessBuilder("unshare", "--mount", "true").start().waitFor())
                 .as("this user may make namespaces")
                 .isZero();
-        var settings =
-                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var settings = ShellSettings.forDirectory(directory + "/state");
         var node = new RemoteShellNode(
                 "cp1",
                 "root",

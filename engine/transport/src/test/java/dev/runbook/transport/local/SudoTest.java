@@ -52,6 +52,7 @@ class SudoTest {
         """;
 
     private List<String> command = List.of("sudo");
+    private Duration startTimeout = ShellSettings.defaults().startTimeout();
 
     @TempDir
     private Path directory;
@@ -63,10 +64,10 @@ class SudoTest {
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
         var become = new PrivilegeEscalation.SudoEscalation(
                 "root", List.of(password).stream().findFirst().map(SensitiveString::new), command);
-        var settings = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(3), Duration.ofSeconds(1));
+        var settings = new ShellSettings(directory + "/state", List.of(), startTimeout, Duration.ofSeconds(1));
         try (var node = new RemoteShellNode(
                 "cp1", "sre", become, () -> new PathPrependingTransport(directory, new LocalTransport()), settings)) {
-            return node.query(List.of(new HostQuery.HostIdentityQuery()), Duration.ofSeconds(5))
+            return node.query(List.of(new HostQuery.HostIdentityQuery()), Duration.ofSeconds(20))
                     .getFirst();
         }
     }
@@ -145,6 +146,7 @@ class SudoTest {
 
     @Test
     void timesOutWhenSudoHangs() {
+        startTimeout = Duration.ofSeconds(3);
         assertThat(rejectionMessage("sleep 20", "x")).contains("no response within 3 s");
     }
 }

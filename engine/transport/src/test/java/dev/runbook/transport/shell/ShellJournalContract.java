@@ -68,7 +68,7 @@ public abstract class ShellJournalContract extends NodeContractTest {
     }
 
     protected ShellSettings settings() {
-        return new ShellSettings(temporary + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        return ShellSettings.forDirectory(temporary + "/state");
     }
 
     @Override

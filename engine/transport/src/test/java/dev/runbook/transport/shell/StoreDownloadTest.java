@@ -22,7 +22,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +72,7 @@ class StoreDownloadTest {
                 "root",
                 new PrivilegeEscalation.NoPrivilegeEscalation(),
                 LocalTransport::new,
-                new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15)),
+                ShellSettings.forDirectory(directory + "/state"),
                 new SharedFileRegistry(),
                 _ -> (DownloadUrlProvider) _ -> Optional.of(address))) {
             node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));

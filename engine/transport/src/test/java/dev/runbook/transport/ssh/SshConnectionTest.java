@@ -50,7 +50,7 @@ class SshConnectionTest {
 
     private Node createNode(SshSettings settings, HostConnectionConfig.SshConnection ssh) {
         var connector = new SshConnector(settings);
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         return new RemoteShellNode("cp1", ssh.user(), ssh.become(), () -> connector.connect("cp1", ssh), shell);
     }
 

@@ -33,8 +33,13 @@ public record ShellSettings(
     }
 
     public static ShellSettings defaults() {
+        return forDirectory("/var/lib/runbook").withReconnectTimeout(Duration.ofMinutes(2));
+    }
+
+    /** Returns settings that have the default timeouts, and do not retry connections to unreachable hosts. */
+    public static ShellSettings forDirectory(String runDirectory, String... toolDirectories) {
         return new ShellSettings(
-                "/var/lib/runbook", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15), Duration.ofMinutes(2));
+                runDirectory, List.of(toolDirectories), Duration.ofSeconds(20), Duration.ofSeconds(15));
     }
 
     public ShellSettings withReconnectTimeout(Duration timeout) {

@@ -11,8 +11,6 @@ import dev.runbook.transport.shell.script.ShellSettings;
 import dev.runbook.transport.ssh.SshSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +25,7 @@ class SpaceFactsTest {
         var snap = Files.createDirectories(data.resolve("member/snap"));
         Files.writeString(snap.resolve("db"), "database");
         var leftover = Files.writeString(snap.resolve("db.tmp.123"), "part");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         try (var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",

@@ -57,7 +57,7 @@ class SurvivorFactCollectorTest {
     void startAndKillMember() throws Exception {
         LocalBinaries.require("etcd", "etcdctl");
         scratch = new RemoteTemporaryDirectory(directory.toString(), "r1");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",

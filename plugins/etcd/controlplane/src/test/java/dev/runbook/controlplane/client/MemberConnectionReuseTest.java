@@ -21,7 +21,6 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -60,7 +59,7 @@ class MemberConnectionReuseTest {
     @Test
     void reusesEtcdConnectionUntilHostIsLockedOrMemberStops(@TempDir Path directory) throws Exception {
         LocalBinaries.require("etcd");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         var counted = new CountingDialer(new JetcdMemberDialer(), new AtomicInteger());
         var factory = new NodeFactory(SshSettings.defaults(directory), shell, counted);
         var local = new HostConnectionConfig.LocalConnection(

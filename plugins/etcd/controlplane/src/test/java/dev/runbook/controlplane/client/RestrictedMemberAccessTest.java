@@ -76,7 +76,7 @@ class RestrictedMemberAccessTest {
                 "--key-file=" + pki.path("server.key"),
                 "--client-cert-auth",
                 "--trusted-ca-file=" + pki.path("ca.crt"));
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         node = new NodeFactory(sshd.settings(), shell, new JetcdMemberDialer()).createNode("cp1", sshd.connection());
         node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));
         assertThat(execute(new WaitForProbeAction(

@@ -164,7 +164,7 @@ class FreeStrategyTest {
         // Use a new state directory for each call, because a host does not repeat commands that it has already executed
         // for a run.
         var state = directory + "/state-" + host + "-" + System.nanoTime();
-        var settings = new ShellSettings(state, List.of(), Duration.ofSeconds(20), Duration.ofSeconds(10));
+        var settings = ShellSettings.forDirectory(state);
         return new RemoteShellNode(
                 host, "root", new PrivilegeEscalation.NoPrivilegeEscalation(), CountingTransport::new, settings);
     }

@@ -66,11 +66,7 @@ class StartupFactCollectorTest {
                 "root",
                 new PrivilegeEscalation.NoPrivilegeEscalation(),
                 LocalTransport::new,
-                new ShellSettings(
-                        directory + "/state",
-                        List.of(directory.toString()),
-                        Duration.ofSeconds(20),
-                        Duration.ofSeconds(15)),
+                ShellSettings.forDirectory(directory + "/state", directory.toString()),
                 UnreachableMemberDialer.INSTANCE);
     }
 

@@ -39,7 +39,7 @@ class DefragmentationPauseTest {
         List<Action> actions = List.of(
                 new MaintenanceAction.DefragmentMember(through, deadline, Optional.of(deadline)),
                 new MaintenanceAction.DefragmentMember(through, deadline, Optional.of(Duration.ofSeconds(1))));
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         try (var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",

@@ -75,7 +75,7 @@ class EtcdNodeTest {
         pki = TestPki.create(directory);
         peerUrl = LocalEtcd.newPeerUrl();
         etcd = startEtcd("data", "before");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         node = new NodeFactory(sshd.settings(), shell, new JetcdMemberDialer()).createNode("cp1", sshd.connection());
         node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));
         assertSucceeds(new WaitForProbeAction(
@@ -375,7 +375,7 @@ class EtcdNodeTest {
 
     @Test
     void connectsToEtcdOnLocalhostWithoutSshTunnel() throws Exception {
-        var shell = new ShellSettings(directory + "/local", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/local");
         try (var local = new NodeFactory(sshd.settings(), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",

@@ -78,7 +78,7 @@ class FullDiskTest {
     }
 
     private Node connect() {
-        var settings = new ShellSettings(disk + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var settings = ShellSettings.forDirectory(disk + "/state");
         return new RemoteShellNode(
                 "cp1", "root", new PrivilegeEscalation.NoPrivilegeEscalation(), LocalTransport::new, settings);
     }

@@ -38,7 +38,7 @@ class RenewedLeasesTest {
     @Test
     void reportsStaleLeasesWithoutFailingCheck(@TempDir Path directory) throws Exception {
         LocalBinaries.require("etcd", "etcdctl");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         try (var etcd = LocalEtcd.start(directory, "data", LocalEtcd.newPeerUrl(), "leases")
                         .awaitReady();
                 var node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())

@@ -63,7 +63,7 @@ class ScratchClusterTest {
     void open() throws Exception {
         LocalBinaries.require("etcd", "etcdctl", "setpriv");
         scratch = new RemoteTemporaryDirectory(directory.toString(), "r1");
-        var shell = new ShellSettings(directory + "/state", List.of(), Duration.ofSeconds(20), Duration.ofSeconds(15));
+        var shell = ShellSettings.forDirectory(directory + "/state");
         node = new NodeFactory(SshSettings.defaults(directory), shell, new JetcdMemberDialer())
                 .createNode(
                         "here",
