@@ -22,3 +22,5 @@ RUN rm -f /etc/ssh/ssh_host_* \
  && install -d -m 0700 -o sre -g sre /home/sre/.ssh \
  && install -d -m 0700 -o ops -g ops /home/ops/.ssh \
  && systemctl mask systemd-modules-load.service getty.target console-getty.service systemd-logind.service
+# These timers write files at certain times of day, which tests that compare a host's files would report as changes.
+RUN systemctl mask apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer fstrim.timer
