@@ -207,8 +207,13 @@ public final class TestCluster implements AutoCloseable {
 
     /** Writes a key to etcd, retrying during leader election, which takes several seconds. */
     public void putKey(String key, String value) {
+        putKey(nodes.getFirst(), key, value);
+    }
+
+    /** Writes a key through the etcd member on the given host, retrying during leader election. */
+    public void putKey(TestClusterNode node, String key, String value) {
         Poller.pollUntil("key " + key + " to be written", ELECTION_TIMEOUT, () -> {
-            ExecResult put = runEtcdctl(nodes.getFirst(), "put", "--", key, value);
+            ExecResult put = runEtcdctl(node, "put", "--", key, value);
             return put.succeeded() ? "" : put.stderr();
         });
     }
@@ -232,6 +237,16 @@ public final class TestCluster implements AutoCloseable {
      */
     public ExecResult sendApiRequest(TestClusterNode node, String method, String path, String body) {
         return KubernetesClient.sendRequest(node, method, path, body);
+    }
+
+    /** Creates, replaces or deletes an object through the first host's API server, retrying during leader election. */
+    public void changeObject(String method, String path, String body) {
+        // A request that timed out may still have been applied.
+        String applied = method.equals("DELETE") ? "\"NotFound\"" : "\"AlreadyExists\"";
+        Poller.pollUntil(method + " " + path, ELECTION_TIMEOUT, () -> {
+            ExecResult result = sendApiRequest(nodes.getFirst(), method, path, body);
+            return result.succeeded() || result.stdout().contains(applied) ? "" : result.toString();
+        });
     }
 
     /** Runs kubectl as the administrator on the first host of a kubeadm cluster, against that host's API server. */

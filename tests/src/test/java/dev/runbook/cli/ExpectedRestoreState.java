@@ -3,6 +3,8 @@ package dev.runbook.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.testing.ControlPlane;
+import dev.runbook.fleet.Poller;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -42,7 +44,11 @@ public record ExpectedRestoreState(Map<String, String> memberIds, String cluster
                 .as("KV hash at revision %d: %s", revision, controlPlane.hashes(revision))
                 .hasSize(1);
         if (controlPlane.isStacked()) {
-            assertThat(controlPlane.readiness()).isEqualTo(controlPlane.sameForAllNodes("ok"));
+            // A ready API server fails a single check if etcd is slow at that moment.
+            Poller.pollUntil("ready API servers", Duration.ofSeconds(15), () -> {
+                var readiness = controlPlane.readiness();
+                return readiness.values().stream().allMatch("ok"::equals) ? "" : readiness.toString();
+            });
         }
     }
 }

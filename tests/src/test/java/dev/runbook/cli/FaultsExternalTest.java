@@ -225,7 +225,7 @@ public class FaultsExternalTest {
     void rejectsConcurrentRunAndRollsBackFirstRunOnInterrupt(@TempDir Path directory) {
         var slow = harness.runbook().insertBefore(STOP_API, """
             - name: Keep the run active
-              command: {argv: [sleep, "30"], read_only: true}
+              command: {argv: [sleep, "240"], read_only: true}
             """);
         harness.assertRollsBack(slow, directory, running -> {
             running.awaitStep("command");

@@ -53,7 +53,8 @@ class RestoreStackedTest {
                     CliRunner.shippedRunbook("restore.yml"), LoginAccount.SRE, "snapshot=" + snapshot, "--timings"));
 
             var exitStatuses = exits.stopRecording();
-            restored.expect(ExitCode.DONE);
+            assertThat(restored.expect(ExitCode.DONE).stdout())
+                    .contains("cp1, cp2, cp3: https://<address>:6443/readyz returns HTTP 200");
             System.out.println(restored.stdout().substring(restored.stdout().indexOf("     wall")));
             ExpectedRestoreState.parse(restored.stdout()).assertMatches(cluster);
             assertThat(exitStatuses.values())

@@ -82,7 +82,11 @@ class SerialExternalTest {
                 E
                 systemctl enable record-boot
                 """).requireSuccess("install the unit that records boots");
+            // The tests predict the order of the batches from the leader, which a short stall must not change.
+            node.exec("echo ETCD_ELECTION_TIMEOUT=5000 >>/etc/default/etcd && systemctl restart etcd")
+                    .requireSuccess("raise the election timeout");
         }
+        controlPlane.awaitHealthy();
     }
 
     @AfterAll

@@ -51,7 +51,13 @@ class AbsentHostTest {
         var interrupted = program.start(
                         members.applyArguments(runbook, LoginAccount.ROOT, snapshot, "--lost-node-timeout", "5"))
                 .awaitLine(CliRunner.TIMEOUT, "[ 7/", "Switch every member");
-        dead.kill();
+        // Suspend the run, so that it cannot finish while Docker is slow to kill the host.
+        interrupted.signal("STOP");
+        try {
+            dead.kill();
+        } finally {
+            interrupted.signal("CONT");
+        }
         var stuck = interrupted.awaitResult(CliRunner.TIMEOUT).expect(ExitCode.STUCK);
         assertThat(stuck.stdout()).contains("runbook apply ... --unreachable " + dead.name());
 

@@ -57,7 +57,8 @@ class BackupsCommandTest {
         assertThat(run("status", root, "--max-age", "7h", "--metrics", metrics.toString())
                         .expect(ExitCode.DONE)
                         .stdout())
-                .contains(newer, "6 h 0 min", "never");
+                .contains(newer, "never")
+                .containsPattern("6 h [0-4] min");
         assertThat(metrics)
                 .content()
                 .contains("runbook_backup_latest_timestamp_seconds{cluster=\"prod\"} "

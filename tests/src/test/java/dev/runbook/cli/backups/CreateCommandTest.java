@@ -57,6 +57,8 @@ class CreateCommandTest {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("etcd.log").toFile())
                 .start());
+        // Wait with a read, because a repeated write could add a revision.
+        etcdctl("get", "ready");
         etcdctl("put", "/registry/pods/shop/web", "a");
         etcdctl("put", "/registry/pods/shop/db", "b");
     }
@@ -74,12 +76,13 @@ class CreateCommandTest {
 
     /** Runs etcdctl, and retries until etcd is ready. */
     private void etcdctl(String... arguments) throws Exception {
-        var command = new ArrayList<>(List.of("etcdctl", "--cacert=" + CERTIFICATE, "--endpoints=" + endpoint));
+        var command = new ArrayList<>(
+                List.of("etcdctl", "--command-timeout=30s", "--cacert=" + CERTIFICATE, "--endpoints=" + endpoint));
         command.addAll(List.of(arguments));
         var builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         builder.environment().put("ETCDCTL_API", "3");
         builder.redirectOutput(directory.resolve("etcdctl.log").toFile());
-        var deadline = Instant.now().plusSeconds(20);
+        var deadline = Instant.now().plusSeconds(120);
         while (builder.start().waitFor() != 0) {
             assertThat(Instant.now())
                     .as(Files.readString(directory.resolve("etcd.log")))

@@ -12,6 +12,7 @@ import dev.runbook.fleet.DebianSuite;
 import dev.runbook.fleet.LoginAccount;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,11 +46,11 @@ class DrillExternalTest {
         var members = ControlPlanes.external(DebianSuite.TRIXIE);
         var program = new CliRunner(directory.resolve("state"));
         members.awaitHealthy();
-        members.fleet().nodes().getFirst().exec("""
+        members.fleet().nodes().getFirst().exec(Duration.ofMinutes(3), """
             for key in $(seq 20); do
                 head -c 750000 /dev/urandom | base64 -w0 | ETCDCTL_API=3 etcdctl --cacert=/etc/etcd/pki/ca.crt \\
                     --cert=/etc/etcd/pki/healthcheck-client.crt --key=/etc/etcd/pki/healthcheck-client.key \\
-                    put "/large/$key"
+                    --command-timeout=30s put "/large/$key"
             done
             """).requireSuccess("write 20 MB");
         var snapshot = members.backUp(program, directory.resolve("backup.db"), LoginAccount.OPS);

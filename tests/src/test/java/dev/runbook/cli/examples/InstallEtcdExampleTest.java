@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InstallEtcdExampleTest {
     private static final String ETCDCTL =
             "cd /etc/etcd/pki; etcdctl --endpoints=https://127.0.0.1:2379 --cacert=ca.crt --cert=member.crt"
-                    + " --key=member.key ";
+                    + " --key=member.key --command-timeout=30s ";
     private static final String PROCESS = "systemctl is-enabled etcd; pgrep -x etcd";
     private static final String HOST =
             "dpkg-query -W; cat /etc/passwd /etc/group; find /etc /var/lib/etcd 2>&1 | sort; pgrep -x etcd || :";

@@ -115,7 +115,7 @@ class UndeleteTest {
                 program.run(prependArguments(from, "undelete", "persistentvolume/disk", "-y", "--from"))
                         .expect(ExitCode.DONE);
                 // The PersistentVolume must not be in the Released phase, in which its disk would be deleted.
-                cluster.runShell("kubectl wait pv/disk '--for=jsonpath={.status.phase}=Available'");
+                cluster.runShell("kubectl wait pv/disk '--for=jsonpath={.status.phase}=Available' --timeout 2m");
                 page.search("name", "shop")
                         .follow("namespaces/shop")
                         .focus("tbody tr:last-child td:last-child a")

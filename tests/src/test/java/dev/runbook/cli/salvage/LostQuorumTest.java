@@ -61,7 +61,6 @@ class LostQuorumTest {
         var lagging = nodes.get(2);
         var acknowledged = new ArrayList<>(writeKeys(members, upToDate, "early"));
         kill(lagging);
-        acknowledged.add(writeAfterElection(members, upToDate));
         acknowledged.addAll(writeKeys(members, upToDate, "late"));
         kill(lost);
         kill(upToDate);
@@ -116,21 +115,8 @@ class LostQuorumTest {
         var keys = IntStream.range(0, 20)
                 .mapToObj(number -> "lost-quorum/" + name + number)
                 .toList();
-        keys.forEach(
-                key -> members.fleet().runEtcdctl(node, "put", key, "right").requireSuccess("write " + key));
+        keys.forEach(key -> members.fleet().putKey(node, key, "right"));
         return keys;
-    }
-
-    /** Writes a key with retries, because the killed member may have been the leader. */
-    private static String writeAfterElection(ControlPlane members, TestClusterNode node) {
-        var key = "lost-quorum/first-after-election";
-        assertThat(IntStream.range(0, 10)
-                        .anyMatch(_ -> members.fleet()
-                                .runEtcdctl(node, "put", key, "right")
-                                .succeeded()))
-                .as("two members elect a leader")
-                .isTrue();
-        return key;
     }
 
     private static void kill(TestClusterNode node) {

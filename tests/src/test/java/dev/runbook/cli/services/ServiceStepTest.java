@@ -134,7 +134,7 @@ class ServiceStepTest {
     /** See ansible/ansible#24450. */
     @Test
     void failsWhenUnitFailsJustAfterItsStart() throws Exception {
-        host.installUnit("app-crash.service", "[Service]\nExecStart=/bin/sh -c 'sleep 1; echo no licence; exit 3'");
+        host.installUnit("app-crash.service", "[Service]\nExecStart=/bin/sh -c 'echo no licence; sleep 1; exit 3'");
 
         var result = host.apply("- service: {name: app-crash, state: started}\n");
 

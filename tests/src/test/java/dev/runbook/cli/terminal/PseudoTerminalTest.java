@@ -38,6 +38,7 @@ class PseudoTerminalTest {
                 .redirectErrorStream(true);
         builder.environment().remove("NO_COLOR");
         builder.environment().put("TERM", "xterm-256color");
+        builder.environment().put("TERMINAL_LOG", directory.resolve("log").toString());
         builder.environment().putAll(variables);
         var process = builder.start();
         try {

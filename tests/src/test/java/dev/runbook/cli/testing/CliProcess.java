@@ -2,6 +2,7 @@ package dev.runbook.cli.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.fleet.Poller;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -114,8 +115,12 @@ public final class CliProcess {
         return stdout.toString();
     }
 
-    /** Returns the run ID from the output printed so far. */
+    /** Returns the run ID as soon as it has been read. The reader of one stream may lag behind the other. */
     public String runId() {
+        Poller.pollUntil("a run ID", Duration.ofMinutes(1), () -> {
+            var output = stdout + "\n" + stderr;
+            return CliResult.RUN.matcher(output).find() ? "" : output;
+        });
         return new CliResult(0, stdout.toString(), stderr.toString(), Duration.ZERO).runId();
     }
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** The exit code and the output of a CLI invocation. */
 public record CliResult(int exitCode, String stdout, String stderr, Duration elapsed) {
-    private static final Pattern RUN = Pattern.compile("\\b\\d{8}-\\d{6}-[0-9a-f]{4}\\b");
+    static final Pattern RUN = Pattern.compile("\\b\\d{8}-\\d{6}-[0-9a-f]{4}\\b");
 
     /** Asserts the exit code. The failure message includes the complete output. */
     public CliResult expect(ExitCode expected) {

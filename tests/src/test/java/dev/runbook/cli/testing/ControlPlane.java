@@ -93,12 +93,10 @@ public record ControlPlane(TestCluster fleet, boolean isStacked) {
     /** Writes an object, through an API server if the cluster has one. */
     public void write(String name) {
         if (isStacked()) {
-            fleet.sendApiRequest(
-                            fleet.nodes().getFirst(),
-                            "POST",
-                            "/api/v1/namespaces/default/configmaps",
-                            "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"it\":\"" + VALUE + "\"}}")
-                    .requireSuccess("write " + name);
+            fleet.changeObject(
+                    "POST",
+                    "/api/v1/namespaces/default/configmaps",
+                    "{\"metadata\":{\"name\":\"" + name + "\"},\"data\":{\"it\":\"" + VALUE + "\"}}");
         } else {
             fleet.putKey(key(name), "{\"it\":\"right\"}");
         }

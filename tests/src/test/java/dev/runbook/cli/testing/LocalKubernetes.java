@@ -52,6 +52,8 @@ public final class LocalKubernetes implements AutoCloseable {
         startServer("kube-controller-manager --kubeconfig kubeconfig --leader-elect=false --secure-port 0"
                 + " --pvclaimbinder-sync-period 1s --service-account-private-key-file accounts.key --root-ca-file"
                 + " apiserver.crt --kube-api-qps 500 --kube-api-burst 500 --controllers *,-node-lifecycle-controller");
+        // A controller creates this account, so the controllers are running once it exists.
+        runShell("kubectl wait --for create serviceaccount/default --timeout 4m || { tail kube-*.log >&2; exit 1; }");
     }
 
     public Path kubeconfig() {
@@ -65,7 +67,15 @@ public final class LocalKubernetes implements AutoCloseable {
 
     /** Runs a shell script in which kubectl and etcdctl use this cluster, and returns its output. */
     public String runShell(String script) throws IOException {
-        return new ClusterShell(directory, Map.of("KUBECONFIG", kubeconfig().toString(), "ETCDCTL_ENDPOINTS", etcd))
+        return new ClusterShell(
+                        directory,
+                        Map.of(
+                                "KUBECONFIG",
+                                kubeconfig().toString(),
+                                "ETCDCTL_ENDPOINTS",
+                                etcd,
+                                "ETCDCTL_COMMAND_TIMEOUT",
+                                "2m"))
                 .run(script);
     }
 

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 
@@ -101,7 +100,7 @@ final class PackagedCli {
         builder.environment().put("RUNBOOK_HOME", CliRunner.home().toString());
         var process = builder.start();
         try {
-            assertThat(process.waitFor(5, TimeUnit.MINUTES))
+            assertThat(process.waitFor(CliRunner.TIMEOUT))
                     .as("%s exits in time", command)
                     .isTrue();
         } catch (InterruptedException e) {

@@ -18,7 +18,7 @@ public record WatchedNamespace(TestCluster fleet, String name, ConfigMapWatcher 
     /** Creates the namespace with the ConfigMaps in {@link #AT_BACKUP}. */
     public static WatchedNamespace create(TestCluster fleet) throws IOException, GeneralSecurityException {
         var name = "watched-" + Long.toHexString(System.nanoTime());
-        fleet.runKubectl("create", "namespace", name).requireSuccess("create the namespace");
+        fleet.changeObject("POST", "/api/v1/namespaces", "{\"metadata\":{\"name\":\"%s\"}}".formatted(name));
         var namespace = new WatchedNamespace(fleet, name, ConfigMapWatcher.start(fleet, name));
         AT_BACKUP.forEach((configMap, value) -> namespace.request("POST", "", body(configMap, value)));
         namespace.watcher.awaitContent(AT_BACKUP, WATCH_LIMIT);
@@ -37,9 +37,7 @@ public record WatchedNamespace(TestCluster fleet, String name, ConfigMapWatcher 
     }
 
     private void request(String method, String path, String body) {
-        fleet.sendApiRequest(
-                        fleet.nodes().getFirst(), method, "/api/v1/namespaces/" + name + "/configmaps" + path, body)
-                .requireSuccess(method + " a ConfigMap");
+        fleet.changeObject(method, "/api/v1/namespaces/" + name + "/configmaps" + path, body);
     }
 
     private static String body(String configMap, String value) {
