@@ -82,7 +82,7 @@ class SerialExternalTest {
                 E
                 systemctl enable record-boot
                 """).requireSuccess("install the unit that records boots");
-            // The tests predict the order of the batches from the leader, which a short stall must not change.
+            // The order of the batches depends on the leader, so a short stall must not cause an election.
             node.exec("echo ETCD_ELECTION_TIMEOUT=5000 >>/etc/default/etcd && systemctl restart etcd")
                     .requireSuccess("raise the election timeout");
         }

@@ -135,7 +135,7 @@ public final class RunLock implements AutoCloseable {
                         var requester =
                                 Files.readString(directory.resolve("stop")).strip();
                         stopRequestedBy = Optional.of(requester);
-                        // Stop first, because the notice blocks if nobody reads the output.
+                        // Request the stop first, because printing blocks if the output pipe is full.
                         interrupt.requestStop(RunCancellationSignal.CancellationMode.STOP_NOW);
                         listener.onNotice("Stopping immediately: " + requester + " is taking over this run.");
                     }

@@ -57,7 +57,7 @@ class CreateCommandTest {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("etcd.log").toFile())
                 .start());
-        // Wait with a read, because a repeated write could add a revision.
+        // Poll etcd with a read until it is ready, because a retried write could add a revision.
         etcdctl("get", "ready");
         etcdctl("put", "/registry/pods/shop/web", "a");
         etcdctl("put", "/registry/pods/shop/db", "b");

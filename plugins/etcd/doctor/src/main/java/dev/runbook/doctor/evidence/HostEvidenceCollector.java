@@ -99,7 +99,7 @@ record HostEvidenceCollector(NodeSet nodes, HostFacts host, Clock clock) {
                 .orElse("");
     }
 
-    /** Measures the offset again, because the value in the facts is accurate only to the duration of the SSH login. */
+    /** Measures the clock offset again, because the SSH login made the first measurement less accurate. */
     private Duration measureClockOffset() throws NodeUnreachableException {
         var before = clock.instant();
         return queryHost(new HostQuery.HostIdentityQuery(), HostQueryResult.NodeIdentity.class)
