@@ -1,5 +1,6 @@
 package dev.runbook.api.action;
 
+import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.model.RequestedFileAttributes;
@@ -7,8 +8,10 @@ import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.Sha256;
 import dev.runbook.api.model.StoredName;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,6 +51,32 @@ public sealed interface PathAction extends FileAction {
     @Override
     default Duration deadline() {
         return writeOptions().extend(FileAction.super.deadline());
+    }
+
+    /** Returns a sentence for each symbolic link that the action is expected to follow. */
+    default List<String> describeFollowedLinks(PredictedHostState before) {
+        var links = new ArrayList<String>();
+        BiConsumer<String, String> listener =
+                (link, target) -> links.add("follows the symbolic link " + link + " to " + target);
+        boolean followsLastLink = switch (this) {
+            case EnsureLink _, RemovePath _ -> false;
+            case WriteFile _, WriteUploadedFile _, CopyHostPath _ ->
+                PathResolution.resolve(before, path(), true)
+                        instanceof PathResolution.Resolved(var _, PathState.Directory _);
+            case EditFile _,
+                    SetTreeAttributes _,
+                    EnsureDirectory _,
+                    TouchPath _,
+                    SetPathAttributes _,
+                    ExtractArchive _ -> true;
+        };
+        var _ = PathResolution.resolve(before, path(), followsLastLink, listener);
+        if (this instanceof CopyHostPath copy) {
+            var _ = PathResolution.resolve(before, copy.source(), true, listener);
+        } else if (this instanceof ExtractArchive extract) {
+            var _ = PathResolution.resolve(before, extract.source(), true, listener);
+        }
+        return links;
     }
 
     /** Predicts what the action does on a host in the given state. */

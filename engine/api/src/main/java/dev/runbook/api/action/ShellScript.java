@@ -20,9 +20,11 @@ import java.util.List;
  *   <li>{@code rb_fail MESSAGE} ends the action as failed, possibly after a partial effect.
  *   <li>{@code rb_run_with_timeout SECONDS PROGRAM ARGUMENT...} runs a program with empty standard input, so that it can be
  *       cancelled. The action fails if the program fails or times out. Keep the timeout within {@link Action#deadline}.
- *   <li>{@code rb_note MESSAGE} adds a message for the user to a successful action. Only the first note is shown.
+ *   <li>{@code rb_note MESSAGE} adds a message for the user to a successful action.
  *   <li>{@code rb_retain_path PATH} moves a path away instead of deleting it, and prints the new location. The data
  *       stays until the user names the run in {@code runbook runs clean}.
+ *   <li>{@code rb_require_parent PATH} enters the directory of a path, and sets {@code $rb_leaf} to the relative name
+ *       that the function must use from then on. It refuses a symbolic link that another user has planted.
  *   <li>{@code $rb_run} is the run's private directory on the host. Before it changes anything, an action records
  *       there what its undo action needs, in a file whose name starts with the plugin's name. A repeated attempt
  *       must keep an existing record.
@@ -30,7 +32,7 @@ import java.util.List;
  *
  * <p>A program may keep running in the background after the action. A background subshell delays the next action.
  *
- * <p>All other names that start with {@code rb_}, and the file descriptors 3, 4 and 9, are reserved for the engine.
+ * <p>All other names that start with {@code rb_}, and the file descriptors 3, 4 and 6 to 9, are reserved for the engine.
  *
  * @param owner the class relative to which the resources are found
  * @param resources the files that make up the script, which are always sent together

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /** The result of resolving a path in the predicted state of a host, as the kernel would resolve it. */
 public sealed interface PathResolution {
@@ -44,6 +45,12 @@ public sealed interface PathResolution {
      * @param followsLastLink whether a symbolic link at the end of the path is resolved too
      */
     static PathResolution resolve(PredictedHostState host, String path, boolean followsLastLink) {
+        return resolve(host, path, followsLastLink, (_, _) -> {});
+    }
+
+    /** Resolves an absolute path, and reports the path and the text of each symbolic link that is followed. */
+    static PathResolution resolve(
+            PredictedHostState host, String path, boolean followsLastLink, BiConsumer<String, String> linkListener) {
         var names = new ArrayDeque<>(splitNames(path));
         var current = "";
         int links = 0;
@@ -66,6 +73,7 @@ public sealed interface PathResolution {
                 if (++links > MAX_LINKS) {
                     return new Unresolvable("the symbolic link " + next + " is part of a loop");
                 }
+                linkListener.accept(next, target);
                 splitNames(target).reversed().forEach(names::addFirst);
                 current = target.startsWith("/") ? "" : current;
             } else if (names.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.runbook.runtime.plan;
 
+import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.TransferAction;
 import dev.runbook.api.facts.Facts;
 import dev.runbook.api.model.ConfirmationPrompt;
@@ -27,6 +28,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -428,13 +430,19 @@ public final class Planner {
                 ReadOnlyPathCheck.findProblems(planned.actions(), context).forEach(this::reportProblem);
                 PrivilegeCheck.findProblem(planned.actions(), context).ifPresent(this::reportProblem);
                 var state = context.predictedHostState();
+                var links = new LinkedHashSet<String>();
                 for (var action : planned.actions()) {
+                    if (action instanceof PathAction change) {
+                        links.addAll(change.describeFollowedLinks(state));
+                    }
                     state = action.predictState(state);
                 }
                 states.put(host, state);
                 predicted = step.call().type().predictFacts(context);
                 recordOutputs(step, scope.host().name(), planned.outputs());
-                plans.put(host, new HostPlan(planned.actions(), planned.notes(), planned.diffs()));
+                var notes = new ArrayList<>(planned.notes());
+                notes.addAll(links);
+                plans.put(host, new HostPlan(planned.actions(), notes, planned.diffs()));
                 planned.question().ifPresent(questions::add);
                 yield planned.commits();
             }

@@ -55,7 +55,7 @@ public final class NamespacedHost implements AutoCloseable {
                 .as("this user may make namespaces")
                 .isZero();
         var host = new NamespacedHost(name, Files.createDirectory(directory.resolve(name)));
-        assertThat(run("mount", "-t", "tmpfs", "-o", "size=2m", "disk", host.disk.toString()))
+        assertThat(run("mount", "-t", "tmpfs", "-o", "size=2m,mode=0755", "disk", host.disk.toString()))
                 .isZero();
         host.powerOn();
         return host;

@@ -214,7 +214,8 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
     @Test
     void keepsOriginalFileAndRollsBackWhenDiskIsFull() throws Exception {
         var small = Files.createDirectories(temporary.resolve("small"));
-        var mount = new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=768k", "none", small.toString()).start();
+        var mount = new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=768k,mode=0755", "none", small.toString())
+                .start();
         assertThat(mount.waitFor()).as("a small file system can be mounted").isZero();
         var outside = node;
         try (var inside = new RemoteShellNode(

@@ -8,7 +8,6 @@ import dev.runbook.api.model.CommandResult;
 import dev.runbook.api.model.CommandText;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.transport.shell.wire.ScriptResult;
-import dev.runbook.transport.shell.wire.ShellOutputDelimiter;
 import dev.runbook.transport.shell.wire.Stopwatch;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -26,7 +25,7 @@ public final class ActionResultParser {
         if (outcome.status() == 0) {
             var note = outcome.findMarker("tolerated")
                     .map(_ -> ActionResult.SuccessResult.IGNORED_FAILURE + outcome.describeFailure())
-                    .or(() -> outcome.findMarker("note").map(ShellOutputDelimiter::text));
+                    .or(outcome::collectNotes);
             return outcome.findMarker("already").isPresent()
                     ? new ActionResult.UnchangedResult(elapsed)
                     : new ActionResult.SuccessResult(elapsed, note, output);
@@ -41,7 +40,12 @@ public final class ActionResultParser {
                 summarizeFailure(action, outcome, elapsed),
                 command,
                 code,
-                output.map(ActionResultParser::formatOutputTail).orElseGet(outcome::errors));
+                // A note may say where data has gone, which matters no less after a failure.
+                output.map(ActionResultParser::formatOutputTail)
+                        .orElseGet(() -> outcome.collectNotes()
+                                        .map(notes -> notes + "\n")
+                                        .orElse("")
+                                + outcome.errors()));
         if (outcome.findMarker("barred").isPresent()) {
             return new ActionResult.UndeliveredResult(failure, elapsed);
         }

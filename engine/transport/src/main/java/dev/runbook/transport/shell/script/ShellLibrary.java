@@ -17,6 +17,7 @@ public final class ShellLibrary {
                     "results",
                     "journal",
                     "cleanup",
+                    "entries",
                     "files",
                     "paths",
                     "contents",

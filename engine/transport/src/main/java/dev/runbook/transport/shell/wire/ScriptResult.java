@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The result of the shell script for one action or query.
@@ -27,6 +28,16 @@ public record ScriptResult(int status, List<ShellOutputDelimiter> marks, String 
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the script's messages for the user, one on each line. */
+    public Optional<String> collectNotes() {
+        return marks.stream()
+                .filter(mark -> mark.hasType("note"))
+                .map(ShellOutputDelimiter::text)
+                .distinct()
+                .collect(Collectors.collectingAndThen(Collectors.joining("\n"), Optional::of))
+                .filter(notes -> !notes.isEmpty());
     }
 
     /** Returns the script's standard output, without the status messages of the remote shell protocol. */

@@ -14,14 +14,18 @@ rb_extract_archive() { # number path mode uid gid source creates receipt seconds
     if [ -n "$7" ] && [ -e "$7" ]; then rb_exit_already_done; fi
     rb_locate_upload "$6"
     if [ ! -f "$rb_upload" ] || [ ! -r "$rb_upload" ]; then rb_refuse "the archive $6 is not a readable file"; fi
-    cd -P -- "$2" 2>/dev/null || rb_refuse "$2 is not a directory that user $(id -un) can enter"
-    rb_tree_target=/${PWD#"${PWD%%[!/]*}"}
-    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5
-    rb_compute_large_sha256 "$rb_upload"
+    rb_open_source "$rb_upload"
+    rb_enter_parent "${2%/}/archive" || rb_refuse "$2 is not a directory that user $(id -un) can enter"
+    rb_tree_target=$rb_parent
+    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_is_tree_member=yes
+    rb_compute_large_sha256 "$rb_source"
     rb_archive_sum=$rb_sum
     [ "$(rb_print_extracted_archive "$2" "$8")" != "$rb_archive_sum" ] || rb_exit_already_done
 
     rb_create_extraction_directory
+    # From here on, the rollback must undo what has been done.
+    # shellcheck disable=SC2317,SC2329 # called by the functions in entries.sh
+    rb_refuse() { rb_fail "$@"; }
     rb_unpack_archive "$9" "${10}" "${11}"
     rb_set_extracted_attributes
     rb_check_extracted_paths
@@ -31,26 +35,28 @@ rb_extract_archive() { # number path mode uid gid source creates receipt seconds
     command sync -f tree
 
     rb_begin_group "$1" "${rb_tree_target%/}/."
-    rb_merge_extracted_directory "$rb_holding/tree" "${rb_tree_target%/}"
+    # Each member of the group opens its own holding directory as descriptor 6.
+    exec 8<tree
+    rb_merge_extracted_directory /proc/self/fd/8 "${rb_tree_target%/}"
     rb_store_receipt "$8"
     cd /
-    rm -rf --one-file-system -- "$rb_holding" "$rb_record.holding"
+    rb_delete_holding
+    rm -- "$rb_record.holding"
     rb_finish_group
 }
 
 # Creates "tree" and enters the holding directory. Like a staged file, the tree inherits from the destination.
 rb_create_extraction_directory() {
     rb_path="the extracted files"
-    rb_require_removable_names "$rb_tree_target"
-    rb_create_holding "$rb_tree_target"
-    rb_staged=$(mktemp -d -- "$rb_staging_prefix.XXXXXX")
-    rb_rename "$rb_staged" "$rb_holding/tree"
-    cd -- "$rb_holding"
-    # shellcheck disable=SC3067 # -O is in dash, bash and busybox
-    if [ -L tree ] || [ ! -O tree ] || [ -n "$(ls -A tree)" ]; then
-        rb_fail "another process replaced the temporary directory $rb_staged"
+    rb_require_removable_names
+    rb_create_holding
+    rb_staged=$(mktemp -d -- "./${rb_staging_prefix##*/}.XXXXXX")
+    rb_rename "$rb_staged" "$rb_held/tree"
+    if [ -n "$(ls -A "$rb_held/tree")" ] || { ! rb_is_private "$rb_held/tree" && rb_is_shared_directory .; }; then
+        rb_fail_because_replaced "the temporary directory in $rb_parent"
     fi
-    ln -s -- "$rb_upload" archive
+    cd -P -- "$rb_held"
+    ln -s -- "$rb_source" archive
 }
 
 # Both programs fail at a name with "..", and create a link that could lead outside only after all files.
@@ -145,7 +151,9 @@ rb_merge_extracted_path() { # extracted destination
 }
 
 rb_merge_into_existing_directory() { # extracted destination
-    rb_follow_links "$2"
+    rb_is_tree_member=
+    rb_enter_target "$2" || rb_fail_because_replaced "$2"
+    rb_is_tree_member=yes
     case $rb_path/ in "${rb_tree_target%/}"/*) ;; *)
         rb_fail "the archive would write through the symbolic link $2 to $rb_path, which is outside the destination." \
             "Remove the link in an earlier step, or add its name to \`exclude\`"
@@ -166,7 +174,7 @@ rb_merge_into_existing_directory() { # extracted destination
 # As in Ansible, only tar changes an existing directory, and only if the archive lists it. The attributes of the step
 # also apply to the directories at the top.
 rb_update_existing_directory() { # extracted destination
-    rb_name=${1#"$rb_holding/tree/"}
+    rb_name=${1#/proc/self/fd/8/}
     case $rb_unpacker$rb_listed_directories in
         tar*"//$rb_name//"*)
             rb_read_attributes "$1"
@@ -194,37 +202,37 @@ rb_is_equal_path() { # first second
 rb_install_extracted_path() { # number path extracted
     rb_begin_path_change "$1"
     rb_require_parent "$2"
-    [ "$rb_path" = "$2" ] || rb_fail "another process replaced a directory above $2 with a symbolic link"
-    rb_require_removable_names "$rb_parent"
-    rb_create_holding "$rb_parent"
+    rb_require_removable_names
+    rb_create_holding
     # mv copies the path if another file system is mounted below the destination.
-    mv -T -- "$3" "$rb_holding/new"
-    if [ -L "$rb_holding/new" ] || [ ! -d "$rb_holding/new" ]; then
+    mv -T -- "$3" "$rb_held/new"
+    if [ -L "$rb_held/new" ] || [ ! -d "$rb_held/new" ]; then
         rb_install_staged_path public
         return 0
     fi
-    rb_is_same_mount "${3%/*}" "$rb_holding" || command sync -f "$rb_holding"
-    rb_compute_tree_version "$rb_holding/new"
-    rb_write_path_record "tree $rb_version" - "$rb_holding"
-    rb_rename "$rb_holding/new" "$rb_path"
-    rb_finish_path_change "$rb_parent"
+    rb_is_same_mount "${3%/*}" "$rb_held" || command sync -f "$rb_held"
+    rb_compute_tree_version "$rb_held/new"
+    rb_write_path_record "tree $rb_version" - "$rb_held"
+    rb_read_version "$rb_held/new"
+    rb_rename "$rb_held/new" "$rb_leaf"
+    rb_finish_path_change "$rb_version" .
 }
 
-# Sets rb_version to a value that changes if a path is added to a tree, or a file is written.
+# Sets rb_version to a value that changes if a path is added to a tree, or gets other content or attributes.
 rb_compute_tree_version() { # directory
-    rb_version=$(find "$1" -type d -printf '%P\n' -o -printf '%P %s %T@\n') || return 1
+    rb_version=$(find "$1" -type d -printf '%P %m %U %G\n' -o -printf '%P %m %U %G %s %T@\n') || return 1
     rb_version=$(printf '%s' "$rb_version" | sort | sha256sum)
     rb_version=${rb_version%% *}
 }
 
 rb_undo_tree() { # version
-    if rb_exists "$rb_holding/new" || ! rb_exists "$rb_path"; then return 0; fi
-    if [ -d "$rb_holding" ] && ! rb_contains_mount "$rb_path" && rb_compute_tree_version "$rb_path" && [ "$rb_version" = "$1" ]; then
-        rb_rename "$rb_path" "$rb_holding/new"
+    if rb_exists "$rb_held/new" || ! rb_exists "$rb_leaf"; then return 0; fi
+    if [ -d "$rb_held" ] && ! rb_contains_mount "$rb_path" && rb_compute_tree_version "$rb_leaf" && [ "$rb_version" = "$1" ]; then
+        rb_rename "$rb_leaf" "$rb_held/new"
     else
         rb_retain_foreign_data move
     fi
-    sync "$rb_parent"
+    sync .
 }
 
 # The messages about missing paths are part of the fingerprint.
@@ -237,13 +245,13 @@ rb_print_fingerprint() ( # destination receipt paths|files
 )
 
 rb_store_receipt() { # name
-    printf '%s\n' "$rb_archive_sum" >"$rb_holding/receipt/state"
+    printf '%s\n' "$rb_archive_sum" >"$rb_held/receipt/state"
     for rb_each in paths files; do
-        rb_print_fingerprint "$rb_tree_target" "$rb_holding/receipt" "$rb_each" >>"$rb_holding/receipt/state"
+        rb_print_fingerprint "$rb_tree_target" "$rb_held/receipt" "$rb_each" >>"$rb_held/receipt/state"
     done
     mkdir -p -- "$rb_root/archives"
     rm -rf -- "$rb_root/archives/$1"
-    mv -T -- "$rb_holding/receipt" "$rb_root/archives/$1"
+    mv -T -- "$rb_held/receipt" "$rb_root/archives/$1"
 }
 
 # Prints the SHA-256 of the archive in a receipt, if all its paths are still as the extraction left them.

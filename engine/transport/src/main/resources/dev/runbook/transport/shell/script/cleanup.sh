@@ -75,13 +75,14 @@ rb_has_process() {
     [ -n "$rb_used_by" ]
 }
 
-# Succeeds only for a directory whose name contains the run ID and that is not a symbolic link.
+# Succeeds only for a directory whose name contains the run ID, that is not a symbolic link, and that no link of another
+# user leads to.
 rb_is_retained_by() { # run directory
     case ${2##*/} in
         "runbook-$1" | ".runbook-$1" | *".runbook-$1") ;;
         *) rb_refuse "$2 does not belong to run $1" ;;
     esac
-    [ -d "$2" ] && [ ! -L "$2" ]
+    rb_enter_parent "$2" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]
 }
 
 # Sets rb_used_by to a marker that says that the directory holds the only copy of replaced data (see OnlyCopyMarker).
@@ -153,9 +154,8 @@ rb_remove_retained() { # run directory...
             rb_removed_all=
             continue
         fi
-        rm -rf --one-file-system -- "$rb_item"
-        rb_find_parent "$rb_item"
-        sync "$rb_directory"
+        rm -rf --one-file-system -- "$rb_leaf"
+        sync .
     done
     # Remove the node's record of the run last, so that an interrupted cleanup can be repeated.
     if [ -n "$rb_removed_all" ] && [ -d "$rb_root/runs/$rb_target_run" ] &&

@@ -79,15 +79,20 @@ rb_with_write_options() { # keep|replace validator seconds function argument...
 
 rb_validate_staged_file() { # kind-of-content
     # Some programs take the format of a file from its extension.
-    rb_candidate=$rb_holding/candidate
+    rb_candidate=$rb_held/candidate
+    if [ "$rb_held" != "$rb_holding" ]; then
+        # The validator may close the descriptors that it inherits.
+        read -r rb_pid _ </proc/self/stat
+        rb_candidate=/proc/$rb_pid/fd/6/candidate
+    fi
     case ${rb_path##*/} in ?*.*) rb_candidate=$rb_candidate.${rb_path##*.} ;; esac
-    rb_rename "$rb_holding/new" "$rb_candidate"
+    rb_rename "$rb_held/new" "$rb_candidate"
     rb_try_with_timeout "$rb_validator_seconds" sh -c "umask $rb_umask; exec $rb_validator" validate "$rb_candidate" \
-        >"$rb_holding/output" 2>&1
+        >"$rb_held/output" 2>&1
     case $rb_code in
         0)
-            rm -- "$rb_holding/output"
-            rb_rename "$rb_candidate" "$rb_holding/new"
+            rm -- "$rb_held/output"
+            rb_rename "$rb_candidate" "$rb_held/new"
             return 0
             ;;
         124 | 125 | 126 | 127 | 137) rb_check_exit_status "$rb_code" "$rb_validator_seconds" "${rb_validator%% *}" ;;
@@ -95,11 +100,11 @@ rb_validate_staged_file() { # kind-of-content
     rb_error="the new content of $rb_path failed validation: ${rb_validator%% *} exited with status $rb_code"
     # A validator often quotes the file, and the controller cannot mask the secrets in a file of the host.
     case $1:$(stat -c %a -- "$rb_candidate") in base64:*[0-3] | file:*[0-3])
-        cat -- "$rb_holding/output" >"$rb_record.validation"
+        cat -- "$rb_held/output" >"$rb_record.validation"
         rb_fail "$rb_error. The file is private, so the output stays on the host, in $rb_record.validation"
         ;;
     esac
-    cat -- "$rb_holding/output" >&2
+    cat -- "$rb_held/output" >&2
     rb_fail "$rb_error"
 }
 
@@ -110,17 +115,16 @@ rb_read_editable_file() { # path maximum-bytes
         [ ! -d "$rb_ancestor" ] || [ -x "$rb_ancestor" ] || rb_refuse "cannot enter directory $rb_ancestor: permission denied"
         rb_exit_not_found
     fi
-    [ -f "$1" ] || rb_refuse "$1 is not a regular file"
-    head -c "$2" -- "$1"
+    rb_open_source "$1"
+    head -c "$2" -- "$rb_source"
 }
 
 # Replaces a file with its edited content, provided that the file is still the one that the controller has read.
 rb_edit_file() { # number path mode uid gid public|secret old-sha256|missing base64 size sha256
     rb_begin_path_change "$1"
-    rb_follow_links "$2"
-    [ ! -L "$rb_path" ] || rb_refuse "the symbolic link $2 is part of a loop"
+    rb_require_target "$2"
     rb_secrecy=$6 rb_edited_sum=$7
-    rb_require_edited_version "$rb_path"
+    [ -f "$rb_leaf" ] || rb_require_edited_version "$rb_leaf"
     rb_write_file "$1" "$rb_path" "$3" "$4" "$5" '' base64 "$8" "$9" "${10}"
 }
 
@@ -151,11 +155,11 @@ rb_copy_host_path() { # number path mode|preserve uid gid name-in-directory sour
 
 rb_copy_host_file() { # number path mode|preserve uid gid name-in-directory source [sha256]
     [ -f "$7" ] || rb_refuse "the source $7 is not a regular file"
-    [ -r "$7" ] || rb_refuse "cannot read $7: permission denied"
-    rb_source_details=$(stat -L -c '%a %s' -- "$7")
+    rb_open_source "$7"
+    rb_source_details=$(rb_stat_entry '%a %s' "$rb_source")
     rb_mode=$3
     [ "$3" != preserve ] || rb_mode=${rb_source_details% *}
-    rb_compute_sha256 "$7"
+    rb_compute_sha256 "$rb_source"
     [ "$rb_sum" = "${8:-$rb_sum}" ] || rb_refuse "the source $7 does not have the expected SHA-256 $8"
-    rb_write_file "$1" "$2" "$rb_mode" "$4" "$5" "$6" file "$7" "${rb_source_details#* }" "$rb_sum"
+    rb_write_file "$1" "$2" "$rb_mode" "$4" "$5" "$6" file "$rb_source" "${rb_source_details#* }" "$rb_sum"
 }

@@ -16,8 +16,7 @@ rb_serve_file() { # path seconds
         [ "$rb_uptime" -lt "$rb_deadline" ] || rb_fail "$1 does not exist"
         sleep 0.1
     done
-    rb_find_parent "$1"
-    cd "$rb_directory"
+    rb_require_private_parent "$1"
     rb_name=${1##*/}
     rb_follower=
     if [ "$rb_compression" != none ]; then
@@ -84,6 +83,9 @@ CA
 # gives up early: after 5 s without a connection, or after 30 s without data.
 rb_download_from_peer() { # path seconds address compression name size key
     if [ "$4" != none ] && ! rb_has_command "$4"; then rb_fail "$4 is not installed on this host"; fi
+    rb_require_private_parent "$1"
+    shift
+    set -- "$rb_leaf" "$@"
     rb_fetch_from_peer "$@" 2>"$1.part.stderr" 3<&- 4>&- | rb_decompress_limited "$4" "$6" >"$1.part" 3<&- 4>&- &
     rb_await_download "$1" $! 5 'verify return:1'
     rb_reject_oversized "$1" "$6"
@@ -98,6 +100,9 @@ rb_download_from_store() { # path seconds size url ca-certificate
     for rb_item in curl zstd; do
         rb_has_command "$rb_item" || rb_fail "$rb_item is not installed on this host"
     done
+    rb_require_private_parent "$1"
+    shift
+    set -- "$rb_leaf" "$@"
     rb_download "$2" "$4" "$5" 2>/dev/null 3<&- 4>&- | rb_decompress_limited zstd "$3" >"$1.part" 2>/dev/null 3<&- 4>&- &
     rb_await_download "$1" $! 30
     rb_reject_oversized "$1" "$3"

@@ -1,4 +1,5 @@
-# File and directory operations. Changes are durable, because the file is synced first and then its directory.
+# File and directory operations. Changes are durable, because the file is synced first and then its directory. Every
+# path is reached as entries.sh describes.
 
 rb_compute_sha256() {
     rb_sum=$(sha256sum <"$1")
@@ -56,21 +57,20 @@ rb_rename() {
 }
 
 rb_create_directory() { # path mode uid gid
-    if [ -d "$1" ] && [ ! -L "$1" ]; then rb_exit_already_done; fi
-    if rb_exists "$1"; then rb_refuse "$1 exists but is not a directory"; fi
-    rb_find_parent "$1"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    install -d -m "$2" -o "$3" -g "$4" -- "$1"
-    sync "$rb_directory"
+    rb_require_work_parent "$1"
+    if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then rb_exit_already_done; fi
+    if rb_exists "$rb_leaf"; then rb_refuse "$1 exists but is not a directory"; fi
+    mkdir -- "$rb_leaf"
+    rb_with_pinned_entry rb_set_up_new_directory "$2" "$3" "$4"
+    sync .
 }
 
 rb_remove_empty_directory() { # path
-    rb_exists "$1" || rb_exit_already_done
-    if [ -L "$1" ] || [ ! -d "$1" ]; then rb_refuse "$1 is not a directory"; fi
-    rmdir --ignore-fail-on-non-empty -- "$1"
-    [ ! -d "$1" ] || rb_exit_already_done
-    rb_find_parent "$1"
-    sync "$rb_directory"
+    { rb_enter_work_parent "$1" && rb_exists "$rb_leaf"; } || rb_exit_already_done
+    if [ -L "$rb_leaf" ] || [ ! -d "$rb_leaf" ]; then rb_refuse "$1 is not a directory"; fi
+    rmdir --ignore-fail-on-non-empty -- "$rb_leaf"
+    [ ! -d "$rb_leaf" ] || rb_exit_already_done
+    sync .
 }
 
 # A rollback moves the current data to "new" in the run's directory, moves "old" back, and deletes "new". If the operator
@@ -93,27 +93,34 @@ rb_move() { # from to
     fi
     if rb_exists "$2"; then rb_refuse "both $1 and $2 exist"; fi
     rb_require_old_data "$1" "$2"
-    rb_find_parent "$2"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    rb_is_same_mount "$1" "$rb_directory" || rb_refuse "$1 and $rb_directory are on different file systems or mounts"
-    rb_rename "$1" "$2"
-    rb_target=$rb_directory
-    rb_find_parent "$1"
-    sync "$rb_target" "$rb_directory"
+    rb_require_work_parent "$1"
+    rb_keep_parent_open
+    rb_require_work_parent "$2"
+    { rb_is_same_mount "$rb_other_parent" . && { [ -L "$rb_other" ] || rb_is_same_mount "$1" .; }; } ||
+        rb_refuse "$1 and $rb_parent are on different file systems or mounts"
+    rb_rename "$rb_other" "$rb_leaf"
+    sync . "$rb_other_parent"
+}
+
+# Enters the directory of a path, and sets rb_other to the name of its retained or staged version.
+rb_enter_with_private_path() { # path private-path
+    rb_require_private_parent "$2"
+    rb_keep_parent_open
+    rb_private_parent=$rb_parent
+    rb_require_work_parent "$1"
+    rb_is_same_mount . "$rb_other_parent" || rb_refuse "$rb_parent and $rb_private_parent are on different file systems or mounts"
 }
 
 # Writes a staging file in the directory that receives the old or unwanted file. The target directory is not used,
 # because a service may load every file in its configuration directory.
-rb_stage() { # sibling-path content mode owner
-    rb_find_parent "$1"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    rb_staged=$rb_directory/.runbook-$rb_run_id-$rb_number
-    printf '%s' "$2" >"$rb_staged" || {
+rb_stage() { # content mode owner
+    rb_staged=$rb_other_parent/.runbook-$rb_run_id-$rb_number
+    printf '%s' "$1" >"$rb_staged" || {
         rm -f -- "$rb_staged"
         exit 1
     }
-    chown "$4" "$rb_staged"
-    chmod "$3" "$rb_staged"
+    chown "$3" "$rb_staged"
+    chmod "$2" "$rb_staged"
     sync "$rb_staged"
 }
 
@@ -125,18 +132,12 @@ rb_create_file() { # path content sha256 mode owner undo-path
         fi
         rb_refuse "$1 already exists with different content"
     fi
-    rb_find_parent "$1"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    rb_target=$rb_directory
-    rb_find_parent "$6"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    rb_is_same_mount "$rb_target" "$rb_directory" ||
-        rb_refuse "$rb_target and $rb_directory are on different file systems or mounts"
+    rb_enter_with_private_path "$1" "$6"
     # The rollback of an earlier attempt has moved its copy of this file to the undo path, which the next rollback needs.
-    if rb_exists "$6"; then rm -f -- "$6"; fi
-    rb_stage "$6" "$2" "$4" "$5"
-    rb_rename "$rb_staged" "$1"
-    sync "$rb_target"
+    if rb_exists "$rb_other"; then rm -f -- "$rb_other"; fi
+    rb_stage "$2" "$4" "$5"
+    rb_rename "$rb_staged" "$rb_leaf"
+    sync .
 }
 
 rb_replace_file() { # path content sha256 mode owner expected retained
@@ -148,17 +149,15 @@ rb_replace_file() { # path content sha256 mode owner expected retained
         rb_refuse "$7 already exists, but $1 does not have the expected content"
     fi
     [ "$rb_sum" = "$6" ] || rb_refuse "$1 has changed since the plan was created: its SHA-256 is $rb_sum, expected $6"
-    rb_find_parent "$1"
-    rb_target=$rb_directory
-    rb_find_parent "$7"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    rb_is_same_mount "$1" "$rb_directory" || rb_refuse "$1 and $rb_directory are on different file systems or mounts"
-    rb_exists "$7" || ln -T -- "$1" "$7"
-    rb_stage "$7" "$2" "$4" "$5"
-    if [ -e /sys/fs/selinux/enforce ]; then chcon --reference="$1" -- "$rb_staged"; fi
-    sync "$rb_directory"
-    rb_rename "$rb_staged" "$1"
-    sync "$rb_target"
+    rb_enter_with_private_path "$1" "$7"
+    rb_is_same_mount "$1" . || rb_refuse "$1 and $rb_private_parent are on different file systems or mounts"
+    rb_exists "$rb_other" || ln -P -T -- "$rb_leaf" "$rb_other"
+    rb_stage "$2" "$4" "$5"
+    if [ -e /sys/fs/selinux/enforce ]; then chcon --reference="$rb_other" -- "$rb_staged"; fi
+    rb_record_installed_version "$rb_staged"
+    sync "$rb_other_parent"
+    rb_rename "$rb_staged" "$rb_leaf"
+    sync .
 }
 
 rb_undo_replace_file() { # retained path
@@ -166,17 +165,30 @@ rb_undo_replace_file() { # retained path
         if rb_exists "$2"; then rb_exit_already_done; fi
         rb_refuse "neither $1 nor $2 exists"
     fi
-    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox, and in POSIX since 2024
-    if [ "$1" -ef "$2" ]; then
+    rb_enter_with_private_path "$2" "$1"
+    if rb_exists "$rb_leaf" && rb_is_same_inode "$rb_other" "$rb_leaf"; then
         # The replacement was interrupted after it created the hard link. rename(2) would leave both names in place.
-        rm -- "$1"
+        rm -- "$rb_other"
     else
-        rb_rename "$1" "$2"
+        rb_retain_later_edit
+        rb_rename "$rb_other" "$rb_leaf"
     fi
-    rb_find_parent "$2"
-    rb_target=$rb_directory
-    rb_find_parent "$1"
-    sync "$rb_target" "$rb_directory"
+    sync . "$rb_other_parent"
+}
+
+# Records the version that is about to replace the entry.
+rb_record_installed_version() { # staged
+    rb_read_version "$1"
+    printf '%s\n' "$rb_path $rb_version" >>"$rb_run/installed"
+}
+
+# Retains the entry if it is not a version that this run has installed.
+rb_retain_later_edit() {
+    rb_exists "$rb_leaf" && [ -f "$rb_run/installed" ] || return 0
+    rb_read_version "$rb_leaf"
+    ! grep -qxF -e "$rb_path $rb_version" "$rb_run/installed" || return 0
+    rb_record=$rb_run/path-0
+    rb_retain_foreign_data link
 }
 
 # Succeeds if two paths refer to the same inode. Symbolic links are not followed.
@@ -187,6 +199,9 @@ rb_is_same_inode() {
 # Writes a file into a directory of the run. The file appears only when it is complete, so a repeated call keeps it.
 rb_stage_secret_file() { # path content mode owner
     rb_require_run_path "$1"
+    rb_require_private_parent "$1"
+    shift
+    set -- "$rb_leaf" "$@"
     if rb_exists "$1"; then rb_exit_already_done; fi
     rm -f -- "$1.part"
     printf '%s' "$2" >"$1.part"
@@ -194,8 +209,16 @@ rb_stage_secret_file() { # path content mode owner
     chmod "$3" "$1.part"
     sync "$1.part"
     rb_rename "$1.part" "$1"
-    rb_find_parent "$1"
-    sync "$rb_directory"
+    sync .
+}
+
+# Like rb_enter_with_private_path for the retained version, and also sets rb_staged to the name of the staged version.
+rb_enter_with_staged_path() { # path retained staged
+    rb_require_private_parent "$3"
+    exec 6<.
+    rb_staged=/proc/self/fd/6/${rb_leaf#./}
+    rb_enter_with_private_path "$1" "$2"
+    rb_is_same_mount /proc/self/fd/6/. . || rb_refuse "$3 and $rb_parent are on different file systems or mounts"
 }
 
 rb_install_file() { # staged path retained
@@ -204,76 +227,77 @@ rb_install_file() { # staged path retained
         rb_refuse "neither $1 nor $2 exists"
     fi
     if [ ! -f "$1" ] && [ ! -L "$1" ]; then rb_refuse "$1 is not a regular file"; fi
-    rb_find_parent "$2"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    rb_target=$rb_directory
-    rb_find_parent "$1"
-    rb_is_same_mount "$rb_directory" "$rb_target" || rb_refuse "$1 and $rb_target are on different file systems or mounts"
-    if rb_exists "$2"; then
+    rb_enter_with_staged_path "$2" "$3" "$1"
+    if rb_exists "$rb_leaf"; then
         # Only a symbolic link may replace a symbolic link. A regular file that was meant to replace the link's target
         # would replace the link instead.
-        if [ -L "$2" ]; then
-            [ -L "$1" ] || rb_refuse "$2 exists but is not a regular file"
-        elif [ ! -f "$2" ]; then
+        if [ -L "$rb_leaf" ]; then
+            [ -L "$rb_staged" ] || rb_refuse "$2 exists but is not a regular file"
+        elif [ ! -f "$rb_leaf" ]; then
             rb_refuse "$2 exists but is not a regular file"
         fi
-        if rb_exists "$3"; then
-            rb_is_same_inode "$2" "$3" || rb_refuse "$3 already exists"
+        if rb_exists "$rb_other"; then
+            rb_is_same_inode "$rb_leaf" "$rb_other" || rb_refuse "$3 already exists"
         else
-            ln -T -- "$2" "$3"
+            ln -P -T -- "$rb_leaf" "$rb_other"
         fi
-        if [ -e /sys/fs/selinux/enforce ]; then chcon -h --reference="$2" -- "$1"; fi
+        if [ -e /sys/fs/selinux/enforce ]; then chcon -h --reference="$rb_other" -- "$rb_staged"; fi
     else
         # This marker records that no file existed before, so that an undo never removes a file that runbook did not put
         # there.
-        : >"$3.none"
+        : >"$rb_other.none"
     fi
-    rb_find_parent "$3"
-    sync "$rb_directory"
-    rb_rename "$1" "$2"
-    sync "$rb_target"
+    rb_record_installed_version "$rb_staged"
+    sync "$rb_other_parent"
+    rb_rename "$rb_staged" "$rb_leaf"
+    sync .
 }
 
 rb_undo_install_file() { # path retained staged
-    if rb_exists "$3"; then
-        if rb_exists "$2" && rb_is_same_inode "$1" "$2"; then rm -- "$2"; fi
+    rb_exists "$2" || rb_exists "$2.none" || { rb_exists "$1" && rb_exists "$3"; } || rb_exit_already_done
+    rb_enter_with_staged_path "$@"
+    if rb_exists "$rb_staged"; then
+        if rb_exists "$rb_other" && rb_is_same_inode "$rb_leaf" "$rb_other"; then rm -- "$rb_other"; fi
         # An interrupted undo can leave the file under both names. In that case, the undo must continue.
-        if ! rb_exists "$2" && ! { rb_exists "$1" && rb_is_same_inode "$1" "$3"; }; then
-            rm -f -- "$2.none"
+        if ! rb_exists "$rb_other" && ! { rb_exists "$rb_leaf" && rb_is_same_inode "$rb_leaf" "$rb_staged"; }; then
+            rm -f -- "$rb_other.none"
             rb_exit_already_done
         fi
     else
-        if ! rb_exists "$2" && ! rb_exists "$2.none"; then rb_exit_already_done; fi
-        rb_exists "$1" || rb_refuse "neither $1 nor $3 exists"
-        ln -T -- "$1" "$3"
+        rb_exists "$rb_leaf" || rb_refuse "neither $1 nor $3 exists"
+        rb_retain_later_edit
+        ln -P -T -- "$rb_leaf" "$rb_staged"
     fi
-    if rb_exists "$2"; then
-        rb_rename "$2" "$1"
+    if rb_exists "$rb_other"; then
+        rb_rename "$rb_other" "$rb_leaf"
     else
-        rm -- "$1"
+        rm -- "$rb_leaf"
     fi
-    rb_find_parent "$1"
-    sync "$rb_directory"
-    rm -f -- "$2.none"
+    sync .
+    rm -f -- "$rb_other.none"
 }
 
 rb_set_attributes() { # path mode owner selinux-reference
-    rb_exists "$1" || rb_refuse "$1 does not exist"
-    chown -R -h -- "$3" "$1"
-    chmod -- "$2" "$1"
-    if [ -n "$4" ]; then chcon -R --reference="$4" -- "$1"; fi
-    sync "$1"
+    { rb_enter_work_parent "$1" && rb_exists "$rb_leaf"; } || rb_refuse "$1 does not exist"
+    rb_open_entry || rb_refuse "$1 is not a directory or a regular file"
+    chown -R -h -- "$3" "$rb_leaf"
+    chmod -- "$2" "$rb_pinned"
+    if [ -n "$4" ]; then chcon -R --reference="$4" -- "$rb_leaf"; fi
+    sync "$rb_pinned"
 }
 
 rb_extract_directory() { # archive path
     if [ -d "$2" ]; then rb_exit_already_done; fi
     if rb_exists "$2"; then rb_refuse "$2 exists but is not a directory"; fi
     [ -f "$1" ] || rb_refuse "$1 does not exist"
+    rb_require_private_parent "$1"
+    exec 8<"$rb_leaf"
+    rb_require_parent "$2"
     rb_find_parent "$2"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    tar --extract --file="$1" --directory=/ --no-recursion -- "${2#/}"
-    chmod ug-s -- "$2"
-    sync "$rb_directory"
+    tar --extract --file=- --strip-components="$(printf %s "${rb_directory%/}" | tr -cd / | wc -c)" --no-recursion -- "${2#/}" <&8
+    { [ -d "$rb_leaf" ] && rb_open_entry; } || rb_fail "$2 is not a directory in $1"
+    chmod ug-s -- "$rb_pinned"
+    sync .
 }
 
 rb_extract_files() { # archive destination path...
@@ -282,9 +306,10 @@ rb_extract_files() { # archive destination path...
     shift 2
     if rb_exists "$rb_destination"; then rb_exit_already_done; fi
     [ -f "$rb_archive" ] || rb_refuse "$rb_archive does not exist"
-    rb_find_parent "$rb_destination"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
-    rb_target=$rb_directory
+    rb_require_private_parent "$rb_archive"
+    exec 8<"$rb_leaf"
+    rb_require_private_parent "$rb_destination"
+    rb_destination=$rb_leaf
     # The number of path components to strip is the number of parent directories of the files.
     rb_find_parent "$1"
     rb_depth=$(printf %s "$rb_directory" | tr -cd / | wc -c)
@@ -294,7 +319,7 @@ rb_extract_files() { # archive destination path...
         shift
         set -- "$@" "${rb_path#/}"
     done
-    tar --extract --file="$rb_archive" --directory="$rb_destination.part" --strip-components="$rb_depth" -- "$@" || {
+    tar --extract --file=- --directory="$rb_destination.part" --strip-components="$rb_depth" -- "$@" <&8 || {
         rm -rf -- "$rb_destination.part"
         exit 1
     }
@@ -304,7 +329,7 @@ rb_extract_files() { # archive destination path...
     # shellcheck disable=SC2033,SC2086 # calls the binary; the option may be empty
     find "$rb_destination.part" -type f -exec sync $rb_datasync {} +
     rb_rename "$rb_destination.part" "$rb_destination"
-    sync "$rb_target"
+    sync .
 }
 
 # Copies a file and replaces a part of its content. The content stays inside the shell and is never passed as an
@@ -312,11 +337,13 @@ rb_extract_files() { # archive destination path...
 rb_copy_with_replacement() { # path copy part replacement
     if rb_exists "$2"; then rb_exit_already_done; fi
     [ -f "$1" ] || rb_refuse "$1 does not exist or is not a regular file"
-    rb_text=$(cat -- "$1" && echo .)
+    rb_open_source "$1"
+    rb_require_private_parent "$2"
+    rb_text=$(cat -- "$rb_source" && echo .)
     rb_text=${rb_text%.}
     case $rb_text in *"$3"*) ;; *) rb_refuse "$1 has changed since the plan was created" ;; esac
-    cp -a -- "$1" "$2.part"
-    printf '%s' "${rb_text%%"$3"*}$4${rb_text#*"$3"}" >"$2.part"
-    sync "$2.part"
-    rb_rename "$2.part" "$2"
+    cp -L --preserve=all -T -- "$rb_source" "$rb_leaf.part"
+    printf '%s' "${rb_text%%"$3"*}$4${rb_text#*"$3"}" >"$rb_leaf.part"
+    sync "$rb_leaf.part"
+    rb_rename "$rb_leaf.part" "$rb_leaf"
 }

@@ -2,6 +2,7 @@
 # The umask with which the shell started. The shell itself uses 077, but the files of the user get this one.
 rb_umask=${rb_umask:-0022}
 rb_run=
+rb_run_id=-
 rb_number=-
 # Read the same user ID that `id` reports, without starting a process.
 while read -r rb_field _ rb_uid _; do [ "$rb_field" != Uid: ] || break; done </proc/self/status
@@ -15,6 +16,7 @@ rb_if_exists=replace
 rb_validator=
 rb_edited_sum=
 rb_secrecy=public
+rb_is_tree_member=
 rb_terminal=
 if { command : </dev/tty; } 2>/dev/null; then rb_terminal=yes; fi
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin

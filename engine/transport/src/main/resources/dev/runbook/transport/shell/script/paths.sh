@@ -2,10 +2,11 @@
 # differs, and first writes a record of what it found. The undo action works from that record alone.
 #
 # The files of change number N in the run's directory are:
-#   path-N          the record: "MOUNT KIND DETAILS//PATH//EXTRA//", followed by "done" once the change is complete.
-#                   MOUNT is the length of the name of the mount point that the path was below
+#   path-N          the record: "MOUNT PARENT KIND DETAILS//PATH//EXTRA//", followed by "done VERSION" once the change is
+#                   complete. MOUNT is the length of the name of the mount point that the path was below, PARENT is the
+#                   identity and the owner of the parent directory, and VERSION is what the change left (entries.sh)
 #   path-N.files/   the holding directory, with the staged file "new" and the retained path "original"
-#   path-N.holding  the location of the holding directory, while that directory is on another file system
+#   path-N.holding  the location and identity of the holding directory, while it is on another file system
 # A resolved path never contains two adjacent slashes, so "//" can separate names that contain any other bytes.
 
 # Sets rb_text to the content of a file, without starting a process.
@@ -25,12 +26,16 @@ rb_read_path_record() {
     case $rb_text in *//*//*//*) ;; *) return 1 ;; esac
     rb_recorded_mount=${rb_text%% *}
     rb_text=${rb_text#* }
+    rb_recorded_parent=${rb_text%% *}
+    rb_text=${rb_text#* }
     rb_details=${rb_text%%//*}
     rb_text=${rb_text#*//}
     rb_path=${rb_text%%//*}
     rb_text=${rb_text#*//}
     rb_extra=${rb_text%%//*}
-    rb_progress=${rb_text#*//}
+    rb_text=${rb_text#*//}
+    rb_progress=${rb_text%% *}
+    rb_left_version=${rb_text#* }
 }
 
 # Sets rb_mount_point to the mount that a change of rb_path acts on. Only attributes belong to a directory itself.
@@ -52,16 +57,20 @@ rb_is_on_recorded_mount() {
 }
 
 # Fails in a directory with the append-only attribute, from which not even root could remove a new name again.
-rb_require_removable_names() { # directory
+rb_require_removable_names() {
     rb_has_command lsattr || return 0
-    rb_text=$(lsattr -d -- "$1" 2>/dev/null) || return 0
-    case ${rb_text%% *} in *a*) rb_fail "$1 is append-only, so a rollback could not remove $rb_path. Run \`chattr -a $1\` first" ;; esac
+    rb_text=$(lsattr -d . 2>/dev/null) || return 0
+    case ${rb_text%% *} in *a*)
+        rb_fail "$rb_parent is append-only, so a rollback could not remove $rb_path. Run \`chattr -a $rb_parent\` first"
+        ;;
+    esac
 }
 
 # Writes the record for rb_path, and syncs it together with the files that the undo action needs.
 rb_write_path_record() { # details extra file...
     rb_find_mount_point "$1"
-    printf '%s' "${#rb_mount_point} $1//$rb_path//$2//" >"$rb_record"
+    rb_recorded_parent=$(stat -c %i:%.9W:%u .)
+    printf '%s' "${#rb_mount_point} $rb_recorded_parent $1//$rb_path//$2//" >"$rb_record"
     shift 2
     if [ -f "$rb_record.holding" ]; then set -- "$@" "$rb_record.holding"; fi
     sync "$rb_record" "$rb_run" "$@"
@@ -75,62 +84,56 @@ rb_begin_path_change() { # number
     rb_undo_recorded_change
 }
 
-rb_finish_path_change() { # path-to-sync...
+rb_finish_path_change() { # version path-to-sync...
+    rb_left_version=$1
+    shift
     [ $# = 0 ] || sync "$@"
-    printf 'done' >>"$rb_record"
+    printf '%s' "done $rb_left_version" >>"$rb_record"
 }
 
-# Sets rb_path to a path whose parent directories are resolved, and rb_parent to the directory that contains it. Fails
-# if that directory does not exist.
-rb_resolve_parent() { # path
-    rb_find_parent "$1"
-    cd -P -- "$rb_directory" 2>/dev/null || return 1
-    rb_parent=/${PWD#"${PWD%%[!/]*}"}
-    rb_path=${rb_parent%/}/${1##*/}
-    cd /
-}
-
-rb_require_parent() { # path
-    rb_resolve_parent "$1" && return 0
-    [ ! -d "$rb_directory" ] || rb_refuse "cannot enter directory $rb_directory: permission denied"
-    [ ! -e "$rb_directory" ] || rb_refuse "$rb_directory is not a directory"
-    rb_refuse "directory $rb_directory does not exist"
-}
-
-# Sets rb_path to a path in which every symbolic link is resolved, including a link whose target does not exist.
-rb_follow_links() { # path
-    case ${1##*/} in . | ..) ;; *) if [ ! -L "$1" ] && rb_resolve_parent "$1"; then return 0; fi ;; esac
-    rb_path=$(realpath -m -- "$1" && echo .) || rb_refuse "cannot resolve the symbolic links in $1"
-    rb_path=${rb_path%??}
-    [ "$rb_path" != / ] || rb_refuse "$1 is the root directory"
-}
-
-# Sets rb_holding to the holding directory of rb_record, which need not exist.
+# Sets rb_holding to the holding directory of rb_record, which need not exist, and rb_held to a name of that directory
+# that no other user can replace.
 rb_find_holding() {
-    rb_holding=$rb_record.files
+    rb_holding=$rb_record.files rb_holding_identity=
     if rb_read_whole_file "$rb_record.holding"; then
-        case $rb_text in /*//*//)
+        case $rb_text in /*//*//*)
             rb_holding=${rb_text%%//*}
             rb_text=${rb_text#*//}
-            rb_staging_prefix=${rb_text%//}
+            rb_staging_prefix=${rb_text%%//*}
+            rb_holding_identity=${rb_text#*//}
             ;;
         esac
     fi
-    # Other users may be able to write to the directory that contains the holding directory.
-    # shellcheck disable=SC3067 # -O is in dash, bash and busybox
-    if rb_exists "$rb_holding" && { [ -L "$rb_holding" ] || [ ! -O "$rb_holding" ]; }; then
-        rb_fail "$rb_holding is not the directory that this run created"
-    fi
+    rb_held=$rb_holding
+    [ "$rb_holding" != "$rb_record.files" ] || return 0
+    # The name of a closed descriptor does not exist, even if another user creates the directory later.
+    exec 6<&-
+    rb_held=/proc/self/fd/6
+    if rb_exists "$rb_holding"; then rb_open_holding; fi
 }
 
-# Creates a private holding directory that a rename can reach from the given directory. Only a rename keeps hard links
+# Other users may be able to write to the directory that contains the holding directory. A holding directory without a
+# recorded identity has never been used.
+rb_open_holding() {
+    if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding" && rb_is_private "$rb_held/."; then
+        if [ -n "$rb_holding_identity" ]; then
+            # Some file systems, such as FAT, number their inodes again at every mount.
+            if rb_has_identity "$rb_held/." "$rb_holding_identity" || ! rb_is_shared_directory "$rb_held/.."; then return 0; fi
+        elif [ -z "$(ls -A "$rb_held/.")" ]; then
+            return 0
+        fi
+    fi
+    rb_fail "$rb_holding is not the directory that this run created"
+}
+
+# Creates a private holding directory that a rename can reach from the working directory. Only a rename keeps hard links
 # and every attribute, works on a full disk, and takes no time for a large tree. If the run's directory is on another
 # file system, the top of the path's own file system is used, which programs are least likely to read.
-rb_create_holding() { # directory
-    rb_staging_prefix=${1%/}/.runbook-$rb_run_id.$$.new
-    rb_top=$1
-    rb_directory=$1
-    set -- "$1"
+rb_create_holding() {
+    rb_staging_prefix=${rb_parent%/}/.runbook-$rb_run_id.$$.new
+    rb_top=$rb_parent
+    rb_directory=$rb_parent
+    set -- "$rb_parent"
     while [ "$rb_directory" != / ]; do
         rb_find_parent "$rb_directory"
         set -- "$@" "$rb_directory"
@@ -151,81 +154,96 @@ rb_create_holding() { # directory
         rb_holding=${rb_top%/}/.runbook-$rb_run_id.$$.${rb_record##*/}
     fi
     printf '%s' "$rb_holding//$rb_staging_prefix//" >"$rb_record.holding"
-    mkdir -m 700 -- "$rb_holding"
+    if [ "$rb_holding" = "$rb_record.files" ]; then
+        rb_held=$rb_holding
+        mkdir -m 700 -- "$rb_holding"
+        return
+    fi
+    (rb_enter_physical_directory "$rb_top" || rb_fail_because_replaced "$rb_top"; mkdir -m 700 -- "./${rb_holding##*/}") || return
+    rb_held=/proc/self/fd/6 rb_holding_identity=
+    rb_open_holding
+    rb_read_identity "$rb_held/."
+    printf '%s' "$rb_identity" >>"$rb_record.holding"
 }
 
 # Creates the empty file "new" in the holding directory. The file starts in the destination directory, so that it
 # inherits that directory's group, default ACL and SELinux label.
 rb_stage_new_file() { # private|default
-    rb_require_removable_names "$rb_parent"
+    rb_require_removable_names
+    rb_staged=./${rb_staging_prefix##*/}.file
     if [ "$1" = private ]; then
-        rb_staged=$(mktemp -- "$rb_staging_prefix.XXXXXX")
+        rb_staged=$(mktemp -- "$rb_staged.XXXXXX")
     else
-        rb_staged=$rb_staging_prefix.file
         (
             umask "$rb_umask"
             set -C
             : >"$rb_staged"
         )
     fi
-    rb_rename "$rb_staged" "$rb_holding/new"
-    if [ -L "$rb_holding/new" ] || [ ! -f "$rb_holding/new" ] || [ -s "$rb_holding/new" ]; then
-        rb_fail "another process replaced the temporary file $rb_staged"
+    rb_rename "$rb_staged" "$rb_held/new"
+    # shellcheck disable=SC3067 # -O is in dash, bash and busybox
+    if [ -L "$rb_held/new" ] || [ ! -f "$rb_held/new" ] || [ -s "$rb_held/new" ] || [ ! -O "$rb_held/new" ] ||
+        { [ "$1" = private ] && ! rb_is_private "$rb_held/new" && rb_is_shared_directory .; }; then
+        rb_fail_because_replaced "the temporary file for $rb_path"
     fi
 }
 
 # Retains rb_path without removing it. Some file systems have no hard links, and only root may link to the files of
 # other users.
 rb_link_original() {
-    ln -P -T -- "$rb_path" "$rb_holding/original" 2>/dev/null || rb_exists "$rb_holding/original" ||
-        cp -a -T -- "$rb_path" "$rb_holding/original"
+    ln -P -T -- "$rb_leaf" "$rb_held/original" 2>/dev/null || rb_exists "$rb_held/original" ||
+        cp -a -T -- "$rb_leaf" "$rb_held/original"
 }
 
-# Moves the staged file or link to rb_path with one rename, and retains what it replaces.
+# Moves the staged file or link to the entry with one rename, and retains what it replaces.
 rb_install_staged_path() { # secret|public
     rb_change=created
-    if rb_exists "$rb_path"; then
+    if rb_exists "$rb_leaf"; then
         rb_change=replaced
         rb_link_original
     fi
-    rb_version=secret
-    [ "$1" = secret ] || rb_version=$(stat -c %s:%.9Y -- "$rb_holding/new")
-    # A file that is only partly secret has a version too, so that a rollback retains the edits of other programs.
-    [ "$rb_secrecy" = public ] || rb_version="$rb_version secret"
-    set -- "$rb_holding"
-    if [ ! -L "$rb_holding/new" ] && [ -r "$rb_holding/new" ]; then set -- "$@" "$rb_holding/new"; fi
-    rb_write_path_record "$rb_change $rb_version" - "$@"
-    rb_require_edited_version "$rb_path"
-    rb_replace_path_with "$rb_holding/new" rb_rename
+    rb_read_version "$rb_held/new"
+    rb_change="$rb_change $rb_version"
+    [ "$1 $rb_secrecy" = 'public public' ] || rb_change="$rb_change secret"
+    set -- "$rb_held"
+    if [ ! -L "$rb_held/new" ] && [ -r "$rb_held/new" ]; then set -- "$@" "$rb_held/new"; fi
+    rb_write_path_record "$rb_change" - "$@"
+    rb_require_edited_version "$rb_leaf"
+    rb_replace_path_with "$rb_held/new" rb_rename
     # A write between the check and the rename has gone to the retained file.
-    rb_require_edited_version "$rb_holding/original"
-    rb_finish_path_change "$rb_parent"
+    rb_require_edited_version "$rb_held/original"
+    rb_finish_path_change "$rb_version" .
 }
 
 rb_read_attributes() { # path
-    rb_text=$(stat -c '%a %u %g %s %.9X %.9Y %h' -- "$1")
+    rb_text=$(rb_stat_entry '%a %u %g %s %.9X %.9Y %h %i:%.9W' "$1")
     # shellcheck disable=SC2086 # split into fields on purpose
     set -- $rb_text
     rb_old_mode=$1 rb_old_uid=$2 rb_old_gid=$3 rb_old_size=$4 rb_old_accessed=$5 rb_old_modified=$6 rb_old_links=$7
+    rb_old_identity=$8
 }
 
 # Sets rb_new_owner and rb_new_mode to the arguments of chown and chmod, or to nothing if rb_read_attributes found the
 # requested values. Even a chown to the current owner would clear the setuid bit and the capabilities.
-rb_compare_attributes() { # mode uid gid
+rb_compare_attributes() { # path mode uid gid
+    rb_compared=$1
+    shift
     rb_new_owner=
     rb_new_mode=
     if [ "${2:-$rb_old_uid}:${3:-$rb_old_gid}" != "$rb_old_uid:$rb_old_gid" ]; then
         rb_new_owner=+${2:-$rb_old_uid}:+${3:-$rb_old_gid}
     fi
     [ -n "$1" ] || return 0
-    rb_evaluate_mode "$1" "$rb_old_mode" "$rb_path"
+    rb_evaluate_mode "$1" "$rb_old_mode" "$rb_compared"
     if [ -n "$rb_new_owner" ] || [ "$((0$rb_mode))" != "$((0$rb_old_mode))" ]; then rb_new_mode=$1; fi
 }
 
-rb_apply_attributes() { # path
-    [ -z "$rb_new_owner" ] || chown -h -- "$rb_new_owner" "$1"
+rb_apply_attributes() { # pinned-or-private-path
+    if [ -n "$rb_new_owner" ]; then
+        if rb_is_link "$1"; then chown -h -- "$rb_new_owner" "$1"; else chown -- "$rb_new_owner" "$1"; fi
+    fi
     case $rb_new_mode in *[!0-7]*)
-        rb_mode=$(stat -c %a -- "$1")
+        rb_mode=$(rb_stat_entry %a "$1")
         rb_evaluate_mode "$rb_new_mode" "$rb_mode" "$1"
         rb_new_mode=$rb_mode
         ;;
@@ -240,35 +258,60 @@ rb_apply_attributes_to_new_path() { # path mode uid gid
     rb_apply_attributes "$1"
 }
 
-# Changes the attributes of the existing rb_path in place, after rb_read_attributes.
+# Changes the attributes of the pinned entry in place.
 rb_change_in_place() { # mode uid gid touch|keep
-    rb_compare_attributes "$1" "$2" "$3"
+    if [ -n "$1" ] || [ "$4" = touch ]; then ! rb_is_link "$rb_pinned" || rb_fail_because_replaced "$rb_path"; fi
+    rb_read_attributes "$rb_pinned"
+    rb_compare_attributes "$rb_pinned" "$1" "$2" "$3"
     [ -n "$rb_new_owner$rb_new_mode" ] || [ "$4" = touch ] || rb_exit_already_done
     # Anyone who may write to a file can set its times to the present, but only its owner can set them back.
     [ "$4" = keep ] || [ "$rb_uid" = 0 ] || [ "$rb_uid" = "$rb_old_uid" ] ||
         rb_refuse "$rb_path belongs to user ID $rb_old_uid, and only that user or root could restore its times"
-    if [ "$rb_uid" != 0 ] && { [ -n "$rb_new_owner" ] || { [ -n "$rb_new_mode" ] && [ -g "$rb_path" ]; }; }; then
+    if [ "$rb_uid" != 0 ] && { [ -n "$rb_new_owner" ] || { [ -n "$rb_new_mode" ] && [ -g "$rb_pinned" ]; }; }; then
         case " $(id -G) " in
             *" $rb_old_gid "*) ;;
             *) rb_refuse "only a member of group $rb_old_gid or root could restore the group and setgid bit of $rb_path" ;;
         esac
     fi
-    rb_details="attributes $rb_old_mode $rb_old_uid $rb_old_gid $4 $rb_old_accessed $rb_old_modified"
-    if [ -n "$rb_new_owner" ] && [ -f "$rb_path" ] && [ "$rb_uid" = 0 ]; then
-        # chown clears the capabilities, and cp is the only tool on every host that can save them.
-        cp --attributes-only --preserve=all -T -- "$rb_path" "$rb_record.attributes"
-        rb_write_path_record "$rb_details" - "$rb_record.attributes"
-    else
-        rb_write_path_record "$rb_details" -
+    rb_details="attributes $rb_old_mode $rb_old_uid $rb_old_gid $4 $rb_old_accessed $rb_old_modified $rb_old_identity"
+    rb_sum=- rb_saved=
+    if [ -f "$rb_pinned" ] && ! rb_is_link "$rb_pinned"; then
+        if [ -n "$rb_new_owner" ] && [ "$rb_uid" = 0 ]; then
+            # chown clears the capabilities, and cp is the only tool on every host that can save them.
+            rb_saved=$rb_record.attributes
+            rb_copy_attributes "$rb_pinned" "$rb_saved"
+        fi
+        # The undo must not give the privileges of a program to other content. The owner can forge size and time.
+        if [ -r "$rb_pinned" ] && { [ $((0$rb_old_mode & 06000)) != 0 ] || { [ -n "$rb_saved" ] && [ -x "$rb_pinned" ]; }; }; then
+            rb_compute_sha256 "$rb_pinned"
+        fi
+    elif [ -n "$rb_new_owner" ] && [ -d "$rb_pinned" ] && ! rb_is_link "$rb_pinned" && ! rb_has_acl "$rb_pinned"; then
+        rb_sum=no-acl
     fi
-    rb_apply_attributes "$rb_path"
-    [ "$4" = keep ] || touch -c -- "$rb_path"
+    rb_write_path_record "$rb_details" "$rb_sum" ${rb_saved:+"$rb_saved"}
+    rb_apply_attributes "$rb_pinned"
+    [ "$4" = keep ] || touch -c -- "$rb_pinned"
     rb_sync_attributes
-    rb_finish_path_change
+    rb_read_version "$rb_pinned"
+    rb_finish_path_change "$rb_version"
+}
+
+rb_copy_attributes() { # from to
+    cp -L --attributes-only --preserve=all -T -- "$1" "$2"
+}
+
+rb_has_acl() { # path
+    case $(ls -ld -- "$1") in ??????????+*) ;; *) return 1 ;; esac
 }
 
 rb_sync_attributes() {
-    if { [ -f "$rb_path" ] || [ -d "$rb_path" ]; } && [ -r "$rb_path" ]; then sync "$rb_path"; fi
+    if ! rb_is_link "$rb_pinned" && { [ -f "$rb_pinned" ] || [ -d "$rb_pinned" ]; } && [ -r "$rb_pinned" ]; then sync "$rb_pinned"; fi
+}
+
+rb_change_target_in_place() { # path mode uid gid touch|keep
+    rb_require_target "$1"
+    shift
+    rb_with_pinned_entry rb_change_in_place "$@"
 }
 
 rb_set_path_attributes() { # number path mode uid gid file|any|optional
@@ -276,24 +319,20 @@ rb_set_path_attributes() { # number path mode uid gid file|any|optional
     [ -e "$2" ] || [ "$6" != optional ] || rb_exit_already_done
     [ -e "$2" ] || rb_refuse "$2 does not exist"
     if [ "$6" = file ] && [ -d "$2" ]; then rb_refuse "$2 is a directory"; fi
-    rb_follow_links "$2"
-    rb_read_attributes "$rb_path"
-    rb_change_in_place "$3" "$4" "$5" keep
+    rb_change_target_in_place "$2" "$3" "$4" "$5" keep
 }
 
 rb_touch_path() { # number path mode uid gid
     rb_begin_path_change "$1"
     if [ -e "$2" ]; then
-        rb_follow_links "$2"
-        rb_read_attributes "$rb_path"
-        rb_change_in_place "$3" "$4" "$5" touch
+        rb_change_target_in_place "$2" "$3" "$4" "$5" touch
         return 0
     fi
     [ ! -L "$2" ] || rb_refuse "$2 is a symbolic link whose target does not exist"
     rb_require_parent "$2"
-    rb_create_holding "$rb_parent"
+    rb_create_holding
     rb_stage_new_file default
-    rb_apply_attributes_to_new_path "$rb_holding/new" "$3" "$4" "$5"
+    rb_apply_attributes_to_new_path "$rb_held/new" "$3" "$4" "$5"
     rb_install_staged_path public
 }
 
@@ -308,24 +347,26 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
     fi
     rb_require_parent "$rb_destination"
     rb_replaces_file=
-    if [ -e "$rb_path" ] && [ ! -L "$rb_path" ]; then
-        [ -f "$rb_path" ] || rb_refuse "$rb_path is not a regular file"
+    if [ -e "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+        [ -f "$rb_leaf" ] || rb_refuse "$rb_path is not a regular file"
         rb_replaces_file=yes
-        rb_read_attributes "$rb_path"
-        if [ "$rb_old_size" = "$9" ] && [ -r "$rb_path" ]; then
-            rb_compute_sha256 "$rb_path"
+        rb_open_entry || rb_refuse "cannot read $rb_path: permission denied"
+        rb_require_edited_version "$rb_pinned"
+        rb_read_attributes "$rb_pinned"
+        if [ "$rb_old_size" = "$9" ]; then
+            rb_compute_sha256 "$rb_pinned"
             if [ "$rb_sum" = "${10}" ]; then
                 rb_change_in_place "$3" "$4" "$5" keep
                 return 0
             fi
         fi
-        rb_is_same_mount "$rb_path" "$rb_parent" || rb_refuse "$rb_path is a mount point"
+        rb_is_same_mount "$rb_pinned" . || rb_refuse "$rb_path is a mount point"
     fi
-    rb_create_holding "$rb_parent"
+    rb_create_holding
     rb_staged_mode=$3
     if [ -n "$rb_replaces_file" ]; then
-        : >"$rb_holding/new"
-    elif [ -L "$rb_path" ] && [ "$3" = "${3#[0-7]}" ]; then
+        : >"$rb_held/new"
+    elif [ -L "$rb_leaf" ] && [ "$3" = "${3#[0-7]}" ]; then
         rb_stage_new_file default
     else
         rb_stage_new_file private
@@ -333,24 +374,24 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
         case $3 in [0-7]*) ;; *) rb_staged_mode=$((rb_mode / 64))$((rb_mode / 8 % 8))$((rb_mode % 8))${3:+,$3} ;; esac
     fi
     if [ "$7" = upload ]; then
-        cat -- "$rb_run/$8" >"$rb_holding/new"
+        cat -- "$rb_run/$8" >"$rb_held/new"
     elif [ "$7" = file ]; then
-        cat -- "$8" >"$rb_holding/new"
+        cat -- "$8" >"$rb_held/new"
     elif [ "$7" = base64 ]; then
-        printf '%s' "$8" | base64 -d >"$rb_holding/new"
+        printf '%s' "$8" | base64 -d >"$rb_held/new"
     else
         # The shell's built-in printf reports a full disk as an I/O error.
-        printf '%s' "$8" >"$rb_holding/new" || rb_fail "cannot write $rb_path. Is its file system full?"
+        printf '%s' "$8" >"$rb_held/new" || rb_fail "cannot write $rb_path. Is its file system full?"
     fi
     if [ -n "$rb_replaces_file" ]; then
         # The attributes follow the content, because a write clears the capabilities.
-        cp --attributes-only --preserve=all -T -- "$rb_path" "$rb_holding/new"
-        [ "$9" = 0 ] || [ -s "$rb_holding/new" ] || rb_fail "cp --attributes-only truncates files on this host"
-        touch -c -- "$rb_holding/new"
-        rb_compare_attributes "$3" "$4" "$5"
-        rb_apply_attributes "$rb_holding/new"
+        rb_copy_attributes "$rb_pinned" "$rb_held/new"
+        [ "$9" = 0 ] || [ -s "$rb_held/new" ] || rb_fail "cp --attributes-only truncates files on this host"
+        touch -c -- "$rb_held/new"
+        rb_compare_attributes "$rb_pinned" "$3" "$4" "$5"
+        rb_apply_attributes "$rb_held/new"
     else
-        rb_apply_attributes_to_new_path "$rb_holding/new" "$rb_staged_mode" "$4" "$5"
+        rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
     fi
     [ -z "$rb_validator" ] || rb_validate_staged_file "$7"
     if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
@@ -359,15 +400,17 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
 rb_ensure_link() { # number path target [replace]
     rb_begin_path_change "$1"
     rb_require_parent "$2"
-    if [ -L "$rb_path" ]; then
-        [ "$(readlink -n -- "$rb_path" && echo .)" != "$3." ] || rb_exit_already_done
-    elif [ -e "$rb_path" ] && { [ -z "${4:-}" ] || [ -d "$rb_path" ]; }; then
+    if [ -L "$rb_leaf" ]; then
+        [ "$(readlink -n -- "$rb_leaf" && echo .)" != "$3." ] || rb_exit_already_done
+    elif [ -e "$rb_leaf" ] && { [ -z "${4:-}" ] || [ -d "$rb_leaf" ]; }; then
         rb_refuse "$2 exists and is not a symbolic link"
     fi
-    rb_create_holding "$rb_parent"
-    rb_require_removable_names "$rb_parent"
-    ln -s -T -- "$3" "$rb_staging_prefix.link"
-    rb_rename "$rb_staging_prefix.link" "$rb_holding/new"
+    rb_create_holding
+    rb_require_removable_names
+    rb_staged=./${rb_staging_prefix##*/}.link
+    ln -s -T -- "$3" "$rb_staged"
+    rb_rename "$rb_staged" "$rb_held/new"
+    [ "$(readlink -n -- "$rb_held/new" && echo .)" = "$3." ] || rb_fail_because_replaced "the temporary link for $rb_path"
     rb_install_staged_path public
 }
 
@@ -375,42 +418,48 @@ rb_ensure_directory() { # number path mode uid gid update|keep
     rb_begin_path_change "$1"
     if [ -d "$2" ]; then
         [ "$6" = update ] || rb_exit_already_done
-        rb_follow_links "$2"
-        rb_read_attributes "$rb_path"
-        rb_change_in_place "$3" "$4" "$5" keep
+        rb_change_target_in_place "$2" "$3" "$4" "$5" keep
         return 0
     fi
-    rb_wanted=$2
-    if [ -L "$2" ] && [ "$6" = update ]; then
-        rb_follow_links "$2"
-        rb_wanted=$rb_path
+    if [ ! -L "$2" ] || [ "$6" != update ]; then
+        rb_directory=$2
+        until rb_exists "$rb_directory"; do rb_find_parent "$rb_directory"; done
+        [ -d "$rb_directory" ] || rb_refuse "$rb_directory exists but is not a directory"
     fi
-    rb_directory=$rb_wanted
-    until rb_exists "$rb_directory"; do
-        rb_first_missing=$rb_directory
-        rb_find_parent "$rb_directory"
+    rb_enter_target "$2" || [ ! -d "$rb_leaf" ] || rb_refuse_missing_parent
+    if rb_exists "$rb_leaf"; then rb_refuse "$rb_path exists but is not a directory"; fi
+    case $rb_unwalked/ in */../*) rb_refuse "directory $rb_path does not exist" ;; esac
+    rb_remaining=
+    while [ -n "$rb_unwalked" ]; do
+        case ${rb_unwalked##*/} in '' | .) ;; *) rb_remaining=/${rb_unwalked##*/}$rb_remaining ;; esac
+        rb_unwalked=${rb_unwalked%/*}
     done
-    [ -d "$rb_directory" ] || rb_refuse "$rb_directory exists but is not a directory"
-    rb_remaining=${rb_wanted#"$rb_first_missing"}
-    case $rb_first_missing$rb_remaining/ in "$rb_first_missing"*/../*) rb_refuse "directory $rb_first_missing does not exist" ;; esac
-    rb_require_parent "$rb_first_missing"
-    rb_require_removable_names "$rb_parent"
+    rb_require_removable_names
     rb_write_path_record directories "$rb_path$rb_remaining"
-    rb_new_directory=$rb_path
-    rb_directory_mode=$3 rb_directory_uid=$4 rb_directory_gid=$5
-    set -- "$rb_parent"
+    rb_directory_mode=$3 rb_directory_uid=$4 rb_directory_gid=$5 rb_first_version=
+    set -- "$rb_parent/."
     umask "$rb_umask"
     while :; do
-        mkdir -- "$rb_new_directory"
-        rb_apply_attributes_to_new_path "$rb_new_directory" "$rb_directory_mode" "$rb_directory_uid" "$rb_directory_gid"
-        if [ -r "$rb_new_directory" ]; then set -- "$@" "$rb_new_directory"; fi
+        mkdir -- "$rb_leaf"
+        rb_with_pinned_entry rb_set_up_new_directory "$rb_directory_mode" "$rb_directory_uid" "$rb_directory_gid"
+        [ -n "$rb_first_version" ] || { rb_read_version "$rb_pinned" && rb_first_version=$rb_version; }
+        if [ -r "$rb_leaf" ]; then set -- "$@" "$rb_path/."; fi
         [ -n "$rb_remaining" ] || break
+        rb_descend || rb_fail "cannot enter directory $rb_path"
         rb_remaining=${rb_remaining#/}
         rb_name=${rb_remaining%%/*}
-        rb_new_directory=$rb_new_directory/$rb_name
+        rb_parent=$rb_path rb_path=$rb_path/$rb_name rb_leaf=./$rb_name
         rb_remaining=${rb_remaining#"$rb_name"}
     done
-    rb_finish_path_change "$@"
+    rb_finish_path_change "$rb_first_version" "$@"
+}
+
+rb_set_up_new_directory() { # mode uid gid
+    [ -n "$1$2$3" ] || return 0
+    if rb_is_link "$rb_pinned" || [ ! -d "$rb_pinned" ] || [ -n "$(ls -A "$rb_pinned")" ]; then
+        rb_fail_because_replaced "$rb_path"
+    fi
+    rb_apply_attributes_to_new_path "$rb_pinned" "$@"
 }
 
 # Succeeds if a file system is mounted on or below a resolved path. A rename would take such a mount along.
@@ -442,13 +491,12 @@ rb_remove_path() { # number path
     fi
     rb_require_parent "$2"
     if rb_contains_mount "$rb_path"; then rb_refuse "cannot remove $2, because a file system is mounted on $rb_item"; fi
-    cd -P -- "$rb_run"
-    case $PWD/ in "$rb_path"/*) rb_refuse "cannot remove $2, because it contains the directory of this run" ;; esac
-    rb_create_holding "$rb_parent"
-    rb_write_path_record removed - "$rb_holding"
+    case $(cd -P -- "$rb_run" && pwd)/ in "$rb_path"/*) rb_refuse "cannot remove $2, because it contains the directory of this run" ;; esac
+    rb_create_holding
+    rb_write_path_record removed - "$rb_held"
     # mv may have to copy, because an overlay file system cannot rename a directory of its lower layer.
-    mv -T -- "$rb_path" "$rb_holding/original"
-    rb_finish_path_change "$rb_parent" "$rb_holding"
+    mv -T -- "$rb_leaf" "$rb_held/original"
+    rb_finish_path_change absent . "$rb_held"
 }
 
 rb_restore_path() { # number
@@ -460,31 +508,96 @@ rb_restore_path() { # number
 # Undoes the change in rb_record, however far it got, and deletes its files. May itself be interrupted and repeated.
 rb_undo_recorded_change() {
     [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || return 0
+    if [ -e "$rb_record.skip" ]; then
+        rb_skip_recorded_change
+        return 0
+    fi
     rb_staging_prefix=
     rb_find_holding
     if rb_read_path_record; then
-        rb_is_on_recorded_mount ||
-            rb_fail "cannot restore $rb_path, because a file system has been mounted or unmounted above it since the" \
-                "change, and the path now leads to the mount on $rb_mount_point. Return the mounts to their earlier state"
-        rb_find_parent "$rb_path"
-        rb_parent=$rb_directory
         # shellcheck disable=SC2086 # split into fields on purpose
         set -- $rb_details
-        case $1 in
-            attributes) rb_undo_attributes "$2" "$3" "$4" "$5" "$6" "$7" ;;
-            directories) rb_undo_directories ;;
-            created | replaced) if rb_was_installed; then rb_undo_installation "$1" "$2"; fi ;;
-            removed) rb_undo_removal ;;
-            link-owner) rb_undo_link_owner "$2" "$3" ;;
-            group) rb_undo_group ;;
-            tree) rb_undo_tree "$2" ;;
-        esac
+        if [ "$1" = group ]; then
+            rb_undo_group
+        elif rb_enter_changed_directory "$1"; then
+            case $1 in
+                attributes) rb_undo_attributes "$2" "$3" "$4" "$5" "$6" "$7" "$8" ;;
+                directories) rb_undo_directories ;;
+                created | replaced) if rb_was_installed; then rb_undo_installation "$1" "$2"; fi ;;
+                removed) rb_undo_removal ;;
+                tree) rb_undo_tree "$2" ;;
+            esac
+        fi
+    fi
+    rb_delete_record
+}
+
+rb_delete_record() {
+    set +f
+    if [ -n "$rb_staging_prefix" ] && rb_enter_recorded_parent "$rb_staging_prefix"; then
+        # A staged directory is empty. One that is not empty was given that name by another user.
+        for rb_item in "$rb_leaf".*; do
+            if [ -d "$rb_item" ] && [ ! -L "$rb_item" ]; then rmdir --ignore-fail-on-non-empty -- "$rb_item"; else rm -f -- "$rb_item"; fi
+        done
     fi
     # The record goes first, because it would be misread without the holding directory.
-    set -- "$rb_record" "$rb_record.attributes" "$rb_holding"
+    if [ "$rb_held" = "$rb_holding" ]; then
+        rm -rf --one-file-system -- "$rb_record" "$rb_record.attributes" "$rb_holding" "$rb_record.holding"
+    else
+        rm -f -- "$rb_record" "$rb_record.attributes"
+        rb_delete_holding
+        rm -f -- "$rb_record.holding"
+    fi
+}
+
+# The directory is emptied through its descriptor, so that no other directory can take its place.
+rb_delete_holding() {
+    [ -d "$rb_held" ] || return 0
     set +f
-    [ -z "$rb_staging_prefix" ] || set -- "$@" "$rb_staging_prefix".*
-    rm -rf --one-file-system -- "$@" "$rb_record.holding"
+    rm -rf --one-file-system -- "${rb_held:?}"/* && rmdir -- "$rb_holding"
+}
+
+# Enters the directory of the change in rb_record. Returns 1 if nothing is left to undo there, and fails if the
+# directory is not the one that the step changed.
+rb_enter_changed_directory() { # kind
+    rb_entered=0
+    rb_enter_recorded_parent "$rb_path" || rb_entered=$?
+    [ "$rb_entered" = 2 ] || rb_is_on_recorded_mount ||
+        rb_fail "cannot restore $rb_path, because a file system has been mounted or unmounted above it since the" \
+            "change, and the path now leads to the mount on $rb_mount_point. Return the mounts to their earlier state"
+    case $rb_entered:$1 in
+        0:*) if rb_has_identity . "${rb_recorded_parent%:*}" || rb_is_restored_directory; then return 0; fi ;;
+        2:* | 1:replaced | 1:removed) ;;
+        *)
+            rb_send_message note "$rb_path was not restored, because its directory has been moved or removed."
+            return 1
+            ;;
+    esac
+    rb_fail "cannot restore $rb_path, because $rb_parent is no longer the directory that this run changed. Another user" \
+        "or program has moved, removed or replaced it. Move the original directory back, or run" \
+        "\`touch $rb_record.skip\` on the host to leave the path as it is. Then repeat the rollback"
+}
+
+# The undo of a later step, such as the removal of a package, may have brought the directory back as a copy.
+rb_is_restored_directory() {
+    [ "$(stat -c %u .)" = "${rb_recorded_parent##*:}" ] && rb_read_version "$rb_leaf" &&
+        [ "$rb_version" = "$rb_left_version" ] && ! rb_has_shared_ancestor
+}
+
+# Gives up a change at the operator's request. The original is retained like the data of another program.
+rb_skip_recorded_change() {
+    rb_read_path_record || rb_path="The path of $rb_record"
+    set -- "$rb_record"
+    rb_choose_displaced_record
+    for rb_item in .files .holding; do [ ! -e "$1$rb_item" ] || mv -T -- "$1$rb_item" "$rb_record$rb_item"; done
+    rb_holding=$rb_record.files
+    if rb_read_whole_file "$rb_record.holding"; then
+        case $rb_text in "$1.files//"*) rm -- "$rb_record.holding" ;; *) rb_holding=${rb_text%%//*} ;; esac
+    fi
+    rm -f -- "$1" "$1.attributes" "$1.skip"
+    rb_text="$rb_path was left as it is, as requested."
+    if rb_exists "$rb_holding/original"; then rb_text="$rb_text Its original is in $rb_holding/original"; fi
+    rb_send_message note "$rb_text"
 }
 
 # mv refuses to replace a file with a link that leads to it. In a holding directory, that is true of an ordinary link
@@ -492,98 +605,181 @@ rb_undo_recorded_change() {
 rb_replace_path_with() { # source rename-command...
     rb_replacement=$1
     shift
-    if [ -L "$rb_replacement" ] && [ -e "$rb_replacement" ] && [ -e "$rb_path" ] &&
-        [ "$(stat -L -c %d:%i -- "$rb_replacement")" = "$(stat -c %d:%i -- "$rb_path")" ]; then
-        ln -f -P -T -- "$rb_replacement" "$rb_path"
+    if [ -L "$rb_replacement" ] && [ -e "$rb_replacement" ] && [ -e "$rb_leaf" ] &&
+        [ "$(stat -L -c %d:%i -- "$rb_replacement")" = "$(stat -c %d:%i -- "$rb_leaf")" ]; then
+        ln -f -P -T -- "$rb_replacement" "$rb_leaf"
         rm -f -- "$rb_replacement"
     else
-        "$@" "$rb_replacement" "$rb_path"
+        "$@" "$rb_replacement" "$rb_leaf"
     fi
 }
 
 rb_was_installed() {
-    ! rb_exists "$rb_holding/new" || { [ -L "$rb_path" ] && rb_is_same_inode "$rb_path" "$rb_holding/new"; }
+    ! rb_exists "$rb_held/new" || { [ -L "$rb_leaf" ] && rb_is_same_inode "$rb_leaf" "$rb_held/new"; }
 }
 
 rb_require_holding() {
-    [ -d "$rb_holding" ] || rb_fail "cannot restore $rb_path, because its retained copy in $rb_holding no longer exists"
+    [ -d "$rb_held" ] || rb_fail "cannot restore $rb_path, because its retained copy in $rb_holding no longer exists"
 }
 
 rb_undo_installation() { # created|replaced version
     if [ "$1" = replaced ]; then
         rb_require_holding
-        rb_exists "$rb_holding/original" || return 0
+        rb_exists "$rb_held/original" || return 0
     fi
-    if rb_exists "$rb_path"; then
-        if [ -d "$rb_path" ] && [ ! -L "$rb_path" ]; then
+    if rb_exists "$rb_leaf"; then
+        if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
             rb_retain_foreign_data move
-        elif [ "$2" != secret ] && [ "$2" != "$(stat -c %s:%.9Y -- "$rb_path")" ]; then
-            rb_retain_foreign_data link
+        else
+            rb_read_version "$rb_leaf"
+            [ "$2" = "$rb_version" ] || rb_retain_foreign_data link
         fi
+    elif [ "$1" = replaced ]; then
+        rb_send_message note "$rb_path was moved or removed after this run had written it. The rollback has put the original back."
     fi
     if [ "$1" = created ]; then
-        rb_exists "$rb_path" || return 0
-        rm -f -- "$rb_path"
-    elif ! rb_exists "$rb_path" || ! rb_is_same_inode "$rb_path" "$rb_holding/original"; then
-        rb_replace_path_with "$rb_holding/original" mv -f -T --
+        rb_exists "$rb_leaf" || return 0
+        rm -f -- "$rb_leaf"
+    elif ! rb_exists "$rb_leaf" || ! rb_is_same_inode "$rb_leaf" "$rb_held/original"; then
+        rb_replace_path_with "$rb_held/original" mv -f -T --
     fi
-    sync "$rb_parent"
+    sync .
 }
 
 rb_undo_removal() {
     rb_require_holding
-    rb_exists "$rb_holding/original" || return 0
-    if rb_exists "$rb_path"; then
+    rb_exists "$rb_held/original" || return 0
+    if rb_exists "$rb_leaf"; then
         [ "$rb_progress" = 'done' ] ||
             rb_fail "the removal of $rb_path was interrupted. Move any missing files back from $rb_holding/original, and then delete that copy"
         rb_retain_foreign_data move
     fi
-    mv -T -- "$rb_holding/original" "$rb_path"
-    sync "$rb_parent"
+    mv -T -- "$rb_held/original" "$rb_leaf"
+    sync .
 }
 
 # rb_path is the first directory that the action created, and rb_extra is the last.
 rb_undo_directories() {
-    if [ -L "$rb_path" ] || [ ! -d "$rb_path" ]; then
-        if rb_exists "$rb_path" && [ "$rb_progress" = 'done' ]; then rb_retain_foreign_data move; fi
+    if [ -L "$rb_leaf" ] || [ ! -d "$rb_leaf" ]; then
+        if rb_exists "$rb_leaf" && [ "$rb_progress" = 'done' ]; then rb_retain_foreign_data move; fi
         return 0
     fi
-    set --
-    rb_directory=$rb_extra
-    while [ "$rb_directory" != "$rb_parent" ]; do
-        # A directory that has become a link must not be followed.
-        if [ -L "$rb_directory" ]; then set --; elif [ -d "$rb_directory" ]; then set -- "$@" "$rb_directory"; fi
-        rb_find_parent "$rb_directory"
-    done
-    rmdir --ignore-fail-on-non-empty -- "$@"
-    [ ! -d "$rb_path" ] || rb_retain_foreign_data move
-    sync "$rb_parent"
+    rb_read_version "$rb_leaf"
+    [ "$rb_progress" != 'done' ] || [ "$rb_version" = "$rb_left_version" ] || rb_note_later_attributes "The rollback has removed it."
+    (rb_remove_empty_directories "$rb_extra" "$rb_path")
+    rmdir --ignore-fail-on-non-empty -- "$rb_leaf"
+    [ ! -d "$rb_leaf" ] || rb_retain_foreign_data move
+    sync .
 }
 
-rb_undo_attributes() { # mode uid gid touch|keep accessed modified
-    # If another program has removed the path or replaced it with a link, the changed attributes are gone too.
-    if [ -L "$rb_path" ] || [ ! -e "$rb_path" ]; then return 0; fi
-    rb_read_attributes "$rb_path"
-    rb_compare_attributes "$1" "$2" "$3"
-    rb_apply_attributes "$rb_path"
-    # What the kernel rejected, as on a read-only file system, needs no undo, and the undo would be rejected too.
-    if [ -f "$rb_record.attributes" ] && [ -f "$rb_path" ] && { [ -w "$rb_path" ] || [ "$rb_progress" = 'done' ]; } &&
-        ! rb_error=$(cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_path" 2>&1); then
-        # cp opens the file for writing, which fails while a program runs from the file. A copy can take its place.
-        [ "$rb_old_links" = 1 ] || rb_fail "cannot restore the capabilities of $rb_path: $rb_error"
-        rm -rf --one-file-system -- "$rb_holding"
-        rb_create_holding "$rb_parent"
-        cp -a -T -- "$rb_path" "$rb_holding/new"
-        cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_holding/new"
-        sync "$rb_holding/new"
-        rb_rename "$rb_holding/new" "$rb_path"
-        sync "$rb_parent"
+rb_remove_empty_directories() { # deepest ancestor-that-stays
+    while [ "$1" != "$2" ]; do
+        if rb_enter_recorded_parent "$1" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+            rmdir --ignore-fail-on-non-empty -- "$rb_leaf"
+        fi
+        set -- "${1%/*}" "$2"
+    done
+}
+
+# Names the attributes in rb_version.
+rb_note_later_attributes() { # consequence
+    IFS=: read -r rb_later_mode rb_later_uid rb_later_gid _ <<END
+$rb_version
+END
+    rb_send_message note "$rb_path was given mode $rb_later_mode and owner $rb_later_uid:$rb_later_gid after this run had changed it. $1"
+}
+
+rb_undo_attributes() { # mode uid gid touch|keep accessed modified identity
+    if rb_exists "$rb_leaf"; then
+        rb_with_pinned_entry rb_undo_pinned_attributes "$@"
+    else
+        rb_send_message note "$rb_path was moved or removed after this run had changed it, so its owner and mode were not restored."
     fi
-    if [ "$4" = touch ] && [ "$rb_old_accessed $rb_old_modified" != "$5 $6" ]; then
-        touch -c -a -d "@$5" -- "$rb_path"
-        touch -c -m -d "@$6" -- "$rb_path"
+}
+
+rb_undo_pinned_attributes() { # mode uid gid touch|keep accessed modified identity
+    rb_read_version "$rb_pinned"
+    # A file with the same size and time is a copy that the undo of a later step has put back.
+    if ! rb_has_identity "$rb_pinned" "$7" && { [ "$rb_version" != "$rb_left_version" ] ||
+        { [ -d "$rb_pinned" ] && { rb_is_shared_directory . || rb_has_shared_ancestor; }; }; }; then
+        rb_send_message note "$rb_path was replaced after this run had changed it, so its owner and mode were left as they are."
+        return 0
+    fi
+    rb_read_attributes "$rb_pinned"
+    rb_wanted_mode=$1 rb_wanted_uid=$2 rb_wanted_gid=$3 rb_was_given_away='' rb_was_written=
+    [ "$rb_progress" != 'done' ] || rb_respect_later_changes "$@"
+    rb_is_same_program=yes
+    if [ "${#rb_extra}" = 64 ]; then
+        rb_compute_sha256 "$rb_pinned"
+        [ "$rb_sum $rb_wanted_uid $rb_wanted_gid" = "$rb_extra $2 $3" ] || rb_is_same_program=
+    fi
+    if [ -z "$rb_is_same_program" ]; then
+        rb_wanted_mode=$(printf %o $((0$rb_wanted_mode & 01777)))
+        rb_send_message note "$rb_path was changed by others during this run. Any setuid bit, setgid bit or capability was not restored."
+    elif [ -n "$rb_was_given_away" ] && [ -n "$rb_was_written" ]; then
+        rb_send_message note "$rb_path was written while it belonged to user ID $rb_old_uid. The rollback has kept that content."
+    fi
+    if rb_is_link "$rb_pinned"; then rb_wanted_mode=; fi
+    rb_compare_attributes "$rb_pinned" "$rb_wanted_mode" "$rb_wanted_uid" "$rb_wanted_gid"
+    rb_apply_attributes "$rb_pinned"
+    [ -z "$rb_was_given_away" ] || rb_restore_acl
+    [ -z "$rb_is_same_program" ] || rb_restore_capabilities
+    if [ "$4" = touch ] && [ -z "$rb_was_written" ] && [ "$rb_old_accessed $rb_old_modified" != "$5 $6" ]; then
+        touch -c -a -d "@$5" -- "$rb_pinned"
+        touch -c -m -d "@$6" -- "$rb_pinned"
     fi
     rb_sync_attributes
+}
+
+# Keeps each attribute that is neither as the step found it nor as the step left it. A user to whom the step gave the
+# path must not keep access to it, so what that user can change is always restored.
+rb_respect_later_changes() { # mode uid gid
+    IFS=: read -r rb_left_mode rb_left_uid rb_left_gid rb_left_content <<END
+$rb_left_version
+END
+    [ -z "$rb_left_content" ] || [ "$rb_left_content" = "$rb_old_size:$rb_old_modified" ] || rb_was_written=yes
+    [ "$rb_left_uid" = "$2" ] || rb_is_trusted_user "$rb_left_uid" || rb_was_given_away=yes
+    case $rb_old_uid in "$2" | "$rb_left_uid") ;; *) rb_wanted_uid=$rb_old_uid ;; esac
+    case $rb_old_gid in "$3" | "$rb_left_gid") ;; *) rb_wanted_gid=$rb_old_gid ;; esac
+    # An interrupted undo may have changed the owner, which clears the setuid and setgid bits.
+    case $((0$rb_old_mode | 06000)) in $((0$1 | 06000)) | $((0$rb_left_mode | 06000))) ;; *) rb_wanted_mode=$rb_old_mode ;; esac
+    [ "$rb_wanted_mode $rb_wanted_uid $rb_wanted_gid" != "$1 $2 $3" ] || return 0
+    if [ -n "$rb_was_given_away" ] && [ "$rb_wanted_uid" = "$2" ]; then
+        rb_wanted_mode=$1 rb_wanted_gid=$3
+        rb_note_later_attributes "The rollback has restored the original mode and owner."
+    else
+        rb_note_later_attributes "The rollback has kept that change."
+    fi
+}
+
+# Removes the ACL entries that the temporary owner may have added. cp copies an ACL together with the mode.
+rb_restore_acl() {
+    if [ -f "$rb_record.attributes" ]; then
+        case $(ls -lL -- "$rb_pinned") in ??????????+*) ;; *) return 0 ;; esac
+        cp --attributes-only --preserve=mode -T -- "$rb_record.attributes" "$rb_pinned"
+    elif [ "$rb_extra" = no-acl ] && rb_has_acl "$rb_pinned"; then
+        mkdir -p -- "$rb_record.files"
+        cp -R --preserve=mode -T -- "$rb_record.files" "$rb_pinned"
+    else
+        return 0
+    fi
+    chmod -- "00$rb_wanted_mode" "$rb_pinned"
+}
+
+rb_restore_capabilities() {
+    # What the kernel rejected, as on a read-only file system, needs no undo, and the undo would be rejected too.
+    [ -f "$rb_record.attributes" ] && { [ -w "$rb_pinned" ] || [ "$rb_progress" = 'done' ]; } || return 0
+    if rb_error=$(cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_pinned" 2>&1); then return 0; fi
+    # cp opens the file for writing, which fails while a program runs from the file. A copy can take its place.
+    [ "$rb_old_links" = 1 ] || rb_fail "cannot restore the capabilities of $rb_path: $rb_error"
+    rb_delete_holding
+    rb_create_holding
+    cp -L --preserve=all -T -- "$rb_pinned" "$rb_held/new"
+    cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_held/new"
+    sync "$rb_held/new"
+    rb_rename "$rb_held/new" "$rb_leaf"
+    sync .
+    rb_open_entry || rb_fail_because_replaced "$rb_path"
 }
 
 # Retains what another program has written at rb_path since the change, because that may be the only copy of its data.
@@ -593,15 +789,19 @@ rb_retain_foreign_data() { # move|link
     (rb_displace_path "$1")
 }
 
-rb_displace_path() { # move|link
+rb_choose_displaced_record() {
     rb_count=1
     while rb_exists "$rb_record.displaced-$rb_count.holding" || rb_exists "$rb_record.displaced-$rb_count.files"; do
         rb_count=$((rb_count + 1))
     done
     rb_record=$rb_record.displaced-$rb_count
-    rb_create_holding "$rb_parent"
+}
+
+rb_displace_path() { # move|link
+    rb_choose_displaced_record
+    rb_create_holding
     rb_write_path_record displaced -
-    if [ "$1" = move ]; then mv -T -- "$rb_path" "$rb_holding/original"; else rb_link_original; fi
+    if [ "$1" = move ]; then mv -T -- "$rb_leaf" "$rb_held/original"; else rb_link_original; fi
     # Data that cannot be moved to the run's directory is safe where it is, and must not stop the rollback.
     if [ "$rb_holding" != "$rb_record.files" ] && rb_archive_holdings "$rb_record"; then rb_holding=$rb_record.files; fi
     rb_send_message note "$rb_path was changed after this run had written it. That version is now in $rb_holding/original"
@@ -634,11 +834,9 @@ rb_archive_holdings() { # record...
 
 rb_delete_holdings() { # record...
     for rb_record; do
-        shift
         rb_find_holding
-        set -- "$@" "$rb_holding"
+        rb_delete_holding || return 1
     done
-    rm -rf --one-file-system -- "$@"
 }
 
 # Copies holding directories by way of the directory rb_copy. Fails if they are larger than 1 GiB or a quarter of the
@@ -647,7 +845,7 @@ rb_copy_holdings() { # record...
     for rb_record; do
         shift
         rb_find_holding
-        if rb_exists "$rb_holding/original" && [ ! -d "$rb_record.files" ]; then set -- "$@" "$rb_holding"; fi
+        if rb_exists "$rb_held/original" && [ ! -d "$rb_record.files" ]; then set -- "$@" "$rb_holding"; fi
     done
     if [ $# != 0 ]; then
         rb_bytes=$(du -csx -B1 -- "$@") && rb_free=$(stat -f -c '%a * %S' -- "$rb_run") || return 1
@@ -658,7 +856,12 @@ rb_copy_holdings() { # record...
         mkdir -- "$rb_copy" && cp -a -t "$rb_copy" -- "$@" && rb_sync_copies "$@" || return 1
     fi
     # The name of a holding directory ends with the name of its record.
-    for rb_item; do rb_rename "$rb_copy/${rb_item##*/}" "$rb_run/path-${rb_item##*.path-}.files" || return 1; done
+    for rb_item; do
+        # Another user may have replaced the holding directory since it was checked.
+        # shellcheck disable=SC3067 # -O is in dash, bash and busybox
+        [ ! -L "$rb_copy/${rb_item##*/}" ] && [ -O "$rb_copy/${rb_item##*/}" ] || return 1
+        rb_rename "$rb_copy/${rb_item##*/}" "$rb_run/path-${rb_item##*.path-}.files" || return 1
+    done
     sync "$rb_run"
 }
 
@@ -683,18 +886,15 @@ rb_sync_copies() { # holding-directory...
 rb_delete_retained_secrets() { # secret-path...
     for rb_item; do
         case $rb_item/ in "$rb_path"/*) ;; *) continue ;; esac
-        rb_copy=original${rb_item#"$rb_path"}
         cd -P -- "$rb_holding" 2>/dev/null || return 0
-        rb_copy=$PWD/$rb_copy
-        # A symbolic link inside the retained tree must not lead to another file.
-        if cd -P -- "${rb_copy%/*}" 2>/dev/null && [ "$PWD" = "${rb_copy%/*}" ] && [ -f "$rb_copy" ]; then rm -f -- "$rb_copy"; fi
+        (if rb_enter_recorded_parent "$PWD/original${rb_item#"$rb_path"}" && [ -f "$rb_leaf" ]; then rm -f -- "$rb_leaf"; fi)
         cd /
     done
 }
 
 # Deletes the retained file if rb_path has ended up with the same content, because that content is secret.
 rb_delete_duplicate_original() {
-    rb_copy=$rb_holding/original
+    rb_copy=$rb_held/original
     if [ -L "$rb_copy" ] || [ ! -f "$rb_copy" ] || [ ! -f "$rb_path" ]; then return 0; fi
     rb_compute_sha256 "$rb_path"
     rb_first=$rb_sum
@@ -747,6 +947,6 @@ rb_remove_holdings() { # run-directory
         rb_find_holding
         case $rb_holding in */".runbook-${1##*/}".*) ;; *) continue ;; esac
         if rb_holds_only_copy "$rb_holding" "${1##*/}"; then return 1; fi
-        rm -rf --one-file-system -- "$rb_holding" || rb_fail "cannot delete $rb_holding"
+        rb_delete_holding || rb_fail "cannot delete $rb_holding"
     done
 }

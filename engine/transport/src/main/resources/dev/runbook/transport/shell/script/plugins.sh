@@ -32,11 +32,23 @@ rb_report_missing_function() { # message
 rb_retain_path() { # path
     (
         rb_record=$rb_run/path-0
-        rb_resolve_parent "$1" || rb_fail "cannot enter the parent directory of $1"
+        rb_enter_parent "$1" || rb_fail "cannot enter the parent directory of $1"
         if rb_contains_mount "$rb_path"; then rb_fail "cannot remove $rb_path, because a file system is mounted on $rb_item"; fi
         rb_displace_path move >&2 4>/dev/null
         printf '%s\n' "$rb_holding/original"
     )
+}
+
+# Replaces the entry that rb_enter_parent has reached with a copy of a private file or link, in one rename.
+rb_install_copy() { # source
+    (rb_replace_with_copy "$1") || rb_fail "cannot replace $rb_path"
+}
+
+rb_replace_with_copy() { # source
+    rb_record=$rb_run/path-0.copy
+    (rb_undo_recorded_change) && rb_create_holding && cp -a -T -- "$1" "$rb_held/new" &&
+        { [ -L "$1" ] || [ ! -f "$1" ] || sync "$rb_held/new"; } &&
+        rb_replace_path_with "$rb_held/new" rb_rename && sync . && rb_delete_record
 }
 
 rb_note() { # message

@@ -11,25 +11,28 @@ rb_locate_upload() { # path
     esac
 }
 
-rb_begin_upload() { # path sha256
+# Enters the directory of an upload, whose name is then in rb_leaf.
+rb_enter_upload_directory() { # path
     rb_locate_upload "$1"
-    set -- "$rb_upload" "$2"
-    if rb_exists "$1"; then
-        if [ -f "$1" ]; then
-            rb_compute_sha256 "$1"
+    if [ "$rb_upload" = "$1" ]; then rb_require_private_parent "$1"; else rb_require_parent "$rb_upload"; fi
+}
+
+rb_begin_upload() { # path sha256
+    rb_enter_upload_directory "$1"
+    if rb_exists "$rb_leaf"; then
+        if [ -f "$rb_leaf" ]; then
+            rb_compute_sha256 "$rb_leaf"
             if [ "$rb_sum" = "$2" ]; then rb_exit_already_done; fi
         fi
-        rb_refuse "$1 already exists with different content"
+        rb_refuse "$rb_upload already exists with different content"
     fi
-    rb_find_parent "$1"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
 }
 
 # Reports the compression format that this node can decompress, the number of MiB that an interrupted transfer left
 # behind, and the SHA-256 of that partial data.
 rb_inspect_partial_file() { # path
-    rb_locate_upload "$1"
-    set -- "$rb_upload"
+    rb_enter_upload_directory "$1"
+    set -- "$rb_leaf"
     rb_compression=none
     if rb_has_command zstd; then rb_compression=zstd; elif rb_has_command gzip; then rb_compression=gzip; fi
     rb_received_mib=0
@@ -48,8 +51,8 @@ rb_inspect_partial_file() { # path
 # transfer on a busy node. An earlier attempt that is still writing does no harm, because it writes the same bytes at
 # the same offsets. If other hosts fetch the file from this host, a compressed copy is kept during the transfer.
 rb_receive() { # path zstd|gzip|none received-mib shared
-    rb_locate_upload "$1"
-    set -- "$rb_upload" "$2" "$3" "$4"
+    rb_enter_upload_directory "$1"
+    set -- "$rb_leaf" "$2" "$3" "$4"
     rm -f -- "$1.part.$2"
     # dd only truncates the file and sets the offset. The decompressor then writes to the file without another pipe.
     dd of="$1.part" bs=1048576 seek="$3" count=0 status=none </dev/null
@@ -70,25 +73,25 @@ rb_decompress() { # zstd|gzip|none
 }
 
 rb_finish_upload() { # path sha256 mode owner
-    rb_locate_upload "$1"
+    rb_enter_upload_directory "$1"
     rb_report_progress_now "verifying the SHA-256 of the received file"
-    rb_compute_large_sha256 "$rb_upload.part"
+    rb_compute_large_sha256 "$rb_leaf.part"
     [ "$rb_sum" = "$2" ] || rb_fail "$rb_upload was corrupted in transit: its SHA-256 is $rb_sum, expected $2"
     # A file in the run's directory stays private to the user of this shell, who may not be root.
     if [ "$rb_upload" = "$1" ]; then
-        chown "$4" "$1.part"
-        chmod "$3" "$1.part"
+        chown "$4" "$rb_leaf.part"
+        chmod "$3" "$rb_leaf.part"
     fi
-    rb_rename "$rb_upload.part" "$rb_upload"
-    rb_find_parent "$rb_upload"
-    sync "$rb_directory"
+    rb_rename "$rb_leaf.part" "$rb_leaf"
+    sync .
 }
 
 # Undoes a complete or partial file transfer.
 rb_remove_uploaded_file() { # path
     rb_require_run_path "$1"
     rb_locate_upload "$1"
-    set -- "$rb_upload"
+    rb_enter_work_parent "$rb_upload" || rb_exit_already_done
+    set -- "$rb_leaf"
     rb_removed=
     if [ -f "$1" ] && [ ! -L "$1" ]; then
         rm -f -- "$1"
@@ -100,14 +103,13 @@ rb_remove_uploaded_file() { # path
 
 # Removes the partial files of all attempts: <path>.part, and <path>.part.<number>.<time> for an attempt that was
 # followed by another attempt.
-rb_remove_partial_files() { # path
+rb_remove_partial_files() { # name-in-working-directory
     for rb_item in "$1".part "$1".part.*; do
         rb_exists "$rb_item" || continue
         rm -rf --one-file-system -- "$rb_item"
         rb_removed=yes
     done
-    rb_find_parent "$1"
-    [ ! -d "$rb_directory" ] || sync "$rb_directory"
+    sync .
 }
 
 # Refuses a path outside this run's directories. A run deletes files only inside a directory whose name contains the run
@@ -121,11 +123,10 @@ rb_require_run_path() { # path
 }
 
 rb_measure_file() { # path
-    [ -e "$1" ] || rb_refuse "$1 does not exist"
-    [ -f "$1" ] || rb_refuse "$1 is not a regular file"
+    rb_open_source "$1"
     rb_report_progress_now "computing the SHA-256 of the file"
-    rb_compute_large_sha256 "$1"
-    rb_size=$(stat -L -c %s -- "$1")
+    rb_compute_large_sha256 "$rb_source"
+    rb_size=$(rb_stat_entry %s "$rb_source")
     rb_send_message measured "$rb_sum $rb_size"
 }
 
@@ -133,20 +134,20 @@ rb_measure_file() { # path
 # controller learns whether gzip is available. Compression runs at low priority, so that other workloads on this host
 # take precedence.
 rb_stream_file() { # path
-    [ -r "$1" ] || rb_refuse "$1 cannot be read"
+    rb_open_source "$1"
     if rb_has_command zstd; then
         rb_print_mark stream zstd
-        nice -n 19 zstd -1 -c <"$1" >&4
+        nice -n 19 zstd -1 -c <&8 >&4
     else
         if rb_has_command gzip; then rb_print_mark stream plain has-gzip; else rb_print_mark stream plain; fi
-        cat <"$1" >&4
+        cat <&8 >&4
     fi
 }
 
 rb_stream_with_gzip() { # path offset
-    [ -r "$1" ] || rb_refuse "$1 cannot be read"
+    rb_open_source "$1"
     rb_print_mark stream gzip
-    tail -c "+$(($2 + 1))" <"$1" | nice -n 19 gzip -1 -c >&4
+    tail -c "+$(($2 + 1))" <&8 | nice -n 19 gzip -1 -c >&4
 }
 
 # Archives the given paths. The first argument is the number of leading paths that must exist. The other paths may be

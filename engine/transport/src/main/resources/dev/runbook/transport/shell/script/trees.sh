@@ -25,7 +25,7 @@ rb_finish_group() {
         rm -- "$rb_record"
         rb_exit_already_done
     fi
-    rb_finish_path_change
+    rb_finish_path_change -
 }
 
 # Sets rb_members to the number of members that a change has begun.
@@ -76,8 +76,8 @@ rb_walk_tree() { # function directory
 rb_set_tree_attributes() { # number path mode uid gid
     rb_begin_path_change "$1"
     [ -d "$2" ] || rb_refuse "$2 is not a directory"
-    rb_follow_links "$2"
-    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5
+    rb_require_target "$2"
+    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_is_tree_member=yes
     rb_begin_group "$1" "$rb_path"
     rb_walk_tree rb_set_entry_attributes "$rb_path"
     rb_finish_group
@@ -93,29 +93,20 @@ rb_set_entry_attributes() { # path
 
 rb_set_link_owner() { # number path
     rb_begin_path_change "$1"
+    [ -n "$rb_tree_uid$rb_tree_gid" ] || rb_exit_already_done
     rb_require_parent "$2"
-    rb_read_attributes "$rb_path"
-    rb_compare_attributes '' "$rb_tree_uid" "$rb_tree_gid"
-    [ -n "$rb_new_owner" ] || rb_exit_already_done
-    rb_write_path_record "link-owner $rb_old_uid $rb_old_gid" -
-    rb_apply_attributes "$rb_path"
-    rb_finish_path_change
-}
-
-rb_undo_link_owner() { # uid gid
-    [ -L "$rb_path" ] || return 0
-    rb_read_attributes "$rb_path"
-    rb_compare_attributes '' "$1" "$2"
-    rb_apply_attributes "$rb_path"
+    rb_with_pinned_entry rb_change_in_place '' "$rb_tree_uid" "$rb_tree_gid" keep
 }
 
 # Merges the contents of a directory into another, after rb_begin_path_change. Written files and new directories get
 # the modes of their sources. As in Ansible, the given mode applies only to the destination itself.
 rb_copy_tree() { # number path mode uid gid source
-    rb_follow_links "$6/."
+    rb_require_target "$6/."
     rb_tree_source=$rb_path
-    rb_follow_links "$2/."
-    rb_tree_target=$rb_path rb_tree_uid=$4 rb_tree_gid=$5
+    # The destination need not exist yet.
+    rb_enter_target "$2" || :
+    case $rb_unwalked/ in */../*) rb_refuse_missing_parent ;; esac
+    rb_tree_target=$rb_path$rb_unwalked rb_tree_uid=$4 rb_tree_gid=$5
     case $rb_tree_target in "$rb_tree_source"/*) rb_refuse "cannot copy directory $6 into itself" ;; esac
     rb_begin_group "$1" "$rb_tree_target"
     rb_find_parent "$rb_tree_target"

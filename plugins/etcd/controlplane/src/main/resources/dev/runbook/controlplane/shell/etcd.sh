@@ -52,6 +52,13 @@ rb_move_aside() { # path
     if rb_exists "$1"; then rb_rename "$1" "${1%.part}.part.$rb_number.$rb_uptime"; fi
 }
 
+# Enters a private directory again after a tool has written to it, when the action can no longer be refused.
+rb_enter_tool_output() { # path
+    # shellcheck disable=SC2317,SC2329 # called by rb_require_private_parent
+    rb_refuse() { rb_fail "$@"; }
+    rb_require_private_parent "$1"
+}
+
 rb_restore_data() { # snapshot data-dir wal-dir token mode owner container seconds command...
     rb_snapshot=$1
     rb_data=$2
@@ -62,6 +69,8 @@ rb_restore_data() { # snapshot data-dir wal-dir token mode owner container secon
     shift 6
     rb_read_uptime
     rb_restored_token=
+    [ -z "$rb_wal" ] || rb_require_private_parent "$rb_wal"
+    rb_require_private_parent "$rb_data"
     if [ -f "$rb_data.restored" ]; then read -r rb_restored_token <"$rb_data.restored"; fi
     if rb_exists "$rb_data"; then
         if [ "$rb_restored_token" = "$rb_token" ]; then rb_exit_already_done; fi
@@ -69,8 +78,6 @@ rb_restore_data() { # snapshot data-dir wal-dir token mode owner container secon
     fi
     if [ "$rb_restored_token" != "$rb_token" ] || ! rb_exists "$rb_data.part"; then
         [ -f "$rb_snapshot" ] || rb_refuse "$rb_snapshot does not exist"
-        rb_find_parent "$rb_data"
-        [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
         if [ -n "$rb_wal" ] && rb_exists "$rb_wal"; then
             # A WAL directory next to a partial result belongs to the same interrupted attempt. Any other WAL directory
             # may still be needed.
@@ -81,17 +88,18 @@ rb_restore_data() { # snapshot data-dir wal-dir token mode owner container secon
         rb_run_tool "$@"
         rb_inodes=
         for rb_tree in "$rb_data.part" ${rb_wal:+"$rb_wal"}; do
-            chown -R -h -- "$rb_owner" "$rb_tree"
-            chmod -- "$rb_mode" "$rb_tree"
-            command sync -f "$rb_tree"
-            rb_inodes="$rb_inodes $(rb_print_data_inode "$rb_tree")"
+            rb_enter_tool_output "$rb_tree"
+            chown -R -h -- "$rb_owner" "$rb_leaf"
+            chmod -- "$rb_mode" "$rb_leaf"
+            command sync -f "$rb_leaf"
+            rb_inodes="$rb_inodes $(rb_print_data_inode "$rb_leaf")"
         done
-        printf '%s\n' "$rb_token" "$rb_inodes" >"$rb_data.restored"
-        sync "$rb_data.restored"
+        rb_enter_tool_output "$rb_data"
+        printf '%s\n' "$rb_token" "$rb_inodes" >"$rb_leaf.restored"
+        sync "$rb_leaf.restored"
     fi
-    rb_rename "$rb_data.part" "$rb_data"
-    rb_find_parent "$rb_data"
-    sync "$rb_directory"
+    rb_rename "$rb_leaf.part" "$rb_leaf"
+    sync .
 }
 
 # Prints an inode number that stays the same when the data is moved. The member subdirectory is preferred, because only
@@ -110,7 +118,7 @@ rb_remove_restored() { # data-dir [wal-dir]
     if [ -f "$1.restored" ]; then rb_inodes=$(sed -n 2p "$1.restored"); fi
     for rb_tree; do
         rb_require_run_path "$rb_tree"
-        [ -d "$rb_tree" ] || continue
+        { rb_enter_work_parent "$rb_tree" && [ -d "$rb_leaf" ]; } || continue
         case " $rb_inodes " in
             *" $(rb_print_data_inode "$rb_tree") "*) ;;
             # A WAL directory has its final name from the start, so a WAL directory next to a partial result belongs to
@@ -118,11 +126,13 @@ rb_remove_restored() { # data-dir [wal-dir]
             *) if [ -n "$rb_inodes" ] || [ "$rb_tree" = "$1" ] || ! rb_exists "$1.part"; then continue; fi ;;
         esac
         rb_is_unlocked "$rb_tree/member/snap/db" >&2 || rb_fail "$rb_tree is in use"
-        rb_rename "$rb_tree" "$rb_tree.part.$rb_number.$rb_uptime"
+        rb_rename "$rb_leaf" "$rb_leaf.part.$rb_number.$rb_uptime"
     done
     rb_removed=
-    for rb_tree; do rb_remove_partial_files "$rb_tree"; done
-    rm -f -- "$1.restored"
+    for rb_tree; do
+        if rb_enter_work_parent "$rb_tree"; then rb_remove_partial_files "$rb_leaf"; fi
+    done
+    if rb_enter_work_parent "$1"; then rm -f -- "$rb_leaf.restored"; fi
     [ -n "$rb_removed" ] || rb_exit_already_done
 }
 
@@ -138,8 +148,7 @@ rb_is_snapshot_complete() { # path
 rb_save_snapshot() { # path container seconds command...
     rb_target=$1
     shift
-    rb_find_parent "$rb_target"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
+    rb_require_private_parent "$rb_target"
     rb_read_uptime
     if rb_exists "$rb_target"; then
         # Accept an existing file only if this same action saved the file before being interrupted.
@@ -150,10 +159,9 @@ rb_save_snapshot() { # path container seconds command...
     rb_partial=$rb_target.part
     rb_run_tool "$@"
     rb_is_snapshot_complete "$rb_target.part" || rb_fail "the snapshot is incomplete or corrupt: its trailing SHA-256 does not match"
-    sync "$rb_target.part"
-    rb_rename "$rb_target.part" "$rb_target"
-    rb_find_parent "$rb_target"
-    sync "$rb_directory"
+    sync "$rb_leaf.part"
+    rb_rename "$rb_leaf.part" "$rb_leaf"
+    sync .
 }
 
 # Passes the transaction to etcdctl through a pipe, so that the values do not appear on any command line.

@@ -12,7 +12,7 @@ rb_require_temporary_directory() { # directory
 rb_owns_temporary_directory() { # directory
     rb_recorded_directory=
     if [ -f "$rb_run/scratch" ]; then read -r rb_recorded_directory <"$rb_run/scratch"; fi
-    [ "$rb_recorded_directory" = "$1" ] && [ -d "$1" ] && [ ! -L "$1" ]
+    [ "$rb_recorded_directory" = "$1" ] && [ -d "$1" ] && rb_is_private "$1"
 }
 
 rb_create_temporary_directory() { # directory disk-bytes memory-bytes
@@ -23,8 +23,8 @@ rb_create_temporary_directory() { # directory disk-bytes memory-bytes
     # Never report "already" for a directory that this run created, because this run must also delete the directory.
     if rb_owns_temporary_directory "$rb_temporary_directory"; then return 0; fi
     if rb_exists "$rb_temporary_directory"; then rb_refuse "$rb_temporary_directory already exists and was not created by run $rb_run_id"; fi
-    rb_find_parent "$rb_temporary_directory"
-    [ -d "$rb_directory" ] || rb_refuse "directory $rb_directory does not exist"
+    rb_require_parent "$rb_temporary_directory"
+    rb_directory=$rb_parent
     rb_free=$(($(stat -f -c '%a * %S / 1048576' -- "$rb_directory")))
     [ "$rb_free" -ge "$rb_disk" ] ||
         rb_refuse "$rb_directory has $rb_free MiB free, but $rb_disk MiB are required. Free up space, or specify a directory on" \
@@ -36,8 +36,8 @@ rb_create_temporary_directory() { # directory disk-bytes memory-bytes
             "memory on this host; a restore drill with fewer members needs less"
     printf '%s\n' "$rb_temporary_directory" >"$rb_run/scratch"
     sync "$rb_run/scratch"
-    mkdir -m 0700 -- "$rb_temporary_directory"
-    sync "$rb_directory"
+    mkdir -m 0700 -- "$rb_leaf"
+    sync .
 }
 
 # Sets rb_pids to the processes whose data directory starts with the given prefix. The pattern is passed on standard
@@ -274,7 +274,7 @@ rb_remove_temporary_directory() { # directory
             case $rb_id in "${1##*/}"-*) rb_remove_container "$rb_id" ;; esac
         done
     fi
-    rm -rf --one-file-system -- "$1"
-    rb_find_parent "$1"
-    sync "$rb_directory"
+    rb_require_parent "$1"
+    rm -rf --one-file-system -- "$rb_leaf"
+    sync .
 }

@@ -330,7 +330,8 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
     private static StepPlan planSaveOnHost(Parameters parameters, ControlPlaneContext context, String chosen) {
         var facts = context.cluster().of(chosen);
         var member = facts.member().orElseThrow();
-        var directory = RestoreDirectoryLayout.of(member, context.run()).workDirectory();
+        var layout = RestoreDirectoryLayout.of(member, context.run());
+        var directory = layout.workDirectory();
         var target = parameters.to().orElse(directory + "/saved.db");
         var outputs = Map.<String, Object>of("path", target);
         if (!context.host().equals(chosen)) {
@@ -351,7 +352,7 @@ public final class SnapshotStep extends ControlPlaneStep<SnapshotStep.Parameters
             return StepPlan.PlanningFailure.createFailure(noSpace.get());
         }
         if (parameters.to().isEmpty()) {
-            actions.ensureDirectory(directory, member.data().attributes());
+            actions.ensureDirectory(directory, layout.workDirectoryAttributes());
         }
         actions.add(new EtcdDataAction.SaveSnapshot(
                 tool.get(), member.access(), target, computeSnapshotTimeout(context, chosen)));

@@ -3,6 +3,7 @@ package dev.runbook.steps.shared;
 import dev.runbook.api.action.Action;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.model.OnlyCopyMarker;
+import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathState;
 import dev.runbook.api.model.PredictedHostState;
 import dev.runbook.api.step.RunIdentity;
@@ -49,16 +50,23 @@ public record RestoreDirectoryLayout(
     }
 
     /**
-     * Creates the working directories with the same owner as the etcd data, so that etcd can traverse them if it is
-     * reconfigured to use the new data in place. Marks the directories if they will hold the member's current data.
+     * Returns the attributes of a working directory. The account of etcd can traverse the directory, in case etcd is
+     * reconfigured to use the new data in place. The account cannot write to it, because root writes files there.
      */
+    public PathAttributes workDirectoryAttributes() {
+        return member.data().attributes().uid() == 0
+                ? PathAttributes.PRIVATE_DIRECTORY
+                : new PathAttributes("0711", 0, 0);
+    }
+
+    /** Creates the working directories, and marks them if they will hold the member's current data. */
     public void createWorkDirectories(ActionListBuilder actions) {
         createWorkDirectory(actions, workDirectory);
         walWorkDirectory.ifPresent(directory -> createWorkDirectory(actions, directory));
     }
 
     private void createWorkDirectory(ActionListBuilder actions, String directory) {
-        actions.ensureDirectory(directory, member.data().attributes());
+        actions.ensureDirectory(directory, workDirectoryAttributes());
         if (member.data().memberPresent()) {
             actions.ensureDirectory(OnlyCopyMarker.resolveIn(directory));
         }

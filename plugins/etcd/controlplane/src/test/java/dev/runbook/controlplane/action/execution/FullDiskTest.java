@@ -71,7 +71,7 @@ class FullDiskTest {
                 .as("only root may mount a small disk")
                 .isTrue();
         disk = Files.createDirectory(temporary.resolve("disk"));
-        run("mount", "-t", "tmpfs", "-o", "size=2m", "small", disk.toString());
+        run("mount", "-t", "tmpfs", "-o", "size=2m,mode=0755", "small", disk.toString());
         work = Files.createDirectory(disk.resolve("etcd.runbook-r1"));
         node = connect();
         node.acquireLock(new NodeLockRequest("r1", 1, "me@here", Instant.EPOCH));
