@@ -16,13 +16,16 @@ import dev.runbook.transport.shell.script.ShellSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -245,6 +248,50 @@ public abstract class ShellNodeContractTest extends ShellJournalContract {
             node = outside;
             new ProcessBuilder("umount", "-l", small.toString()).start().waitFor();
         }
+    }
+
+    @Test
+    @Tag("root")
+    void refusesPathsThatTheAccountOfAServiceHasRedirected() throws Exception {
+        var vault = Files.createDirectories(work.resolve("vault"));
+        Files.writeString(vault.resolve("file"), "secret\n");
+        var link = Files.createSymbolicLink(work.resolve("link"), vault);
+        Files.setAttribute(link, "unix:uid", 65534, LinkOption.NOFOLLOW_LINKS);
+        var substitute = Files.createDirectories(work.resolve("data.runbook-" + RUN));
+        Files.writeString(substitute.resolve("old"), "forged\n");
+        Files.setAttribute(substitute, "unix:uid", 65534);
+
+        for (var action : List.of(
+                new FileAction.MovePath(link + "/file", work + "/stolen"),
+                new FileAction.CreateDirectory(link + "/new", fileAttributes("0777")),
+                new FileAction.SetFileAttributes(link + "/file", fileAttributes("0666"), Optional.empty()),
+                new FileAction.CreateFile(link + "/new", "", fileAttributes("0666"), work + "/aside"),
+                new FileAction.MovePath(substitute + "/old", vault + "/new"),
+                new FileAction.UndoReplaceFile(substitute + "/old", vault + "/file"))) {
+            assertThat(execute(action).getLast())
+                    .as(action.describe())
+                    .isInstanceOf(ActionResult.PreconditionFailedResult.class);
+        }
+
+        assertThat(vault.toFile().list()).containsExactly("file");
+        assertThat(vault.resolve("file")).hasContent("secret");
+    }
+
+    @Test
+    void retainsEditOfReplacedFileInRollback() throws Exception {
+        createFile(directory() + "/file", "old\n");
+        var replace = replaceFileAction("old\n", "new\n");
+        assertDone(replace);
+        Files.writeString(work.resolve("file"), "edited by hand\n");
+
+        var note = ((ActionResult.SuccessResult)
+                        execute(compensationFor(replace)).getLast())
+                .note()
+                .orElseThrow();
+
+        assertThat(work.resolve("file")).hasContent("old");
+        assertThat(Path.of(note.substring(note.indexOf(" is now in ") + " is now in ".length())))
+                .hasContent("edited by hand");
     }
 
     private static void fillDisk(Path path) throws IOException {

@@ -23,9 +23,7 @@ rb_extract_archive() { # number path mode uid gid source creates receipt seconds
     [ "$(rb_print_extracted_archive "$2" "$8")" != "$rb_archive_sum" ] || rb_exit_already_done
 
     rb_create_extraction_directory
-    # From here on, the rollback must undo what has been done.
-    # shellcheck disable=SC2317,SC2329 # called by the functions in entries.sh
-    rb_refuse() { rb_fail "$@"; }
+    rb_mark_changed
     rb_unpack_archive "$9" "${10}" "${11}"
     rb_set_extracted_attributes
     rb_check_extracted_paths

@@ -38,9 +38,15 @@ rb_record_status() { # begun | already | refused | done | failed
 
 # Refuses the action because the request does not match the state of the node. The node is unchanged.
 rb_refuse() {
+    [ -z "$rb_has_changed" ] || rb_fail "$@"
     rb_record_status refused
     rb_send_message refused "$*"
     exit 1
+}
+
+# Turns every later refusal of the action into a failure, because a rollback skips an action that was refused.
+rb_mark_changed() {
+    rb_has_changed=yes
 }
 
 # Rejects the action because this shell is not allowed to act on the node now, regardless of the node's state. Nothing

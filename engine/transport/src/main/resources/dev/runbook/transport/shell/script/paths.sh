@@ -112,16 +112,13 @@ rb_find_holding() {
     if rb_exists "$rb_holding"; then rb_open_holding; fi
 }
 
-# Other users may be able to write to the directory that contains the holding directory. A holding directory without a
-# recorded identity has never been used.
+# Other users may be able to write to the directory that contains the holding directory. The identity alone cannot decide,
+# because some file systems number their inodes again at every mount. A directory without an identity was never used.
 rb_open_holding() {
-    if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding" && rb_is_private "$rb_held/."; then
-        if [ -n "$rb_holding_identity" ]; then
-            # Some file systems, such as FAT, number their inodes again at every mount.
-            if rb_has_identity "$rb_held/." "$rb_holding_identity" || ! rb_is_shared_directory "$rb_held/.."; then return 0; fi
-        elif [ -z "$(ls -A "$rb_held/.")" ]; then
-            return 0
-        fi
+    if [ -d "$rb_holding" ] && command exec 6<"$rb_holding/." && rb_is_open_at 6 "$rb_holding"; then
+        if [ -n "$rb_holding_identity" ] && rb_has_identity "$rb_held/." "$rb_holding_identity" && rb_is_private "$rb_held/."; then return 0; fi
+        if ! rb_is_shared_directory "$rb_held/.." && ! rb_is_shared_directory "$rb_held"; then return 0; fi
+        if [ -z "$rb_holding_identity" ] && rb_is_private "$rb_held/." && [ -z "$(ls -A "$rb_held/.")" ]; then return 0; fi
     fi
     rb_fail "$rb_holding is not the directory that this run created"
 }
@@ -279,7 +276,7 @@ rb_change_in_place() { # mode uid gid touch|keep
         if [ -n "$rb_new_owner" ] && [ "$rb_uid" = 0 ]; then
             # chown clears the capabilities, and cp is the only tool on every host that can save them.
             rb_saved=$rb_record.attributes
-            rb_copy_attributes "$rb_pinned" "$rb_saved"
+            rb_copy_attributes from "$rb_saved" all
         fi
         # The undo must not give the privileges of a program to other content. The owner can forge size and time.
         if [ -r "$rb_pinned" ] && { [ $((0$rb_old_mode & 06000)) != 0 ] || { [ -n "$rb_saved" ] && [ -x "$rb_pinned" ]; }; }; then
@@ -296,8 +293,27 @@ rb_change_in_place() { # mode uid gid touch|keep
     rb_finish_path_change "$rb_version"
 }
 
-rb_copy_attributes() { # from to
-    cp -L --attributes-only --preserve=all -T -- "$1" "$2"
+# Copies attributes from or to the pinned file. The cp of the Rust coreutils takes the name of a descriptor for a link,
+# so it needs another name that cannot be replaced.
+rb_copy_attributes() { # from|to file attributes
+    if [ -z "$rb_datasync" ] || [ "$rb_pinned" != /proc/self/fd/7 ]; then
+        rb_copy_attributes_by_name "$rb_pinned" "$@"
+    elif rb_is_shared_directory .; then
+        (rb_with_hard_link rb_copy_attributes_by_link "$@" 8<&7)
+    else
+        rb_copy_attributes_by_name "$rb_leaf" "$@"
+    fi
+}
+
+rb_copy_attributes_by_link() { # from|to file attributes
+    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+    if [ -L "$rb_pinned" ] || [ ! "$rb_pinned" -ef /proc/self/fd/8 ]; then rb_fail_because_replaced "$rb_path"; fi
+    rb_copy_attributes_by_name "$rb_pinned" "$@"
+}
+
+rb_copy_attributes_by_name() { # name from|to file attributes
+    if [ "$2" = from ]; then set -- "$1" "$3" "$4"; else set -- "$3" "$1" "$4"; fi
+    cp -L --attributes-only --preserve="$3" -T -- "$1" "$2"
 }
 
 rb_has_acl() { # path
@@ -385,7 +401,7 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
     fi
     if [ -n "$rb_replaces_file" ]; then
         # The attributes follow the content, because a write clears the capabilities.
-        rb_copy_attributes "$rb_pinned" "$rb_held/new"
+        rb_copy_attributes from "$rb_held/new" all
         [ "$9" = 0 ] || [ -s "$rb_held/new" ] || rb_fail "cp --attributes-only truncates files on this host"
         touch -c -- "$rb_held/new"
         rb_compare_attributes "$rb_pinned" "$3" "$4" "$5"
@@ -756,7 +772,7 @@ END
 rb_restore_acl() {
     if [ -f "$rb_record.attributes" ]; then
         case $(ls -lL -- "$rb_pinned") in ??????????+*) ;; *) return 0 ;; esac
-        cp --attributes-only --preserve=mode -T -- "$rb_record.attributes" "$rb_pinned"
+        rb_copy_attributes to "$rb_record.attributes" mode
     elif [ "$rb_extra" = no-acl ] && rb_has_acl "$rb_pinned"; then
         mkdir -p -- "$rb_record.files"
         cp -R --preserve=mode -T -- "$rb_record.files" "$rb_pinned"
@@ -769,7 +785,7 @@ rb_restore_acl() {
 rb_restore_capabilities() {
     # What the kernel rejected, as on a read-only file system, needs no undo, and the undo would be rejected too.
     [ -f "$rb_record.attributes" ] && { [ -w "$rb_pinned" ] || [ "$rb_progress" = 'done' ]; } || return 0
-    if rb_error=$(cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_pinned" 2>&1); then return 0; fi
+    if rb_error=$(rb_copy_attributes to "$rb_record.attributes" xattr 2>&1); then return 0; fi
     # cp opens the file for writing, which fails while a program runs from the file. A copy can take its place.
     [ "$rb_old_links" = 1 ] || rb_fail "cannot restore the capabilities of $rb_path: $rb_error"
     rb_delete_holding

@@ -12,7 +12,7 @@ rb_change_member() { # function argument-after-number...
     (
         # One member cannot report that the whole action has changed nothing.
         rb_exit_already_done() { exit 0; }
-        rb_refuse() { rb_fail "$@"; }
+        rb_mark_changed
         rb_member_function=$1
         shift
         "$rb_member_function" "$rb_group_number-$((rb_members + 1))" "$@"

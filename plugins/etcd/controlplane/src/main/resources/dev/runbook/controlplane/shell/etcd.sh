@@ -52,13 +52,6 @@ rb_move_aside() { # path
     if rb_exists "$1"; then rb_rename "$1" "${1%.part}.part.$rb_number.$rb_uptime"; fi
 }
 
-# Enters a private directory again after a tool has written to it, when the action can no longer be refused.
-rb_enter_tool_output() { # path
-    # shellcheck disable=SC2317,SC2329 # called by rb_require_private_parent
-    rb_refuse() { rb_fail "$@"; }
-    rb_require_private_parent "$1"
-}
-
 rb_restore_data() { # snapshot data-dir wal-dir token mode owner container seconds command...
     rb_snapshot=$1
     rb_data=$2
@@ -86,15 +79,16 @@ rb_restore_data() { # snapshot data-dir wal-dir token mode owner container secon
         fi
         rb_can_resume_tool || rb_move_aside "$rb_data.part"
         rb_run_tool "$@"
+        rb_mark_changed
         rb_inodes=
         for rb_tree in "$rb_data.part" ${rb_wal:+"$rb_wal"}; do
-            rb_enter_tool_output "$rb_tree"
+            rb_require_private_parent "$rb_tree"
             chown -R -h -- "$rb_owner" "$rb_leaf"
             chmod -- "$rb_mode" "$rb_leaf"
             command sync -f "$rb_leaf"
             rb_inodes="$rb_inodes $(rb_print_data_inode "$rb_leaf")"
         done
-        rb_enter_tool_output "$rb_data"
+        rb_require_private_parent "$rb_data"
         printf '%s\n' "$rb_token" "$rb_inodes" >"$rb_leaf.restored"
         sync "$rb_leaf.restored"
     fi
