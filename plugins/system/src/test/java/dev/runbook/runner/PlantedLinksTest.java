@@ -63,6 +63,25 @@ class PlantedLinksTest extends LocalShellsTestBase {
         assertThat(directory.resolve("home/copy")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "file: {path: DIR/home/d, state: directory, owner: root, recurse: true}",
+                "copy: {src: DIR/home/other/, dest: DIR/home/d, remote_src: true}"
+            })
+    void doesNotGivePlantedLinkToRoot(String step) throws Exception {
+        var place = step.startsWith("copy") ? "home/other" : "home/d";
+        shell(AS_ACCOUNT + " sh -c 'mkdir home/other; cd " + place + "; ln -s ../../vault/f planted; ln -s f inner'");
+
+        var result = run(
+                step,
+                asRoot("test $(stat -c %u home/d/inner) = 0"),
+                "lineinfile: {path: DIR/home/d/planted, line: key, mode: '0644'}");
+
+        assertThat(getFailure(result).summary()).contains("planted is not followed");
+        assertThat(listVault()).isEqualTo(vault);
+    }
+
     @Test
     void followsLinksOfRootAndOfTheOwnerOfTheTargetAndNamesThemInThePlan() throws Exception {
         shell(AS_ACCOUNT + " ln -s d home/link; ln -s home/link root-link");

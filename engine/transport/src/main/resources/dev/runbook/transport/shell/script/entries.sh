@@ -94,8 +94,12 @@ rb_descend() {
     case $rb_leaf in ./. | ./..) ;; *) [ "$PWD" = "$1" ] || rb_fail_because_replaced "$1" ;; esac
 }
 
-# Replaces rb_leaf with its target if it is a link. A missing target counts as belonging to the owner of the directory
-# in which it would be created.
+# A missing entry counts as belonging to the owner of the directory in which it would be created.
+rb_print_leaf_owner() {
+    if rb_exists "$rb_leaf"; then stat -c %u -- "$rb_leaf"; else stat -c %u .; fi
+}
+
+# Replaces rb_leaf with its target if it is a link.
 rb_follow_leaf() {
     [ -L "$rb_leaf" ] || return 0
     set -- "${PWD%/}/${rb_leaf#./}"
@@ -106,9 +110,7 @@ rb_follow_leaf() {
     set -- "$1" "${rb_link_state%% *}" "$rb_link_text" 0
     rb_walk "$3" follow || set -- "$1" "$2" "$3" 1
     if ! rb_is_trusted_user "$2"; then
-        rb_owner_path=.
-        if rb_exists "$rb_leaf"; then rb_owner_path=$rb_leaf; fi
-        [ "$(stat -c %u -- "$rb_owner_path")" = "$2" ] ||
+        [ "$(rb_print_leaf_owner)" = "$2" ] ||
             rb_refuse "the symbolic link $1 is not followed, because it belongs to user ID $2 and its target $3 does" \
                 "not. Remove the link. If the link is intended, run \`chown -h root\` on it"
     fi

@@ -413,7 +413,7 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
     if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
 }
 
-rb_ensure_link() { # number path target [replace]
+rb_ensure_link() { # number path target [replace [uid]]
     rb_begin_path_change "$1"
     rb_require_parent "$2"
     if [ -L "$rb_leaf" ]; then
@@ -427,6 +427,7 @@ rb_ensure_link() { # number path target [replace]
     ln -s -T -- "$3" "$rb_staged"
     rb_rename "$rb_staged" "$rb_held/new"
     [ "$(readlink -n -- "$rb_held/new" && echo .)" = "$3." ] || rb_fail_because_replaced "the temporary link for $rb_path"
+    [ -z "${5:-}" ] || chown -h -- "+$5" "$rb_held/new"
     rb_install_staged_path public
 }
 

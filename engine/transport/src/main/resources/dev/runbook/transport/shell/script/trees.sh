@@ -77,7 +77,7 @@ rb_set_tree_attributes() { # number path mode uid gid
     rb_begin_path_change "$1"
     [ -d "$2" ] || rb_refuse "$2 is not a directory"
     rb_require_target "$2"
-    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_is_tree_member=yes
+    rb_tree_target=$rb_path rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_is_tree_member=yes
     rb_begin_group "$1" "$rb_path"
     rb_walk_tree rb_set_entry_attributes "$rb_path"
     rb_finish_group
@@ -91,11 +91,44 @@ rb_set_entry_attributes() { # path
     fi
 }
 
-rb_set_link_owner() { # number path
+rb_set_link_owner() { # number path [uid]
     rb_begin_path_change "$1"
-    [ -n "$rb_tree_uid$rb_tree_gid" ] || rb_exit_already_done
-    rb_require_parent "$2"
-    rb_with_pinned_entry rb_change_in_place '' "$rb_tree_uid" "$rb_tree_gid" keep
+    set -- "$2" "${3:-$rb_tree_uid}"
+    [ -n "$2$rb_tree_gid" ] || rb_exit_already_done
+    rb_require_parent "$1"
+    rb_with_pinned_entry rb_set_pinned_link_owner "$2"
+}
+
+# A planted link must not get an owner that would make a later step follow it.
+rb_set_pinned_link_owner() { # uid
+    rb_link_owner=$(rb_stat_entry %u "$rb_pinned")
+    if [ "${1:-$rb_link_owner}" != "$rb_link_owner" ] && ! rb_is_trusted_user "$rb_link_owner"; then
+        rb_target_owner=$(rb_print_target_owner 4>/dev/null) || :
+        if [ "$rb_target_owner" != "$rb_link_owner" ] && [ "$rb_target_owner" != in-tree ] &&
+            { rb_is_trusted_user "$1" || [ "${rb_target_owner:-$1}" = "$1" ]; }; then
+            rb_send_message note "The symbolic link $rb_path belongs to user ID $rb_link_owner and leads to a path of" \
+                "another user, so it has kept that owner."
+            set -- ''
+        fi
+    fi
+    rb_change_in_place '' "$1" "$rb_tree_gid" keep
+}
+
+# Prints "in-tree" if the pinned link leads into the tree of the action, and otherwise the owner of its target. Prints
+# nothing if the way leads through a link that may not be followed.
+rb_print_target_owner() {
+    rb_text=$(readlink -n -- "$rb_pinned" && echo .) || return 1
+    case $rb_text in /*) ;; *) rb_text=${rb_parent%/}/$rb_text ;; esac
+    rb_is_tree_member='' rb_link_count=0 rb_unwalked=''
+    rb_walk "${rb_text%.}" follow || :
+    case ${PWD%/}/${rb_leaf#./}$rb_unwalked/ in
+        */../*) ;;
+        "$rb_tree_target"/*)
+            echo in-tree
+            return 0
+            ;;
+    esac
+    rb_print_leaf_owner
 }
 
 # Merges the contents of a directory into another, after rb_begin_path_change. Written files and new directories get
@@ -121,9 +154,15 @@ rb_copy_entry() { # source
     set -- "$1" "$rb_tree_target${1#"$rb_tree_source"}"
     if [ "$rb_if_exists" = keep ] && rb_exists "$2"; then return 0; fi
     if [ -L "$1" ]; then
-        rb_text=$(readlink -n -- "$1" && echo .)
-        rb_change_member rb_ensure_link "$2" "${rb_text%.}" replace
-        rb_change_member rb_set_link_owner "$2"
+        rb_enter_recorded_parent "$1" || rb_fail_because_replaced "$1"
+        rb_read_leaf_link || rb_fail_because_replaced "$1"
+        # The copy of another user's link starts with that owner, who decides whether the link may be followed.
+        rb_link_owner=${rb_link_state%% *}
+        if [ "$rb_uid" != 0 ] || rb_is_trusted_user "$rb_link_owner"; then rb_link_owner=; fi
+        set -- "$2" "$rb_members"
+        rb_change_member rb_ensure_link "$1" "$rb_link_text" replace "$rb_link_owner"
+        [ "$2" != "$rb_members" ] || rb_link_owner=
+        rb_change_member rb_set_link_owner "$1" "${rb_tree_uid:-${rb_link_owner:+0}}"
     elif [ -d "$1" ]; then
         rb_mode=
         [ -d "$2" ] || rb_mode=$(stat -c %a -- "$1")
