@@ -488,16 +488,6 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -531,8 +521,6 @@
                 <goal>test-jar</goal>
               </goals>
               <configuration>
-                <!-- Maven resolves the test jars even in a build that skips the tests. -->
-                <skip>false</skip>
                 <excludes>
                   <!-- A plugin that the tests of one module declare must not affect other modules. -->
                   <exclude>META-INF/services/**</exclude>
@@ -646,9 +634,69 @@
 
   <profiles>
     <profile>
+      <!-- Every module declares its test dependencies in this profile, so that ./runbook does not download them. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Maven downloads a plugin even to skip it, unless the plugin is bound to no phase. -->
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>build-environment</id>
+                <phase>none</phase>
+              </execution>
+              <execution>
+                <id>no-plugins</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Static analysis and the format check, which take four times as long as the compilation itself. -->
       <id>lint</id>
       <build>
+        <!-- In the usual directory, the compiler would skip the classes that another build has compiled without the analysis. -->
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
@@ -676,11 +724,12 @@
             </configuration>
           </plugin>
           <plugin>
-            <!-- Checks the format in the phase "verify". To format the code, run ./mvnw spotless:apply. -->
+            <!-- To format the code, run ./mvnw spotless:apply. -->
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
             <executions>
               <execution>
+                <phase>process-sources</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
