@@ -1,6 +1,8 @@
 package dev.runbook.fleet;
 
 import dev.runbook.fleet.TestNodeSpec.NodeFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.testcontainers.utility.MountableFile;
 
 /**
  * An external etcd cluster that runs under systemd as Debian packages it, with {@code etcd.service} and its settings in
@@ -32,11 +35,31 @@ record ExternalEtcdTopology(DebianSuite suite, CertificateAuthority etcdCa) impl
                 .map(plan -> "%s=https://%s:2380".formatted(plan.name(), plan.address()))
                 .collect(Collectors.joining(","));
         return plans.stream()
+                .map(ExternalEtcdTopology::replaceBinariesIfRequested)
                 .map(plan -> plan.withAdditionalSetup(buildNodeFiles(plan, cluster, "etcd-" + fleetId), """
                     chown -R etcd:etcd /etc/etcd
                     systemctl enable -q etcd.service
                     """))
                 .toList();
+    }
+
+    /** Installs the binaries from the directory in {@code FLEET_ETCD_BINARIES}, such as an unpacked official release. */
+    private static TestNodeSpec replaceBinariesIfRequested(TestNodeSpec plan) {
+        String directory = System.getenv().getOrDefault("FLEET_ETCD_BINARIES", "");
+        if (directory.isEmpty()) {
+            return plan;
+        }
+        Map<String, NodeFile> files = new LinkedHashMap<>();
+        for (String name : List.of("etcd", "etcdctl", "etcdutl")) {
+            Path binary = Path.of(directory, name);
+            if (!binary.isAbsolute() || !Files.isRegularFile(binary)) {
+                throw new TestClusterException(
+                        "FLEET_ETCD_BINARIES must be the absolute path of a directory that contains"
+                                + " etcd, etcdctl and etcdutl, but is " + directory);
+            }
+            files.put("/usr/bin/" + name, new NodeFile(MountableFile.forHostPath(binary, 0755)));
+        }
+        return plan.withAdditionalSetup(files, "");
     }
 
     private Map<String, NodeFile> buildNodeFiles(TestNodeSpec plan, String cluster, String token) {

@@ -49,9 +49,7 @@ final class NodeContainer extends GenericContainer<NodeContainer> {
         super(DockerImageName.parse(image));
         withImagePullPolicy(name -> false);
         withLabels(labels);
-        plan.files()
-                .forEach((path, file) -> withCopyToContainer(
-                        Transferable.of(file.content().getBytes(StandardCharsets.UTF_8), file.mode()), path));
+        plan.files().forEach((path, file) -> withCopyToContainer(file.content(), path));
         withCopyToContainer(
                 Transferable.of(("set -eu\n" + plan.firstBoot()).getBytes(StandardCharsets.UTF_8), 0700),
                 "/root/first-boot");

@@ -1,8 +1,10 @@
 package dev.runbook.fleet;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.testcontainers.images.builder.Transferable;
 
 /**
  * The specification from which a test host is created.
@@ -20,7 +22,11 @@ record TestNodeSpec(
         List<String> hosts) {
 
     /** The content and mode of a root-owned file that is written to a test host before its first boot. */
-    record NodeFile(String content, int mode) {}
+    record NodeFile(Transferable content) {
+        NodeFile(String text, int mode) {
+            this(Transferable.of(text.getBytes(StandardCharsets.UTF_8), mode));
+        }
+    }
 
     TestNodeSpec withAdditionalSetup(Map<String, NodeFile> moreFiles, String moreFirstBoot) {
         Map<String, NodeFile> all = new LinkedHashMap<>(files);
