@@ -694,9 +694,13 @@
     <profile>
       <!-- Static analysis and the format check, which take four times as long as the compilation itself. -->
       <id>lint</id>
+      <properties>
+        <!-- The analysis runs no test, so it needs no copy of the S3 servers. -->
+        <mdep.skip>true</mdep.skip>
+      </properties>
       <build>
         <!-- In the usual directory, the compiler would skip the classes that another build has compiled without the analysis. -->
-        <directory>${project.basedir}/target/lint</directory>
+        <directory>${maven.multiModuleProjectDirectory}/target/lint/${project.artifactId}</directory>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

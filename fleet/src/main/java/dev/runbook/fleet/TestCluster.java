@@ -1,6 +1,9 @@
 package dev.runbook.fleet;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,7 +42,10 @@ public final class TestCluster implements AutoCloseable {
         return DockerEngineClient.isAvailable();
     }
 
-    /** Starts an etcd cluster whose members run under systemd, without API servers. */
+    /**
+     * Starts an etcd cluster whose members run under systemd, without API servers. If {@code FLEET_ETCD_BINARIES} names a
+     * directory, its binaries replace those of the Debian release.
+     */
     public static TestCluster startWithExternalEtcd(DebianSuite suite, int members) {
         return startWithExternalEtcd(suite, members, line -> {});
     }
@@ -104,6 +110,7 @@ public final class TestCluster implements AutoCloseable {
             List<String> workerNames,
             Consumer<String> progress) {
         String image = controlPlane.ensureImage(progress);
+        recordStart(image);
         ContainerOwnershipTracker.removeOrphanedContainersAndNetworks();
         TestCluster fleet = new TestCluster(
                 HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()), controlPlane);
@@ -118,6 +125,19 @@ public final class TestCluster implements AutoCloseable {
                 failed.addSuppressed(alsoFailed);
             }
             throw failed;
+        }
+    }
+
+    /** Appends a line to the file in {@code FLEET_START_LOG}, from which {@code ./test} counts the clusters. */
+    private static void recordStart(String image) {
+        String log = System.getenv("FLEET_START_LOG");
+        if (log == null) {
+            return;
+        }
+        try {
+            Files.writeString(Path.of(log), image + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } catch (IOException failed) {
+            throw new TestClusterException("cannot append to " + log + ", which FLEET_START_LOG names", failed);
         }
     }
 

@@ -34,6 +34,9 @@ class TestScriptTest {
         write("module/RestoreTest.java", tag("kubernetes") + tag("smoke"));
         write("module/UpgradeTest.java", tag("kubernetes"));
         write("module/SystemdTest.java", tag("smoke"));
+        write(
+                "tests/thorough-parts.txt",
+                "# A comment\nlong UpgradeTest\nshort OtherTest\nlong SystemdTest -Dseed=2\n");
         Files.createDirectories(checkout.resolve(REPORT).getParent());
     }
 
@@ -91,6 +94,47 @@ class TestScriptTest {
     }
 
     @Test
+    void runsTestsAndThenFailsWhenStaticAnalysisFails() throws Exception {
+        writeScript("mvnw", "case $* in *-Plint*) echo '[WARNING] /A.java: unused'; exit 1 ;; esac; echo \"mvn $*\"");
+
+        var result = run("", "--all");
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.output())
+                .containsSubsequence(" verify ", "[WARNING] /A.java: unused\ntest: FAILED: the static analysis");
+        assertThat(run("", "--lint").status()).isEqualTo(1);
+        assertThat(run("").status()).isZero();
+    }
+
+    @Test
+    void printsSlowestClassesAndNumberOfClusters() throws Exception {
+        writeScript("mvnw", """
+            printf '  <testcase name="a, b" classname="%s" time="%s"/>\\n' A 2.0 B 3.1 A 1,000.2 >REPORT
+            printf '%s\\n' systemd kubeadm systemd >>"$FLEET_START_LOG"
+            """.replace("REPORT", REPORT));
+
+        assertThat(run("").output()).endsWith("""
+            test: the slowest classes:
+              1002 s  A
+                 3 s  B
+            test: clusters started: 3
+                  1 kubeadm
+                  2 systemd
+            """);
+    }
+
+    @Test
+    void runsOneThoroughPartByName() throws Exception {
+        var unknown = run("", "--thorough", "lon");
+
+        assertThat(run("", "--thorough").output()).isEqualTo("long\nshort\n");
+        assertThat(run("", "--thorough", "long").output())
+                .contains("-Dtest.groups=thorough -Pthorough -Dtest=UpgradeTest,SystemdTest -Dseed=2\n");
+        assertThat(unknown.status()).isEqualTo(2);
+        assertThat(unknown.output()).endsWith("use one of these parts: long short\n");
+    }
+
+    @Test
     void runsOnlyTheQuickSuiteWithoutRoot() throws Exception {
         writeScript("bin/id", "echo 1000");
 
@@ -100,10 +144,10 @@ class TestScriptTest {
 
     @Test
     void rejectsUnknownTestSuite() throws Exception {
-        var result = run("", "--thorough");
+        var result = run("", "--everything");
 
         assertThat(result.status()).isEqualTo(2);
-        assertThat(result.output()).startsWith("test: unknown argument: --thorough\nUsage:");
+        assertThat(result.output()).startsWith("test: unknown argument: --everything\nUsage:");
     }
 
     private StubArchive.ProcessOutput run(String ci, String... arguments) throws IOException, InterruptedException {

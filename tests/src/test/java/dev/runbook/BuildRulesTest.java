@@ -1,0 +1,93 @@
+package dev.runbook;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.runbook.cli.testing.CliRunner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the rules of the build that no suite would otherwise notice, in the sources of all modules. */
+class BuildRulesTest {
+    private static final Pattern MODULE = Pattern.compile("<module>(.+)</module>");
+    private static final Pattern THOROUGH = Pattern.compile("@Tag\\(\"thorough\"\\)");
+    private static final Pattern SUPERCLASS = Pattern.compile("(?m)^[a-z ]*class \\w+ extends (\\w+)");
+    private static final Pattern ABSTRACT = Pattern.compile("(?m)^(public )?abstract class ");
+
+    @Test
+    void assignsEveryThoroughClassToPart() throws IOException {
+        var listed = Files.readAllLines(CliRunner.home().resolve("tests/thorough-parts.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .flatMap(line -> Stream.of(line.split("\\s+", -1)).skip(1))
+                .filter(word -> !word.startsWith("-D"))
+                .toList();
+        var thorough = findThoroughClasses();
+
+        assertThat(thorough.stream().filter(name -> !listed.contains(name)))
+                .as("classes with thorough tests that must be added to tests/thorough-parts.txt")
+                .isEmpty();
+        assertThat(listed.stream().filter(name -> !thorough.contains(name)))
+                .as("classes without thorough tests that must be removed from tests/thorough-parts.txt")
+                .isEmpty();
+    }
+
+    /** The launcher builds no test jars, so it would fail on such a dependency. */
+    @Test
+    void declaresTestDependenciesOnlyInProfile() throws IOException {
+        for (var module : listModules(CliRunner.home())) {
+            var pom = module.resolve("pom.xml");
+            assertThat(Files.readString(pom).split("<profiles>", 2)[0])
+                    .withFailMessage("%s must declare its test dependencies in the profile \"tests\"", pom)
+                    .doesNotContain("<scope>test</scope>");
+        }
+    }
+
+    /** Returns the concrete classes that have the tag on the class or on a method, or inherit it. */
+    private static Set<String> findThoroughClasses() throws IOException {
+        var sources = new TreeMap<Path, String>();
+        for (var module : listModules(CliRunner.home())) {
+            var root = module.resolve("src/test/java");
+            if (Files.isDirectory(root)) {
+                try (var files = Files.walk(root)) {
+                    for (var file : files.filter(Files::isRegularFile).toList()) {
+                        sources.put(file, Files.readString(file));
+                    }
+                }
+            }
+        }
+        var tagged = new TreeSet<String>();
+        var concrete = new TreeSet<String>();
+        for (int known = -1; known != tagged.size(); ) {
+            known = tagged.size();
+            sources.forEach((file, source) -> {
+                if (THOROUGH.matcher(source).find()
+                        || SUPERCLASS.matcher(source).results().anyMatch(parent -> tagged.contains(parent.group(1)))) {
+                    var name = file.getFileName().toString().replace(".java", "");
+                    tagged.add(name);
+                    if (!ABSTRACT.matcher(source).find()) {
+                        concrete.add(name);
+                    }
+                }
+            });
+        }
+        return concrete;
+    }
+
+    private static List<Path> listModules(Path parent) throws IOException {
+        var modules = new ArrayList<>(List.of(parent));
+        for (var module : MODULE.matcher(Files.readString(parent.resolve("pom.xml")))
+                .results()
+                .toList()) {
+            modules.addAll(listModules(parent.resolve(module.group(1))));
+        }
+        return modules;
+    }
+}
