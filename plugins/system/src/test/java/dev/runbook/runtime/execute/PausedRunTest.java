@@ -2,6 +2,7 @@ package dev.runbook.runtime.execute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.runbook.api.step.Catalog;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.transport.local.NamespacedHost;
 import java.io.IOException;
@@ -45,7 +46,7 @@ class PausedRunTest {
 
     @Test
     void keepsLocksAndChangesUntilPendingRebootIsOver() throws IOException {
-        var run = new LocalHostsRun(directory, DELAYED_REBOOT, a, b);
+        var run = new LocalHostsRun(Catalog.installed(), directory, DELAYED_REBOOT, a, b);
 
         assertStuck(run.apply(), "the reboot is still pending");
         assertStuck(run.rollBack(), "the reboot is still pending");
@@ -63,7 +64,7 @@ class PausedRunTest {
 
     @Test
     void rollsBackAfterUserCancelsPendingReboot() throws IOException {
-        var run = new LocalHostsRun(directory, DELAYED_REBOOT, a, b);
+        var run = new LocalHostsRun(Catalog.installed(), directory, DELAYED_REBOOT, a, b);
         assertStuck(run.apply(), "remove the file /var/lib/runbook/lock/reboot");
 
         Files.delete(a.disk().resolve("runbook/lock/reboot"));
@@ -74,14 +75,18 @@ class PausedRunTest {
     @Test
     void rollsBackWhenRebootCommandFails() throws IOException {
         var run = new LocalHostsRun(
-                directory, DELAYED_REBOOT.replace("true", "false").replace("1s", "1m"), a, b);
+                Catalog.installed(),
+                directory,
+                DELAYED_REBOOT.replace("true", "false").replace("1s", "1m"),
+                a,
+                b);
 
         assertThat(run.apply()).isInstanceOf(RunOutcome.RolledBackOutcome.class);
     }
 
     @Test
     void resumeRepeatsCommandThatAnAssertionReads() throws IOException {
-        var run = new LocalHostsRun(directory, """
+        var run = new LocalHostsRun(Catalog.installed(), directory, """
             hosts: a
             steps:
               - {id: state, command: {argv: [cat, /var/lib/state], read_only: true}}
@@ -98,7 +103,7 @@ class PausedRunTest {
 
     @Test
     void resumeKeepsMeasurementThatLaterStepReads() throws IOException {
-        var run = new LocalHostsRun(directory, """
+        var run = new LocalHostsRun(Catalog.installed(), directory, """
             hosts: a
             steps:
               - {id: before, command: {argv: [cat, /var/lib/state], read_only: true}}

@@ -1,15 +1,21 @@
 package dev.runbook.runtime.execute;
 
+import dev.runbook.api.facts.Facts;
+import dev.runbook.api.facts.LoginFacts;
 import dev.runbook.api.model.HostQueryResult;
-import dev.runbook.controlplane.facts.ClusterFacts;
-import dev.runbook.controlplane.facts.HostFacts;
-import dev.runbook.controlplane.facts.SampleFacts;
+import dev.runbook.api.step.Catalog;
+import dev.runbook.api.step.RunIdentity;
+import dev.runbook.inventory.source.InvocationEnvironment;
+import dev.runbook.language.RunbookLoadRequest;
+import dev.runbook.language.RunbookLoadResult;
+import dev.runbook.language.RunbookLoader;
 import dev.runbook.runtime.journal.JournalFile;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunJournal;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.plan.Plan;
-import dev.runbook.runtime.plan.SamplePlans;
+import dev.runbook.runtime.plan.Planner;
+import dev.runbook.transport.LocalFileReader;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
@@ -21,10 +27,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -36,23 +44,52 @@ final class LocalHostsRun {
     /** How long the test controllers wait for a previously reachable host to return. */
     static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(3);
 
+    static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
+    static final RunIdentity RUN = new RunIdentity("20260102-030405-abcd", "token", NOW, Path.of("/artifacts"));
+    static final RunEvent.RunInvocation CALL =
+            new RunEvent.RunInvocation("runbook.yml", List.of("inventory.ini"), Map.of(), "/artifacts");
+
     private static final Clock CLOCK = Clock.systemUTC();
 
     private final List<NamespacedHost> hosts;
     private final Plan plan;
     private final Path journal;
 
-    /** Plans the given runbook text. The runbook file and the journal are written to {@code directory}. */
+    /** Plans a runbook that uses {@link MinimalSteps}. The files and the journal are written to {@code directory}. */
     LocalHostsRun(Path directory, String runbook, NamespacedHost... hosts) throws IOException {
+        this(MinimalSteps.CATALOG, directory, runbook, hosts);
+    }
+
+    LocalHostsRun(Catalog catalog, Path directory, String runbook, NamespacedHost... hosts) throws IOException {
         this.hosts = List.of(hosts);
         this.journal = directory.resolve("journal.jsonl");
-        var facts = new LinkedHashMap<String, HostFacts>();
-        for (var host : hosts) {
-            var identity = new HostQueryResult.NodeIdentity("root", 0, host.name(), SampleFacts.NOW);
-            facts.put(host.name(), HostFacts.fromLoginUserAndClockSkew(host.name(), identity, Duration.ZERO));
+        var names = this.hosts.stream().map(NamespacedHost::name).toList();
+        var request = new RunbookLoadRequest(
+                Files.writeString(directory.resolve("runbook.yml"), runbook),
+                List.of(Files.write(directory.resolve("inventory.ini"), names)),
+                List.of(),
+                Optional.empty(),
+                Set.of(),
+                new InvocationEnvironment(directory, directory, "me"));
+        var loaded = new RunbookLoader(catalog).load(request);
+        if (!(loaded instanceof RunbookLoadResult.LoadedRunbook valid)) {
+            throw new AssertionError("not loaded: " + loaded);
         }
-        var file = Files.writeString(directory.resolve("runbook.yml"), runbook);
-        this.plan = SamplePlans.requirePlan(new SamplePlans(directory, new ClusterFacts(facts, Map.of())).plan(file));
+        var result = Planner.plan(catalog, valid, createFacts(names), RUN, new LocalFileReader(), List.of());
+        if (!(result instanceof Planner.PlanningResult.SuccessfulPlan(var accepted))) {
+            throw new AssertionError("refused: " + result);
+        }
+        this.plan = accepted;
+    }
+
+    /** Returns the facts of hosts about which only the login user is known. */
+    static Facts createFacts(List<String> hosts) {
+        var logins = new LinkedHashMap<String, LoginFacts>();
+        for (var host : hosts) {
+            logins.put(
+                    host, new LoginFacts(host, new HostQueryResult.NodeIdentity("root", 0, host, NOW), Duration.ZERO));
+        }
+        return new Facts(logins, Map.of());
     }
 
     /** Returns the events that all controllers have journaled so far. */
@@ -77,7 +114,7 @@ final class LocalHostsRun {
      * Returns empty if the controller was killed.
      */
     Optional<RunOutcome> applyUntil(Predicate<RunEvent> killAfter) {
-        return runController(killAfter, executor -> executor.applyPlan(plan, MemoryFleet.CALL, List::of));
+        return runController(killAfter, executor -> executor.applyPlan(plan, CALL, List::of));
     }
 
     RunOutcome resume() {
@@ -105,7 +142,7 @@ final class LocalHostsRun {
                 .filter(RunEvent.RunBegan.class::isInstance)
                 .map(RunEvent.RunBegan.class::cast)
                 .toList();
-        var claim = new NodeLockRequest(SamplePlans.RUN.id(), 1 + startEvents.size(), "me@here", CLOCK.instant());
+        var claim = new NodeLockRequest(RUN.id(), 1 + startEvents.size(), "me@here", CLOCK.instant());
         var nodes = new LinkedHashMap<String, Node>();
         hosts.forEach(host ->
                 nodes.put(host.name(), host.connect(ShellSettings.defaults().withReconnectTimeout(RECONNECT_TIMEOUT))));

@@ -6,13 +6,11 @@ import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.RunCommandAction.CommandSideEffect;
 import dev.runbook.api.model.HostConnectionConfig.PrivilegeEscalation;
-import dev.runbook.controlplane.facts.SampleFacts;
 import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.runtime.journal.RunState;
 import dev.runbook.runtime.plan.HostPlan;
 import dev.runbook.runtime.plan.Plan;
 import dev.runbook.runtime.plan.PlannedStep;
-import dev.runbook.runtime.plan.SamplePlans;
 import dev.runbook.transport.Node;
 import dev.runbook.transport.NodeLockRequest;
 import dev.runbook.transport.NodeSet;
@@ -124,7 +122,7 @@ class FreeStrategyTest {
         }
         var nodes = new LinkedHashMap<String, Node>();
         HOSTS.forEach(host -> nodes.put(host, createNode(host)));
-        var claim = new NodeLockRequest(SamplePlans.RUN.id(), 1, "me@here", SampleFacts.NOW);
+        var claim = new NodeLockRequest(LocalHostsRun.RUN.id(), 1, "me@here", LocalHostsRun.NOW);
         events.clear();
         try (var fleet = new NodeSet(nodes)) {
             return new RunExecutor(
@@ -138,13 +136,8 @@ class FreeStrategyTest {
                             _ -> false,
                             ConfirmationPrompter.AUTO_APPROVE)
                     .applyPlan(
-                            new Plan(
-                                    SamplePlans.RUN,
-                                    "Free",
-                                    steps,
-                                    SampleFacts.stacked().toFacts(),
-                                    List.of()),
-                            MemoryFleet.CALL,
+                            new Plan(LocalHostsRun.RUN, "Free", steps, LocalHostsRun.createFacts(HOSTS), List.of()),
+                            LocalHostsRun.CALL,
                             List::of);
         }
     }
