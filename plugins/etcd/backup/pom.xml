@@ -80,11 +80,6 @@
       <dependencies>
         <dependency>
           <groupId>dev.runbook</groupId>
-          <artifactId>runbook-system</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>dev.runbook</groupId>
           <artifactId>runbook-api</artifactId>
           <type>test-jar</type>
           <scope>test</scope>

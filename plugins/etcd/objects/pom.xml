@@ -31,22 +31,4 @@
       <artifactId>kubernetes-model-core</artifactId>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <id>tests</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>dev.runbook</groupId>
-          <artifactId>runbook-system</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

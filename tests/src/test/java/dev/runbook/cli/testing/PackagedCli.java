@@ -49,7 +49,14 @@ final class PackagedCli {
             var classPath = buildClassPath(directory);
             var cache = directory.resolve("classes.aot").toAbsolutePath();
             createAotCache(directory, classPath, cache);
-            return new PackagedCli(command(classPath, "-XX:AOTCache=" + cache));
+            // Most processes end within a second. Relocating the cache and compiling every method of the training in
+            // advance would take a fifth of their CPU time.
+            return new PackagedCli(command(
+                    classPath,
+                    "-XX:AOTCache=" + cache,
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:ArchiveRelocationMode=0",
+                    "-XX:-AOTReplayTraining"));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot package the CLI", e);
         }
