@@ -12,6 +12,8 @@ trap 'exit 130' INT TERM
 # start_fleet ARGUMENT...: runs TestClusterMain, and sets $fleet (the test cluster's directory), $nodes (container IDs) and $addresses.
 start_fleet() {
     "$runbook" --version
+    # After a build, the launcher holds this lock until it has created the startup cache.
+    flock "$top/src/target/lock" true
     : >"$work/fleet"
     "$(cat "$top/src/target/jdk")/bin/java" -cp "$top/src/target/lib/*:$top/demo/target/lib/*" dev.runbook.fleet.TestClusterMain "$@" </dev/null >"$work/fleet" 2>&1 &
     running=$!
