@@ -93,9 +93,16 @@ final class ContractCheck {
             checkStoredForms(plan);
             requireSuccess("the first run", engine.apply(prepared, listener));
         }
+        // The journal also has results for actions that only a rollback sends to the host. No fault can hit those.
         long actions = events.stream()
                 .filter(event -> event instanceof RunEvent.ActionEnded ended
-                        && !ended.result().isSkipped())
+                        && !ended.result().isSkipped()
+                        && plan.steps()
+                                .get(ended.step())
+                                .actionsOn(ended.host())
+                                .get(ended.index())
+                                .direction()
+                                .appliesToNormalRun())
                 .count();
         var after = describeHost();
         if (contract.change == Change.NEVER) {
