@@ -54,8 +54,9 @@ class IntentBeforeActionTest {
         int failure = indexOf(calls, 0, "^write.*journal.jsonl>.*rollback");
 
         for (int step = 0; step <= FILE_STEPS; step++) {
-            // A hard link to the original does not change the target.
-            var change = "^(?!link)(" + CHANGES + ")\\w*\\(.*target-" + step + "[\">]";
+            // A hard link to the original does not change the target. A mode is set through a descriptor.
+            var name = step == 2 ? "/proc/self/fd/7" : "target-" + step;
+            var change = "^(?!link)(" + CHANGES + ")\\w*\\(.*" + name + "[\">]";
             var beforeChange = calls.subList(0, indexOf(calls, 0, change));
             assertSynced(beforeChange, "/plan(.new)?", "");
             assertSynced(beforeChange, "/journal", "started " + step * 1000 + " ");
@@ -101,7 +102,7 @@ class IntentBeforeActionTest {
                                 "strace",
                                 "--seccomp-bpf",
                                 "-fy",
-                                "-s120",
+                                "-s200",
                                 "-o",
                                 trace.toString(),
                                 "-e",

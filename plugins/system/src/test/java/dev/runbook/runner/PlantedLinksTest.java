@@ -126,7 +126,7 @@ class PlantedLinksTest extends LocalShellsTestBase {
 
     @Test
     void keepsOwnerOfFileThatHasBeenRenamedIntoPlace() throws Exception {
-        shell("echo secret >home/d/private; chmod 600 home/d/private");
+        shell("echo key >home/d/private; chmod 600 home/d/private; touch -r home/d/private home/d/f");
 
         run("file: {path: DIR/home/d/f, owner: root, mode: '0600'}", asAccount("mv home/d/private home/d/f"), FAIL);
 
@@ -145,13 +145,56 @@ class PlantedLinksTest extends LocalShellsTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"touch", "mkdir"})
+    @ValueSource(strings = {"touch", "mkdir", "mkdir path; setfacl -m u:1234:rx,d:u:1234:rx"})
     void removesAccessThatTheTemporaryOwnerHasGrantedItself(String creation) throws Exception {
         var before = shell(creation + " path; chmod 770 path; getfacl -n path");
 
         run("file: {path: DIR/path, owner: '65534'}", asAccount("chmod o+w path; setfacl -m u:65534:rwx path"), FAIL);
 
         assertThat(shell("getfacl -n path")).isEqualTo(before);
+    }
+
+    @Test
+    void restoresSetuidBitOnCopyThatItsTemporaryOwnerCannotHaveOpen() throws Exception {
+        var inode = shell("echo old >program; chmod 4755 program; stat -c %i program");
+
+        run("file: {path: DIR/program, owner: '65534'}", "file: {path: DIR/program, owner: '1234'}", FAIL);
+
+        assertThat(shell("stat -c '%u %a' program; cat program")).isEqualTo("0 4755\nold\n");
+        assertThat(shell("stat -c %i program")).isNotEqualTo(inode);
+    }
+
+    @Test
+    void dropsAclOfFileThatIsTakenFromAnotherUser() throws Exception {
+        shell(AS_ACCOUNT + " setfacl -m u:65534:r home/d/f");
+
+        run("copy: {dest: DIR/home/d/f, content: new, owner: root, group: root, mode: '0640'}");
+
+        assertThat(shell("getfacl -cn home/d/f")).isEqualTo("user::rw-\ngroup::r--\nother::---\n\n");
+    }
+
+    @Test
+    void doesNotEnterAnotherMountNamespace() throws Exception {
+        var other = new ProcessBuilder(
+                        "unshare",
+                        "-m",
+                        "sh",
+                        "-ec",
+                        "mount -t tmpfs x home; mkdir home/d; mount --bind vault home/d; echo; exec cat")
+                .directory(directory.toFile())
+                .start();
+        try {
+            assertThat(other.getInputStream().read()).isEqualTo('\n');
+
+            var result = run(
+                    asAccount("mv home/d home/old; ln -s /proc/" + other.pid() + "/rootDIR/home/d home/d"),
+                    "file: {path: DIR/home/d/f, owner: '1234'}");
+
+            assertThat(getFailure(result).summary()).contains("the symbolic link");
+            assertThat(listVault()).isEqualTo(vault);
+        } finally {
+            other.destroy();
+        }
     }
 
     @Test

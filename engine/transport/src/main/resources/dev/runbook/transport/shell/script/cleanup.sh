@@ -75,14 +75,19 @@ rb_has_process() {
     [ -n "$rb_used_by" ]
 }
 
-# Succeeds only for a directory whose name contains the run ID, that is not a symbolic link, and that no link of another
-# user leads to.
+# Succeeds only for a directory whose name contains the run ID, and that no other user has put in the place of the one
+# that the run created.
 rb_is_retained_by() { # run directory
     case ${2##*/} in
         "runbook-$1" | ".runbook-$1" | *".runbook-$1") ;;
         *) rb_refuse "$2 does not belong to run $1" ;;
     esac
-    rb_enter_parent "$2" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]
+    rb_enter_parent "$2" && [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ] || return 1
+    [ -f "$rb_root/runs/$1/directories" ] && rb_is_replaceable "$rb_path" || return 0
+    while read -r rb_created _; do
+        if rb_has_identity "$rb_leaf" "$rb_created"; then return 0; fi
+    done <"$rb_root/runs/$1/directories"
+    return 1
 }
 
 # Sets rb_used_by to a marker that says that the directory holds the only copy of replaced data (see OnlyCopyMarker).

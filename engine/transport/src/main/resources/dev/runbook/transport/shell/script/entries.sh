@@ -21,12 +21,14 @@ rb_is_shared_directory() { # directory
     ! rb_is_trusted_user "${rb_access% *}" || [ $((0${rb_access#* } & 022)) != 0 ]
 }
 
-# Succeeds if another user may have moved the working directory to where it is.
-rb_has_shared_ancestor() {
-    rb_directory=$rb_parent
+# Succeeds if another user can move a path of root away, or another one into its place.
+rb_is_replaceable() { # physical-path
+    rb_directory=$1
     while [ "$rb_directory" != / ]; do
         rb_find_parent "$rb_directory"
-        if rb_is_shared_directory "$rb_directory"; then return 0; fi
+        rb_is_shared_directory "$rb_directory" || continue
+        # In a sticky directory, only the owner of an entry or of the directory can rename the entry.
+        if [ $((0${rb_access#* } & 01000)) = 0 ] || ! rb_is_trusted_user "${rb_access% *}"; then return 0; fi
     done
     return 1
 }
@@ -40,9 +42,24 @@ rb_fail_because_replaced() { # path
     rb_fail "another process moved or replaced $1 while this step was using it"
 }
 
-# Enters a directory if no link leads to it. `cd -P` asks the kernel where it has arrived.
+# Succeeds if a directory or regular file is in the mount namespace of this shell. The kernel also reports the expected
+# path for a place in another namespace, whose mounts another user may control.
+rb_is_in_own_namespace() { # path
+    rb_find_mount "$1" || return 0
+    [ "$rb_mount" != "$rb_own_mount" ] || return 0
+    set -- "$rb_mount"
+    # After a chroot, the table lacks the mount that contains the root directory.
+    { rb_find_mount / && [ "$rb_mount" = "$1" ]; } || grep -q "^$1 " /proc/self/mountinfo || return 1
+    rb_own_mount=$1
+}
+
+# Succeeds if `cd -P`, which asks the kernel where it has arrived, has reached a directory without following a link.
+rb_has_arrived_at() { # directory
+    [ "$PWD" = "$1" ] && rb_is_in_own_namespace .
+}
+
 rb_enter_physical_directory() { # directory
-    cd -P -- "$1" 2>/dev/null && [ "$PWD" = "$1" ] && rb_parent=$1
+    cd -P -- "$1" 2>/dev/null && rb_has_arrived_at "$1" && rb_parent=$1
 }
 
 # Enters the directory that contains a path. Follows a link only if it belongs to a trusted user or to the owner of its
@@ -91,7 +108,7 @@ rb_walk() { # path follow|keep
 rb_descend() {
     set -- "${PWD%/}/${rb_leaf#./}"
     cd -P -- "$rb_leaf" 2>/dev/null || return 1
-    case $rb_leaf in ./. | ./..) ;; *) [ "$PWD" = "$1" ] || rb_fail_because_replaced "$1" ;; esac
+    case $rb_leaf in ./. | ./..) ;; *) rb_has_arrived_at "$1" || rb_fail_because_replaced "$1" ;; esac
 }
 
 # A missing entry counts as belonging to the owner of the directory in which it would be created.
@@ -112,7 +129,7 @@ rb_follow_leaf() {
     if ! rb_is_trusted_user "$2"; then
         [ "$(rb_print_leaf_owner)" = "$2" ] ||
             rb_refuse "the symbolic link $1 is not followed, because it belongs to user ID $2 and its target $3 does" \
-                "not. Remove the link. If the link is intended, run \`chown -h root\` on it"
+                "not. Remove the link, or check its target and name that path in the step"
     fi
     return "$4"
 }
@@ -192,7 +209,7 @@ rb_read_version() { # path
 
 # Succeeds if a descriptor was opened at the given path, and not through a link.
 rb_is_open_at() { # descriptor path
-    [ "$(readlink -n "/proc/self/fd/$1" && echo .)" = "$2." ]
+    [ "$(readlink -n "/proc/self/fd/$1" && echo .)" = "$2." ] && rb_is_in_own_namespace "/proc/self/fd/$1"
 }
 
 # Calls a function with rb_pinned set to a name of the entry that no other user can replace. chmod, cp and redirections

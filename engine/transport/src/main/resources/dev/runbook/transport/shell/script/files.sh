@@ -57,11 +57,18 @@ rb_rename() {
 }
 
 rb_create_directory() { # path mode uid gid
+    [ "$1" != / ] || rb_exit_already_done
     rb_require_work_parent "$1"
     if [ -d "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then rb_exit_already_done; fi
     if rb_exists "$rb_leaf"; then rb_refuse "$1 exists but is not a directory"; fi
     mkdir -- "$rb_leaf"
     rb_with_pinned_entry rb_set_up_new_directory "$2" "$3" "$4"
+    case $1 in *"runbook-$rb_run_id")
+        # The cleanup must not delete another directory that has been given this name.
+        rb_read_identity "$rb_pinned"
+        printf '%s\n' "$rb_identity $1" >>"$rb_run/directories"
+        ;;
+    esac
     sync .
 }
 
@@ -94,6 +101,8 @@ rb_move() { # from to
     if rb_exists "$2"; then rb_refuse "both $1 and $2 exist"; fi
     rb_require_old_data "$1" "$2"
     rb_require_work_parent "$1"
+    # This may be the undo of rb_create_file, after which the cleanup would delete the file.
+    if [ -f "$rb_leaf" ] && rb_is_undo && rb_was_installed_here; then rb_retain_later_edit; fi
     rb_keep_parent_open
     rb_require_work_parent "$2"
     { rb_is_same_mount "$rb_other_parent" . && { [ -L "$rb_other" ] || rb_is_same_mount "$1" .; }; } ||
@@ -136,6 +145,7 @@ rb_create_file() { # path content sha256 mode owner undo-path
     # The rollback of an earlier attempt has moved its copy of this file to the undo path, which the next rollback needs.
     if rb_exists "$rb_other"; then rm -f -- "$rb_other"; fi
     rb_stage "$2" "$4" "$5"
+    rb_record_installed_version "$rb_staged"
     rb_rename "$rb_staged" "$rb_leaf"
     sync .
 }
@@ -155,7 +165,7 @@ rb_replace_file() { # path content sha256 mode owner expected retained
     rb_stage "$2" "$4" "$5"
     if [ -e /sys/fs/selinux/enforce ]; then chcon --reference="$rb_other" -- "$rb_staged"; fi
     rb_record_installed_version "$rb_staged"
-    sync "$rb_other_parent"
+    sync "$rb_other_parent" "$rb_run/installed"
     rb_rename "$rb_staged" "$rb_leaf"
     sync .
 }
@@ -170,25 +180,40 @@ rb_undo_replace_file() { # retained path
         # The replacement was interrupted after it created the hard link. rename(2) would leave both names in place.
         rm -- "$rb_other"
     else
-        rb_retain_later_edit
+        rb_prepare_undo_of_file "$2"
         rb_rename "$rb_other" "$rb_leaf"
     fi
     sync . "$rb_other_parent"
 }
 
-# Records the version that is about to replace the entry.
+# Records the version that is about to replace the entry, and the directory in which it does so.
 rb_record_installed_version() { # staged
     rb_read_version "$1"
-    printf '%s\n' "$rb_path $rb_version" >>"$rb_run/installed"
+    rb_read_identity .
+    printf '%s\n' "${rb_identity%%:*} $rb_path//$rb_version" >>"$rb_run/installed"
+}
+
+# Succeeds if this run has installed a file at the entry, in this very directory.
+rb_was_installed_here() { # [version]
+    rb_read_identity .
+    grep -qsF -e "${rb_identity%%:*} $rb_path//${1:-}" "$rb_run/installed"
 }
 
 # Retains the entry if it is not a version that this run has installed.
 rb_retain_later_edit() {
-    rb_exists "$rb_leaf" && [ -f "$rb_run/installed" ] || return 0
+    rb_exists "$rb_leaf" || return 0
     rb_read_version "$rb_leaf"
-    ! grep -qxF -e "$rb_path $rb_version" "$rb_run/installed" || return 0
+    ! rb_was_installed_here "$rb_version" || return 0
     rb_record=$rb_run/path-0
     rb_retain_foreign_data link
+}
+
+# A directory that no other user can replace may have a new inode, because the undo of a later step has restored it.
+rb_prepare_undo_of_file() { # path
+    rb_was_installed_here || ! rb_is_replaceable "$rb_parent" ||
+        rb_fail "cannot restore $1, because it no longer leads to the directory that this run changed. Move the original" \
+            "directory back, and repeat the rollback"
+    rb_retain_later_edit
 }
 
 # Succeeds if two paths refer to the same inode. Symbolic links are not followed.
@@ -248,7 +273,7 @@ rb_install_file() { # staged path retained
         : >"$rb_other.none"
     fi
     rb_record_installed_version "$rb_staged"
-    sync "$rb_other_parent"
+    sync "$rb_other_parent" "$rb_run/installed"
     rb_rename "$rb_staged" "$rb_leaf"
     sync .
 }
@@ -265,7 +290,7 @@ rb_undo_install_file() { # path retained staged
         fi
     else
         rb_exists "$rb_leaf" || rb_refuse "neither $1 nor $3 exists"
-        rb_retain_later_edit
+        rb_prepare_undo_of_file "$1"
         ln -P -T -- "$rb_leaf" "$rb_staged"
     fi
     if rb_exists "$rb_other"; then

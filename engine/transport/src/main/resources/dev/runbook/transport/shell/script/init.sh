@@ -18,6 +18,7 @@ rb_edited_sum=
 rb_secrecy=public
 rb_is_tree_member=
 rb_has_changed=
+rb_own_mount=
 rb_terminal=
 if { command : </dev/tty; } 2>/dev/null; then rb_terminal=yes; fi
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/opt/bin

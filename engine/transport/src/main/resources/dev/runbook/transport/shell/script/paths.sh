@@ -120,7 +120,7 @@ rb_open_holding() {
         if ! rb_is_shared_directory "$rb_held/.." && ! rb_is_shared_directory "$rb_held"; then return 0; fi
         if [ -z "$rb_holding_identity" ] && rb_is_private "$rb_held/." && [ -z "$(ls -A "$rb_held/.")" ]; then return 0; fi
     fi
-    rb_fail "$rb_holding is not the directory that this run created"
+    rb_stop_undo "$rb_holding is not the directory that this run created. Move that directory back"
 }
 
 # Creates a private holding directory that a rename can reach from the working directory. Only a rename keeps hard links
@@ -148,7 +148,9 @@ rb_create_holding() {
             if [ -w "$rb_item" ]; then rb_top=$rb_item; fi
             rb_devices=${rb_devices#* }
         done
-        rb_holding=${rb_top%/}/.runbook-$rb_run_id.$$.${rb_record##*/}
+        # Another user must not be able to take the name first.
+        { read -r rb_name </proc/sys/kernel/random/uuid; } 2>/dev/null || rb_name=$$
+        rb_holding=${rb_top%/}/.runbook-$rb_run_id.${rb_name%%-*}.${rb_record##*/}
     fi
     printf '%s' "$rb_holding//$rb_staging_prefix//" >"$rb_record.holding"
     if [ "$rb_holding" = "$rb_record.files" ]; then
@@ -164,9 +166,13 @@ rb_create_holding() {
 }
 
 # Creates the empty file "new" in the holding directory. The file starts in the destination directory, so that it
-# inherits that directory's group, default ACL and SELinux label.
-rb_stage_new_file() { # private|default
+# inherits that directory's group, default ACL and SELinux label. Other users can open it there, so only a file without
+# a requested mode may start with the default mode. Sets rb_staged_mode to the mode that the file must still get.
+rb_stage_new_file() { # private|default mode
     rb_require_removable_names
+    [ -z "$2" ] || set -- private "$2"
+    rb_mode=$((0666 & ~0$rb_umask))
+    case $1:$2 in default:* | *:[0-7]*) rb_staged_mode=$2 ;; *) rb_staged_mode=$((rb_mode / 64))$((rb_mode / 8 % 8))$((rb_mode % 8))${2:+,$2} ;; esac
     rb_staged=./${rb_staging_prefix##*/}.file
     if [ "$1" = private ]; then
         rb_staged=$(mktemp -- "$rb_staged.XXXXXX")
@@ -206,10 +212,18 @@ rb_install_staged_path() { # secret|public
     if [ ! -L "$rb_held/new" ] && [ -r "$rb_held/new" ]; then set -- "$@" "$rb_held/new"; fi
     rb_write_path_record "$rb_change" - "$@"
     rb_require_edited_version "$rb_leaf"
+    rb_retain_concurrent_file
     rb_replace_path_with "$rb_held/new" rb_rename
     # A write between the check and the rename has gone to the retained file.
     rb_require_edited_version "$rb_held/original"
     rb_finish_path_change "$rb_version" .
+}
+
+# Another program may have saved a file under this name while the record was being synced.
+rb_retain_concurrent_file() {
+    # shellcheck disable=SC3013 # -ef is in dash, bash and busybox
+    if [ -L "$rb_leaf" ] || [ ! -f "$rb_leaf" ] || [ "$rb_leaf" -ef "$rb_held/original" ]; then return 0; fi
+    [ "$(stat -c %s:%.9Y -- "$rb_leaf")" = "$(stat -c %s:%.9Y -- "$rb_held/original" 2>/dev/null)" ] || rb_retain_foreign_data link
 }
 
 rb_read_attributes() { # path
@@ -277,13 +291,20 @@ rb_change_in_place() { # mode uid gid touch|keep
             # chown clears the capabilities, and cp is the only tool on every host that can save them.
             rb_saved=$rb_record.attributes
             rb_copy_attributes from "$rb_saved" all
+            [ $((0$rb_old_mode & 06000)) = 0 ] || chmod ug-s -- "$rb_saved"
         fi
-        # The undo must not give the privileges of a program to other content. The owner can forge size and time.
-        if [ -r "$rb_pinned" ] && { [ $((0$rb_old_mode & 06000)) != 0 ] || { [ -n "$rb_saved" ] && [ -x "$rb_pinned" ]; }; }; then
+        # The undo must notice other content, above all in a program with privileges. The owner can forge size and time.
+        if [ -r "$rb_pinned" ] && { [ $((0$rb_old_mode & 06000)) != 0 ] ||
+            { [ -n "$rb_saved" ] && { [ -x "$rb_pinned" ] || [ "$rb_old_size" -le 1048576 ]; }; }; }; then
             rb_compute_sha256 "$rb_pinned"
         fi
-    elif [ -n "$rb_new_owner" ] && [ -d "$rb_pinned" ] && ! rb_is_link "$rb_pinned" && ! rb_has_acl "$rb_pinned"; then
-        rb_sum=no-acl
+    elif [ -n "$rb_new_owner" ] && [ -d "$rb_pinned" ] && ! rb_is_link "$rb_pinned"; then
+        if ! rb_has_acl "$rb_pinned"; then
+            rb_sum=no-acl
+        elif rb_has_command getfacl; then
+            rb_sum=acl rb_saved=$rb_record.attributes
+            getfacl -cnpE -- "$rb_pinned" >"$rb_saved"
+        fi
     fi
     rb_write_path_record "$rb_details" "$rb_sum" ${rb_saved:+"$rb_saved"}
     rb_apply_attributes "$rb_pinned"
@@ -317,7 +338,7 @@ rb_copy_attributes_by_name() { # name from|to file attributes
 }
 
 rb_has_acl() { # path
-    case $(ls -ld -- "$1") in ??????????+*) ;; *) return 1 ;; esac
+    case $(ls -ldL -- "$1") in ??????????+*) ;; *) return 1 ;; esac
 }
 
 rb_sync_attributes() {
@@ -347,8 +368,8 @@ rb_touch_path() { # number path mode uid gid
     [ ! -L "$2" ] || rb_refuse "$2 is a symbolic link whose target does not exist"
     rb_require_parent "$2"
     rb_create_holding
-    rb_stage_new_file default
-    rb_apply_attributes_to_new_path "$rb_held/new" "$3" "$4" "$5"
+    rb_stage_new_file default "$3"
+    rb_apply_attributes_to_new_path "$rb_held/new" "$rb_staged_mode" "$4" "$5"
     rb_install_staged_path public
 }
 
@@ -379,15 +400,12 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
         rb_is_same_mount "$rb_pinned" . || rb_refuse "$rb_path is a mount point"
     fi
     rb_create_holding
-    rb_staged_mode=$3
     if [ -n "$rb_replaces_file" ]; then
         : >"$rb_held/new"
-    elif [ -L "$rb_leaf" ] && [ "$3" = "${3#[0-7]}" ]; then
-        rb_stage_new_file default
+    elif [ -L "$rb_leaf" ]; then
+        rb_stage_new_file default "$3"
     else
-        rb_stage_new_file private
-        rb_mode=$((0666 & ~0$rb_umask))
-        case $3 in [0-7]*) ;; *) rb_staged_mode=$((rb_mode / 64))$((rb_mode / 8 % 8))$((rb_mode % 8))${3:+,$3} ;; esac
+        rb_stage_new_file private "$3"
     fi
     if [ "$7" = upload ]; then
         cat -- "$rb_run/$8" >"$rb_held/new"
@@ -401,7 +419,13 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
     fi
     if [ -n "$rb_replaces_file" ]; then
         # The attributes follow the content, because a write clears the capabilities.
-        rb_copy_attributes from "$rb_held/new" all
+        # A file that the step takes away from another user must not keep an ACL by which that user can still read it.
+        rb_kept=all
+        if [ "${4:-$rb_old_uid}" != "$rb_old_uid" ] && ! rb_is_trusted_user "$rb_old_uid" && rb_has_acl "$rb_pinned"; then
+            rb_kept=ownership
+        fi
+        rb_copy_attributes from "$rb_held/new" "$rb_kept"
+        [ "$rb_kept" = all ] || rb_take_mode_without_acl
         [ "$9" = 0 ] || [ -s "$rb_held/new" ] || rb_fail "cp --attributes-only truncates files on this host"
         touch -c -- "$rb_held/new"
         rb_compare_attributes "$rb_pinned" "$3" "$4" "$5"
@@ -411,6 +435,14 @@ rb_write_file() { # number path mode uid gid name-in-directory public|secret|bas
     fi
     [ -z "$rb_validator" ] || rb_validate_staged_file "$7"
     if [ "$7" = secret ]; then rb_install_staged_path secret; else rb_install_staged_path public; fi
+}
+
+# The group bits of a file with an ACL are its mask, which the group must not inherit.
+rb_take_mode_without_acl() {
+    rb_old_mode=$(printf %o $((0$rb_old_mode & 0707)))
+    chmod -- "00$rb_old_mode" "$rb_held/new"
+    if [ -e /sys/fs/selinux/enforce ]; then chcon --reference="$rb_pinned" -- "$rb_held/new"; fi
+    rb_send_message note "The new $rb_path does not have the ACL that its previous owner, user ID $rb_old_uid, could set."
 }
 
 rb_ensure_link() { # number path target [replace [uid]]
@@ -434,7 +466,7 @@ rb_ensure_link() { # number path target [replace [uid]]
 rb_ensure_directory() { # number path mode uid gid update|keep
     rb_begin_path_change "$1"
     if [ -d "$2" ]; then
-        [ "$6" = update ] || rb_exit_already_done
+        if [ "$6" != update ] || [ -z "$3$4$5" ]; then rb_exit_already_done; fi
         rb_change_target_in_place "$2" "$3" "$4" "$5" keep
         return 0
     fi
@@ -525,7 +557,8 @@ rb_restore_path() { # number
 # Undoes the change in rb_record, however far it got, and deletes its files. May itself be interrupted and repeated.
 rb_undo_recorded_change() {
     [ -e "$rb_record" ] || [ -e "$rb_record.holding" ] || return 0
-    if [ -e "$rb_record.skip" ]; then
+    rb_find_skip_file
+    if [ -e "$rb_skip_file" ] && ! (rb_check_undo) 4>/dev/null; then
         rb_skip_recorded_change
         return 0
     fi
@@ -590,15 +623,33 @@ rb_enter_changed_directory() { # kind
             return 1
             ;;
     esac
-    rb_fail "cannot restore $rb_path, because $rb_parent is no longer the directory that this run changed. Another user" \
-        "or program has moved, removed or replaced it. Move the original directory back, or run" \
-        "\`touch $rb_record.skip\` on the host to leave the path as it is. Then repeat the rollback"
+    rb_stop_undo "cannot restore $rb_path, because $rb_parent is no longer the directory that this run changed. Another" \
+        "user or program has moved, removed or replaced it. Move the original directory back"
+}
+
+# Sets rb_skip_file to the file with which the operator gives up a change, or all blocked members of a group.
+rb_find_skip_file() {
+    rb_skip_file=${rb_record##*/path-}
+    rb_skip_file=${rb_record%/*}/path-${rb_skip_file%%-*}.skip
+}
+
+rb_stop_undo() { # cause-and-remedy...
+    rb_find_skip_file
+    rb_fail "$*, or run \`touch $rb_skip_file\` on the host to leave the path as it is. Then repeat the rollback"
+}
+
+# Exits with an error if the undo of the change in rb_record would stop.
+rb_check_undo() {
+    rb_find_holding
+    rb_read_path_record || return 0
+    case $rb_details in replaced* | removed) rb_require_holding ;; esac
+    [ "$rb_details" = group ] || rb_enter_changed_directory "${rb_details%% *}" || :
 }
 
 # The undo of a later step, such as the removal of a package, may have brought the directory back as a copy.
 rb_is_restored_directory() {
     [ "$(stat -c %u .)" = "${rb_recorded_parent##*:}" ] && rb_read_version "$rb_leaf" &&
-        [ "$rb_version" = "$rb_left_version" ] && ! rb_has_shared_ancestor
+        [ "$rb_version" = "$rb_left_version" ] && ! rb_is_replaceable "$rb_parent"
 }
 
 # Gives up a change at the operator's request. The original is retained like the data of another program.
@@ -611,7 +662,7 @@ rb_skip_recorded_change() {
     if rb_read_whole_file "$rb_record.holding"; then
         case $rb_text in "$1.files//"*) rm -- "$rb_record.holding" ;; *) rb_holding=${rb_text%%//*} ;; esac
     fi
-    rm -f -- "$1" "$1.attributes" "$1.skip"
+    rm -f -- "$1" "$1.attributes"
     rb_text="$rb_path was left as it is, as requested."
     if rb_exists "$rb_holding/original"; then rb_text="$rb_text Its original is in $rb_holding/original"; fi
     rb_send_message note "$rb_text"
@@ -636,7 +687,7 @@ rb_was_installed() {
 }
 
 rb_require_holding() {
-    [ -d "$rb_held" ] || rb_fail "cannot restore $rb_path, because its retained copy in $rb_holding no longer exists"
+    [ -d "$rb_held" ] || rb_stop_undo "cannot restore $rb_path, because its retained copy in $rb_holding no longer exists. Put it back"
 }
 
 rb_undo_installation() { # created|replaced version
@@ -653,6 +704,8 @@ rb_undo_installation() { # created|replaced version
         fi
     elif [ "$1" = replaced ]; then
         rb_send_message note "$rb_path was moved or removed after this run had written it. The rollback has put the original back."
+    else
+        rb_send_message note "$rb_path was moved or removed after this run had written it, so the rollback has not deleted it."
     fi
     if [ "$1" = created ]; then
         rb_exists "$rb_leaf" || return 0
@@ -716,36 +769,55 @@ rb_undo_attributes() { # mode uid gid touch|keep accessed modified identity
 
 rb_undo_pinned_attributes() { # mode uid gid touch|keep accessed modified identity
     rb_read_version "$rb_pinned"
-    # A file with the same size and time is a copy that the undo of a later step has put back.
-    if ! rb_has_identity "$rb_pinned" "$7" && { [ "$rb_version" != "$rb_left_version" ] ||
-        { [ -d "$rb_pinned" ] && { rb_is_shared_directory . || rb_has_shared_ancestor; }; }; }; then
+    if ! rb_has_identity "$rb_pinned" "$7" && ! rb_is_restored_entry "$2"; then
         rb_send_message note "$rb_path was replaced after this run had changed it, so its owner and mode were left as they are."
         return 0
     fi
     rb_read_attributes "$rb_pinned"
     rb_wanted_mode=$1 rb_wanted_uid=$2 rb_wanted_gid=$3 rb_was_given_away='' rb_was_written=
-    [ "$rb_progress" != 'done' ] || rb_respect_later_changes "$@"
-    rb_is_same_program=yes
-    if [ "${#rb_extra}" = 64 ]; then
-        rb_compute_sha256 "$rb_pinned"
-        [ "$rb_sum $rb_wanted_uid $rb_wanted_gid" = "$rb_extra $2 $3" ] || rb_is_same_program=
+    if [ "$rb_progress" = 'done' ]; then
+        rb_respect_later_changes "$@"
+    elif [ "$rb_old_uid" != "$2" ] && ! rb_is_trusted_user "$rb_old_uid"; then
+        rb_was_given_away=yes
     fi
-    if [ -z "$rb_is_same_program" ]; then
-        rb_wanted_mode=$(printf %o $((0$rb_wanted_mode & 01777)))
-        rb_send_message note "$rb_path was changed by others during this run. Any setuid bit, setgid bit or capability was not restored."
-    elif [ -n "$rb_was_given_away" ] && [ -n "$rb_was_written" ]; then
-        rb_send_message note "$rb_path was written while it belonged to user ID $rb_old_uid. The rollback has kept that content."
+    # A program gets its privileges back last, when nobody else can open it for writing any more.
+    rb_plain_mode=$rb_wanted_mode
+    if rb_is_link "$rb_pinned"; then
+        rb_plain_mode=
+    elif [ "${#rb_extra}" = 64 ] && [ $((0$rb_wanted_mode & 06000)) != 0 ]; then
+        rb_plain_mode=$(printf %o $((0$rb_wanted_mode & 01777)))
     fi
-    if rb_is_link "$rb_pinned"; then rb_wanted_mode=; fi
-    rb_compare_attributes "$rb_pinned" "$rb_wanted_mode" "$rb_wanted_uid" "$rb_wanted_gid"
+    rb_compare_attributes "$rb_pinned" "$rb_plain_mode" "$rb_wanted_uid" "$rb_wanted_gid"
     rb_apply_attributes "$rb_pinned"
-    [ -z "$rb_was_given_away" ] || rb_restore_acl
-    [ -z "$rb_is_same_program" ] || rb_restore_capabilities
+    if [ -n "$rb_was_given_away" ] && ! rb_is_link "$rb_pinned"; then rb_restore_acl; fi
+    if [ "${#rb_extra}" = 64 ]; then rb_restore_privileges "$2" "$3"; fi
+    [ -z "$rb_was_given_away" ] || rb_note_work_of_temporary_owner
     if [ "$4" = touch ] && [ -z "$rb_was_written" ] && [ "$rb_old_accessed $rb_old_modified" != "$5 $6" ]; then
         touch -c -a -d "@$5" -- "$rb_pinned"
         touch -c -m -d "@$6" -- "$rb_pinned"
     fi
     rb_sync_attributes
+}
+
+# Succeeds if the pinned entry, whose version is in rb_version, is a copy that the undo of a later step has put back.
+rb_is_restored_entry() { # original-uid
+    [ "$rb_version" = "$rb_left_version" ] || return 1
+    if [ "${#rb_extra}" = 64 ] && [ -f "$rb_pinned" ] && ! rb_is_link "$rb_pinned"; then
+        rb_compute_sha256 "$rb_pinned" && [ "$rb_sum" = "$rb_extra" ]
+        return
+    fi
+    # The directory may have belonged to the same user as the entry, and the rollback may have taken it back since.
+    rb_text=${rb_version#*:}
+    { [ "${rb_text%%:*}" = "$1" ] || rb_is_trusted_user "${rb_text%%:*}"; } && ! rb_is_replaceable "$rb_path"
+}
+
+rb_note_work_of_temporary_owner() {
+    if [ -n "$rb_was_written" ]; then
+        rb_send_message note "$rb_path was written while it belonged to user ID $rb_old_uid. The rollback has kept that content."
+    elif [ -d "$rb_pinned" ] && ! rb_is_link "$rb_pinned" &&
+        [ -n "$(find "$rb_pinned" -mindepth 1 -maxdepth 1 -uid "$rb_old_uid" -print -quit)" ]; then
+        rb_send_message note "$rb_path belonged to user ID $rb_old_uid during this run, and still contains paths of that user."
+    fi
 }
 
 # Keeps each attribute that is neither as the step found it nor as the step left it. A user to whom the step gave the
@@ -771,32 +843,58 @@ END
 
 # Removes the ACL entries that the temporary owner may have added. cp copies an ACL together with the mode.
 rb_restore_acl() {
-    if [ -f "$rb_record.attributes" ]; then
-        case $(ls -lL -- "$rb_pinned") in ??????????+*) ;; *) return 0 ;; esac
-        rb_copy_attributes to "$rb_record.attributes" mode
-    elif [ "$rb_extra" = no-acl ] && rb_has_acl "$rb_pinned"; then
+    [ "$rb_extra" = acl ] || rb_has_acl "$rb_pinned" || return 0
+    if [ "$rb_extra" = acl ]; then
+        setfacl -k --set-file="$rb_record.attributes" -- "$rb_pinned"
+    elif [ "$rb_extra" = no-acl ]; then
         mkdir -p -- "$rb_record.files"
         cp -R --preserve=mode -T -- "$rb_record.files" "$rb_pinned"
+    elif [ -f "$rb_record.attributes" ]; then
+        rb_copy_attributes to "$rb_record.attributes" mode
     else
-        return 0
+        rb_send_message note "$rb_path has an ACL, which user ID $rb_old_uid could change during this run. It was not restored."
     fi
-    chmod -- "00$rb_wanted_mode" "$rb_pinned"
+    chmod -- "00$rb_plain_mode" "$rb_pinned"
 }
 
-rb_restore_capabilities() {
+# Restores the setuid bit, the setgid bit and the capabilities, if the file still has its owner and its content.
+rb_restore_privileges() { # uid gid
+    rb_is_privileged=
+    if [ "$((0$rb_wanted_mode))" != "$((0$rb_plain_mode))" ] ||
+        { [ -x "$rb_pinned" ] && [ -n "$(getcap "$rb_record.attributes" 2>/dev/null)" ]; }; then rb_is_privileged=yes; fi
+    rb_program=$rb_pinned
+    # Whoever could write to the file may still have it open, and could change it after the comparison.
+    if [ -n "$rb_is_privileged" ] && [ "$rb_old_links" = 1 ] && { [ -n "$rb_was_given_away" ] || [ $((0$rb_old_mode & 022)) != 0 ]; }; then
+        rb_stage_copy_of_program
+    fi
+    rb_compute_sha256 "$rb_program"
+    [ "$rb_sum" = "$rb_extra" ] || rb_was_written=yes
+    if [ "$rb_sum $rb_wanted_uid $rb_wanted_gid" != "$rb_extra $1 $2" ]; then
+        [ -z "$rb_is_privileged" ] ||
+            rb_send_message note "$rb_path was changed by others during this run, so its setuid bit, setgid bit or capabilities were not restored."
+        return 0
+    fi
     # What the kernel rejected, as on a read-only file system, needs no undo, and the undo would be rejected too.
-    [ -f "$rb_record.attributes" ] && { [ -w "$rb_pinned" ] || [ "$rb_progress" = 'done' ]; } || return 0
-    if rb_error=$(rb_copy_attributes to "$rb_record.attributes" xattr 2>&1); then return 0; fi
-    # cp opens the file for writing, which fails while a program runs from the file. A copy can take its place.
-    [ "$rb_old_links" = 1 ] || rb_fail "cannot restore the capabilities of $rb_path: $rb_error"
-    rb_delete_holding
-    rb_create_holding
-    cp -L --preserve=all -T -- "$rb_pinned" "$rb_held/new"
-    cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_held/new"
-    sync "$rb_held/new"
-    rb_rename "$rb_held/new" "$rb_leaf"
+    if [ "$rb_program" = "$rb_pinned" ] && [ -f "$rb_record.attributes" ] && { [ -w "$rb_pinned" ] || [ "$rb_progress" = 'done' ]; } &&
+        ! rb_error=$(rb_copy_attributes to "$rb_record.attributes" xattr 2>&1); then
+        # cp opens the file for writing, which fails while a program runs from the file. A copy can take its place.
+        [ "$rb_old_links" = 1 ] || rb_fail "cannot restore the capabilities of $rb_path: $rb_error"
+        rb_stage_copy_of_program
+    fi
+    [ "$((0$rb_wanted_mode))" = "$((0$rb_plain_mode))" ] || chmod -- "00$rb_wanted_mode" "$rb_program"
+    [ "$rb_program" != "$rb_pinned" ] || return 0
+    [ ! -f "$rb_record.attributes" ] || cp --attributes-only --preserve=xattr -T -- "$rb_record.attributes" "$rb_program"
+    sync "$rb_program"
+    rb_rename "$rb_program" "$rb_leaf"
     sync .
     rb_open_entry || rb_fail_because_replaced "$rb_path"
+}
+
+rb_stage_copy_of_program() {
+    rb_delete_holding
+    rb_create_holding
+    rb_program=$rb_held/new
+    cp -L --preserve=all -T -- "$rb_pinned" "$rb_program"
 }
 
 # Retains what another program has written at rb_path since the change, because that may be the only copy of its data.
@@ -961,6 +1059,8 @@ rb_remove_holdings() { # run-directory
     for rb_record in "$1"/path-*.holding; do
         [ -f "$rb_record" ] || continue
         rb_record=${rb_record%.holding}
+        # A directory that another user has put in its place is not the run's to delete.
+        (rb_find_holding) 4>/dev/null || continue
         rb_find_holding
         case $rb_holding in */".runbook-${1##*/}".*) ;; *) continue ;; esac
         if rb_holds_only_copy "$rb_holding" "${1##*/}"; then return 1; fi

@@ -62,7 +62,8 @@ rb_walk_tree() { # function directory
     for rb_child in "$2"/* "$2"/.[!.]* "$2"/..?*; do
         set -f
         # What runs have retained must stay as it is.
-        case ${rb_child##*/} in .runbook-*) continue ;; esac
+        # shellcheck disable=SC3067 # -O is in dash, bash and busybox
+        case ${rb_child##*/} in .runbook-*) [ ! -O "$rb_child" ] || continue ;; esac
         rb_exists "$rb_child" || continue
         if [ -L "$rb_child" ] || [ ! -d "$rb_child" ]; then
             "$1" "$rb_child"
@@ -77,7 +78,7 @@ rb_set_tree_attributes() { # number path mode uid gid
     rb_begin_path_change "$1"
     [ -d "$2" ] || rb_refuse "$2 is not a directory"
     rb_require_target "$2"
-    rb_tree_target=$rb_path rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_is_tree_member=yes
+    rb_tree_mode=$3 rb_tree_uid=$4 rb_tree_gid=$5 rb_is_tree_member=yes
     rb_begin_group "$1" "$rb_path"
     rb_walk_tree rb_set_entry_attributes "$rb_path"
     rb_finish_group
@@ -99,36 +100,18 @@ rb_set_link_owner() { # number path [uid]
     rb_with_pinned_entry rb_set_pinned_link_owner "$2"
 }
 
-# A planted link must not get an owner that would make a later step follow it.
+# The owner of a link decides whether a later step follows it. Another user's link therefore gets a new owner only if the
+# link cannot lead out of its directory.
 rb_set_pinned_link_owner() { # uid
     rb_link_owner=$(rb_stat_entry %u "$rb_pinned")
     if [ "${1:-$rb_link_owner}" != "$rb_link_owner" ] && ! rb_is_trusted_user "$rb_link_owner"; then
-        rb_target_owner=$(rb_print_target_owner 4>/dev/null) || :
-        if [ "$rb_target_owner" != "$rb_link_owner" ] && [ "$rb_target_owner" != in-tree ] &&
-            { rb_is_trusted_user "$1" || [ "${rb_target_owner:-$1}" = "$1" ]; }; then
-            rb_send_message note "The symbolic link $rb_path belongs to user ID $rb_link_owner and leads to a path of" \
-                "another user, so it has kept that owner."
+        case /$(readlink -- "$rb_pinned" || echo ..)/ in //* | */../*)
+            rb_send_message note "The symbolic link $rb_path still belongs to user ID $rb_link_owner, who may have planted it."
             set -- ''
-        fi
+            ;;
+        esac
     fi
     rb_change_in_place '' "$1" "$rb_tree_gid" keep
-}
-
-# Prints "in-tree" if the pinned link leads into the tree of the action, and otherwise the owner of its target. Prints
-# nothing if the way leads through a link that may not be followed.
-rb_print_target_owner() {
-    rb_text=$(readlink -n -- "$rb_pinned" && echo .) || return 1
-    case $rb_text in /*) ;; *) rb_text=${rb_parent%/}/$rb_text ;; esac
-    rb_is_tree_member='' rb_link_count=0 rb_unwalked=''
-    rb_walk "${rb_text%.}" follow || :
-    case ${PWD%/}/${rb_leaf#./}$rb_unwalked/ in
-        */../*) ;;
-        "$rb_tree_target"/*)
-            echo in-tree
-            return 0
-            ;;
-    esac
-    rb_print_leaf_owner
 }
 
 # Merges the contents of a directory into another, after rb_begin_path_change. Written files and new directories get

@@ -24,6 +24,8 @@ rb_create_temporary_directory() { # directory disk-bytes memory-bytes
     if rb_owns_temporary_directory "$rb_temporary_directory"; then return 0; fi
     if rb_exists "$rb_temporary_directory"; then rb_refuse "$rb_temporary_directory already exists and was not created by run $rb_run_id"; fi
     rb_require_parent "$rb_temporary_directory"
+    # Root runs programs from this directory.
+    ! rb_is_replaceable "$rb_path" || rb_refuse "another user can replace a directory in $rb_parent. Specify a directory of root"
     rb_directory=$rb_parent
     rb_free=$(($(stat -f -c '%a * %S / 1048576' -- "$rb_directory")))
     [ "$rb_free" -ge "$rb_disk" ] ||
