@@ -6,12 +6,15 @@ import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.FileAction;
 import dev.runbook.api.action.Probe;
 import dev.runbook.api.action.ProbeResult;
+import dev.runbook.api.action.RunCommandAction;
 import dev.runbook.api.action.SystemdUnitAction;
 import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.PathAttributes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,6 +50,25 @@ class SystemCommandsTest extends FakeCommandsTestBase {
                         "start --no-block -- a.service",
                         "reset-failed -- b.service",
                         "restart -- b.service");
+    }
+
+    /** The arguments and the exit status show when and how the command ends, whatever the load of the machine. */
+    @Test
+    void endsCommandWithSigtermAtItsDeadline() throws Exception {
+        installFakeCommand(
+                "timeout",
+                "/usr/bin/timeout \"$@\"; status=$?; echo \"status $status\" >>" + directory + "/calls; exit $status");
+
+        var result = execute(new RunCommandAction(
+                List.of("sleep", "600"),
+                Optional.empty(),
+                Duration.ofSeconds(1),
+                new RunCommandAction.CommandSideEffect.NoSideEffect()));
+
+        assertThat(result.toString()).contains("sleep timed out after 1 s");
+        assertThat(recordedCalls())
+                .containsPattern("timeout -k 5 1 .*sleep 600")
+                .contains("status 124");
     }
 
     /** systemd will not restart a failed unit, and the unit's log gives the reason. */

@@ -47,6 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
  * inspect its files directly.
  */
 public abstract class ShellJournalContract extends NodeContractTest {
+    /** A deadline that is longer than the timeout of a test, so that only the expected cause can end an action. */
+    protected static final Duration NEVER = Duration.ofMinutes(10);
+
     @TempDir
     protected Path temporary;
 
@@ -246,11 +249,11 @@ public abstract class ShellJournalContract extends NodeContractTest {
 
     @Test
     void terminatesCommandOnTimeout() {
-        var results = execute(commandAction(Duration.ofSeconds(1), "sleep", "30"));
-        assertThat(results.getLast()).isInstanceOfSatisfying(ActionResult.FailedResult.class, failed -> {
-            assertThat(failed.failure().summary()).contains("sleep timed out after 1 s");
-            assertThat(failed.took()).isLessThan(TIMEOUT);
-        });
+        var results = execute(commandAction(Duration.ofSeconds(1), "sleep", "600"));
+        assertThat(results.getLast())
+                .isInstanceOfSatisfying(
+                        ActionResult.FailedResult.class,
+                        failed -> assertThat(failed.failure().summary()).contains("sleep timed out after 1 s"));
         assertDone(new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
     }
 
@@ -266,13 +269,16 @@ public abstract class ShellJournalContract extends NodeContractTest {
 
     @Test
     void terminatesCommandAndSkipsRemainingActionsOnCancel() throws Exception {
-        var started = System.nanoTime();
         var cancel = Thread.ofVirtual().start(() -> {
             TestWaits.waitUntil(() -> Files.exists(work.resolve("begun")));
             node.cancel();
         });
         var results = execute(
-                commandAction(TIMEOUT, "sh", "-c", "touch " + directory() + "/begun; sleep 30"),
+                commandAction(
+                        NEVER,
+                        "sh",
+                        "-c",
+                        "cd " + directory() + "; trap ': >terminated; exit 1' TERM; sleep 600 & : >begun; wait"),
                 new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
         cancel.join();
         assertThat(results).hasSize(1);
@@ -280,7 +286,8 @@ public abstract class ShellJournalContract extends NodeContractTest {
                 .isInstanceOfSatisfying(
                         ActionResult.FailedResult.class,
                         failed -> assertThat(failed.failure().summary()).contains("cancelled"));
-        assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(TIMEOUT);
+        // The command was not left to a deadline or to the SIGKILL that follows later.
+        assertThat(work.resolve("terminated")).exists();
         assertThat(exists(directory() + "/after")).isFalse();
         // Cancellation does not affect the next batch.
         assertDone(new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
@@ -327,9 +334,11 @@ public abstract class ShellJournalContract extends NodeContractTest {
             node.cancel();
         });
         var results = execute(
-                new WaitForProbeAction(new Probe.PathAbsentProbe(directory()), TIMEOUT, ActionExecutionPhase.FORWARD));
-        assertThat(results.getLast()).isInstanceOf(ActionResult.FailedResult.class);
-        assertThat(results.getLast().took()).isLessThan(TIMEOUT.dividedBy(2));
+                new WaitForProbeAction(new Probe.PathAbsentProbe(directory()), NEVER, ActionExecutionPhase.FORWARD));
+        assertThat(results.getLast())
+                .isInstanceOfSatisfying(
+                        ActionResult.FailedResult.class,
+                        failed -> assertThat(failed.failure().summary()).contains("cancelled"));
     }
 
     @Test

@@ -74,12 +74,12 @@ class SshNodeTest extends ShellNodeContractTest {
         var results = execute(
                 new FileAction.CreateDirectory(directory() + "/first", fileAttributes("0700")),
                 new WaitForProbeAction(
-                        new Probe.PathExistsProbe(directory() + "/never"), TIMEOUT, ActionExecutionPhase.FORWARD),
+                        new Probe.PathExistsProbe(directory() + "/never"), NEVER, ActionExecutionPhase.FORWARD),
                 new FileAction.CreateDirectory(directory() + "/after", fileAttributes("0700")));
         assertThat(results).hasSize(2);
         assertThat(results.getFirst().succeeded()).isTrue();
         assertThat(results.getLast()).isInstanceOf(ActionResult.UnknownOutcomeResult.class);
-        assertThat(results.getLast().took()).isLessThan(TIMEOUT.dividedBy(2));
+
         assertDone(new FileAction.CreateDirectory(directory() + "/again", fileAttributes("0700")));
         assertThat(work.resolve("after")).doesNotExist();
     }
@@ -94,11 +94,11 @@ class SshNodeTest extends ShellNodeContractTest {
                 throw new UncheckedIOException(e);
             }
         });
-        var minutes = Duration.ofMinutes(3);
+
         var results = execute(new WaitForProbeAction(
-                new Probe.PathExistsProbe(directory() + "/never"), minutes, ActionExecutionPhase.FORWARD));
+                new Probe.PathExistsProbe(directory() + "/never"), NEVER, ActionExecutionPhase.FORWARD));
         assertThat(results.getLast()).isInstanceOf(ActionResult.UnknownOutcomeResult.class);
-        assertThat(results.getLast().took()).isLessThan(Duration.ofSeconds(45));
+
         assertDone(new FileAction.CreateDirectory(directory() + "/again", fileAttributes("0700")));
         sshd.killSessions();
     }
