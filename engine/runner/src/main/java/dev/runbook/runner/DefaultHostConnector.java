@@ -35,7 +35,12 @@ public record DefaultHostConnector(
     /** Returns a copy of this host connector that stores locks and journals in the given directory on each host. */
     public DefaultHostConnector withRunDirectory(String directory) {
         var changed = new ShellSettings(
-                directory, shell.toolDirectories(), shell.startTimeout(), shell.grace(), shell.reconnectTimeout());
+                directory,
+                shell.toolDirectories(),
+                shell.startTimeout(),
+                shell.grace(),
+                shell.reconnectTimeout(),
+                shell.stallLimit());
         return new DefaultHostConnector(ssh, changed, sudoPassword, version);
     }
 

@@ -66,7 +66,20 @@ public record NodeSet(SequencedMap<String, Node> nodes) implements AutoCloseable
     }
 
     public void cancel() {
-        nodes.values().forEach(Node::cancel);
+        cancel(nodes.keySet());
+    }
+
+    /** Cancels the actions on the given hosts in parallel, so that a host that is not responding delays no other. */
+    public void cancel(Collection<String> hosts) {
+        if (isSimulated()) {
+            // A simulation must stay deterministic.
+            hosts.forEach(host -> node(host).cancel());
+            return;
+        }
+        runInParallel(hosts, host -> {
+            node(host).cancel();
+            return host;
+        });
     }
 
     /** Closes all host connections immediately, without waiting for responses. May be called from any thread. */

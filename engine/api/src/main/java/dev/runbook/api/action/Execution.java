@@ -6,7 +6,8 @@ import dev.runbook.api.model.ActionResult;
 public sealed interface Execution permits ShellCall, Execution.ControllerTask {
     /**
      * Java code that runs on the controller. The task must observe the action's deadline and {@link Context#isCancelled}.
-     * A task that ignores both is interrupted once the run is cancelled.
+     * A task is interrupted if it has not ended a second after the run was cancelled, or if it has reported nothing for
+     * a minute longer than the deadline. If the task ignores the interrupt, the run continues without it.
      * It may change the host only through {@link Context#finishOnHost}.
      */
     @FunctionalInterface

@@ -83,7 +83,7 @@ final class StepRunner {
                 boolean first = failures.isEmpty();
                 failures.put(host, failureCause);
                 if (first && scope == FailureScope.ALL_HOSTS) {
-                    activeHosts.forEach(other -> fleet.node(other).cancel());
+                    fleet.cancel(activeHosts);
                 }
             });
             return cause;

@@ -1,5 +1,6 @@
 package dev.runbook.transport.local;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.runbook.transport.shell.wire.ProcessTermination;
 import dev.runbook.transport.shell.wire.RemoteProcessChannel;
 import java.io.FilterInputStream;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** A channel to a local process. Exposes the process streams directly instead of letting commons-exec copy them. */
 final class LocalChannel implements RemoteProcessChannel {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
     /**
      * Runs a command in a session without a terminal, so that neither Ctrl-C nor a hangup reaches the command. Ignoring
@@ -99,7 +101,10 @@ final class LocalChannel implements RemoteProcessChannel {
 
     @Override
     public void close() {
-        watchdog.destroyProcess();
+        // The JDK signals the process and then closes its input, which blocks while a write waits for a hung child
+        // process.
+        var closing = Thread.ofPlatform().daemon().name("local-close").start(watchdog::destroyProcess);
+        Uninterruptibles.joinUninterruptibly(closing, CLOSE_TIMEOUT);
     }
 
     /** Converts an exit status. Java reports 128 plus the signal number for a process that was killed by a signal. */

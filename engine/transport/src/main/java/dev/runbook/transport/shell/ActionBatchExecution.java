@@ -19,6 +19,7 @@ import dev.runbook.api.model.Secrets;
 import dev.runbook.transport.ActionBatch;
 import dev.runbook.transport.ActionListener;
 import dev.runbook.transport.BatchResult;
+import dev.runbook.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.result.FileChecksum;
 import dev.runbook.transport.shell.script.ActionExecution;
@@ -39,7 +40,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
@@ -115,7 +119,7 @@ final class ActionBatchExecution {
                     case ActionExecution.FileDownloadExecution(var fetch) -> recordResult(downloadFile(index, fetch));
                     case ActionExecution.PluginTaskExecution(var task) -> {
                         sendBufferedScript();
-                        recordResult(new RunningTask(index).run(task));
+                        recordResult(runTask(index, task));
                     }
                     case ActionExecution.RetryingExecution(var command, var policy) ->
                         recordResult(executeWithRetries(index, command, policy));
@@ -224,8 +228,17 @@ final class ActionBatchExecution {
         if (begun.status() != 0 || begun.findMarker("already").isPresent()) {
             return ActionResultParser.parseActionResult(send, begun, watch);
         }
-        var failure = controllerActions.uploadFile(
-                send, createTransferProgressListener(send.size()), seen -> listener.onWaiting(index, seen));
+        Optional<String> failure;
+        try {
+            failure = TaskWatchdog.runUntilCancelled(
+                    controllerActions.cancelled(),
+                    _ -> controllerActions.uploadFile(
+                            send,
+                            createTransferProgressListener(send.size()),
+                            seen -> listener.onWaiting(index, seen)));
+        } catch (TaskStoppedException e) {
+            failure = Optional.of("upload of " + send.path() + " did not complete: " + e.getMessage());
+        }
         if (failure.isPresent()) {
             return ActionResultParser.createFailedResult(failure.get(), watch);
         }
@@ -278,9 +291,11 @@ final class ActionBatchExecution {
         }
         String sha256;
         try {
-            sha256 = new FileRelay(relay, controllerActions.node(), controllerActions.cancelled())
-                    .execute(this::createTransferProgressListener);
-        } catch (IOException | NodeUnreachableException | ShellDisconnectedException e) {
+            sha256 = TaskWatchdog.runUntilCancelled(
+                    controllerActions.cancelled(),
+                    _ -> new FileRelay(relay, controllerActions.node(), controllerActions.cancelled())
+                            .execute(this::createTransferProgressListener));
+        } catch (IOException e) {
             // The broken connection may be that of the source. The destination file is untouched in any case.
             return ActionResultParser.createFailedResult(e.getMessage(), watch);
         }
@@ -299,7 +314,15 @@ final class ActionBatchExecution {
             return ActionResultParser.parseActionResult(fetch, measured, watch);
         }
         var checksum = FileChecksum.of(measured);
-        return controllerActions.downloadFile(fetch, checksum, watch, createTransferProgressListener(checksum.size()));
+        try {
+            return TaskWatchdog.runUntilCancelled(
+                    controllerActions.cancelled(),
+                    _ -> controllerActions.downloadFile(
+                            fetch, checksum, watch, createTransferProgressListener(checksum.size())));
+        } catch (TaskStoppedException e) {
+            return ActionResultParser.createFailedResult(
+                    "download of " + fetch.path() + " did not complete: " + e.getMessage(), watch);
+        }
     }
 
     private LongConsumer createTransferProgressListener(long total) {
@@ -308,30 +331,49 @@ final class ActionBatchExecution {
     }
 
     /** Runs a plugin's task as one action of the batch, which must already be open. */
-    private final class RunningTask implements Execution.Context {
-        private final int index;
-        private Optional<ShellDisconnectedException> disconnect = Optional.empty();
+    private ActionResult runTask(int index, Execution.ControllerTask task) throws ShellDisconnectedException {
+        // A task that is merely late may still be moving data, so the limit counts from its last report.
+        var limit = batch.actions()
+                .get(index)
+                .deadline()
+                .plus(controllerActions.node().stallLimit());
+        var disconnect = new AtomicReference<ShellDisconnectedException>();
+        ActionResult result;
+        try {
+            result = TaskWatchdog.run(
+                            limit,
+                            controllerActions.cancelled(),
+                            watchdog -> task.run(new TaskContext(index, watchdog, disconnect::set)))
+                    .withDuration(watch.elapsed());
+        } catch (NodeUnreachableException | TaskStoppedException e) {
+            result = ActionResultParser.createFailedResult(e.getMessage(), watch);
+        } catch (RuntimeException | LinkageError e) {
+            // A defect in a plugin must lead to a rollback, and not end the controller in the middle of a step.
+            result = ActionResultParser.createFailedResult("the action threw " + e, watch);
+        }
+        var lost = disconnect.get();
+        if (lost != null) {
+            throw lost;
+        }
+        return result;
+    }
 
-        RunningTask(int index) {
+    private final class TaskContext implements Execution.Context {
+        private final int index;
+        private final TaskWatchdog watchdog;
+        private final Consumer<ShellDisconnectedException> onDisconnect;
+
+        TaskContext(int index, TaskWatchdog watchdog, Consumer<ShellDisconnectedException> onDisconnect) {
             this.index = index;
+            this.watchdog = watchdog;
+            this.onDisconnect = onDisconnect;
         }
 
-        ActionResult run(Execution.ControllerTask task) throws ShellDisconnectedException {
-            ActionResult result;
-            var deadline = Deadline.after(batch.actions().get(index).deadline());
-            // A task that is merely late may still be moving data, so only a cancellation ends it by force.
-            try (var _ = new TaskWatchdog(() -> isCancelled() && deadline.isExpired())) {
-                result = task.run(this).withDuration(watch.elapsed());
-            } catch (NodeUnreachableException e) {
-                result = ActionResultParser.createFailedResult(e.getMessage(), watch);
-            } catch (RuntimeException | LinkageError e) {
-                // A defect in a plugin must lead to a rollback, and not end the controller in the middle of a step.
-                result = ActionResultParser.createFailedResult("the action threw " + e, watch);
+        private void recordProgress() {
+            if (TaskWatchdog.isCurrentTaskAbandoned()) {
+                throw new CancellationException();
             }
-            if (disconnect.isPresent()) {
-                throw disconnect.get();
-            }
-            return result;
+            watchdog.recordProgress();
         }
 
         @Override
@@ -346,16 +388,22 @@ final class ActionBatchExecution {
 
         @Override
         public void reportStatus(String status) {
+            recordProgress();
             listener.onWaiting(index, secrets.mask(status));
         }
 
         @Override
         public void reportTransfer(long bytes, long total) {
+            recordProgress();
             listener.onTransferProgress(index, bytes, OptionalLong.of(total));
         }
 
         @Override
         public ActionResult finishOnHost(ShellCall call) {
+            // The host enforces the deadline and the cancellation of the call, and its outcome must stay known.
+            if (!watchdog.suspend()) {
+                throw new CancellationException();
+            }
             shell.require(call);
             shell.sendScript(
                     BatchScriptRenderer.renderAction(batch, index, PluginScriptLoader.render(call, secrets), true));
@@ -363,8 +411,10 @@ final class ActionBatchExecution {
                 return ActionResultParser.parseActionResult(
                         batch.actions().get(index), awaitScriptResult(index), watch);
             } catch (ShellDisconnectedException e) {
-                disconnect = Optional.of(e);
+                onDisconnect.accept(e);
                 return ActionResultParser.createUnknownOutcomeResult("connection lost: " + e.getMessage(), watch);
+            } finally {
+                watchdog.resume();
             }
         }
     }

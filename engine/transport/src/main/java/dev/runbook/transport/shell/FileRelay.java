@@ -11,6 +11,7 @@ import dev.runbook.transport.shell.wire.RemoteShellSession;
 import dev.runbook.transport.shell.wire.ScriptResult;
 import dev.runbook.transport.shell.wire.ShellDisconnectedException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -26,17 +27,23 @@ record FileRelay(TransferAction.RelayFile relay, RemoteShellNode target, Boolean
      *
      * @param progress returns the listener for the transferred bytes of a file of the given size
      */
-    String execute(LongFunction<LongConsumer> progress)
-            throws IOException, NodeUnreachableException, ShellDisconnectedException {
+    String execute(LongFunction<LongConsumer> progress) throws IOException {
         var source = target.findPeer(relay.sourceHost())
                 .orElseThrow(() -> new IOException(relay.sourceHost() + " is not part of the run"));
-        source.relayPermits().acquireUninterruptibly();
+        try {
+            source.relayPermits().acquire();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("cancelled");
+        }
         try (var reader = source.openAdditionalShell();
                 var writer = target.openBulkShell()) {
             if (cancelled.getAsBoolean()) {
                 throw new IOException("cancelled");
             }
             return transfer(reader, writer, progress);
+        } catch (NodeUnreachableException | ShellDisconnectedException e) {
+            throw new IOException(e.getMessage(), e);
         } finally {
             source.relayPermits().release();
         }
@@ -46,26 +53,24 @@ record FileRelay(TransferAction.RelayFile relay, RemoteShellNode target, Boolean
             throws IOException, ShellDisconnectedException {
         var deadline = Deadline.after(relay.deadline());
         reader.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_measure_file", relay.source())));
-        var checksum = FileChecksum.of(awaitSuccess(reader, relay.sourceHost(), deadline));
+        var checksum = FileChecksum.of(requireSuccess(reader.awaitResult(0, deadline), relay.sourceHost()));
         var onProgress = progress.apply(checksum.size());
         try (var content = DecodingStreams.limitSize(
-                NodeFileReader.openInShell(reader, relay.source()),
+                NodeFileReader.openInShell(reader, relay.source(), target.stallLimit()),
                 checksum.size(),
                 () -> new IOException("the source file changed during the transfer"))) {
             writer.sendScript(
                     BatchScriptRenderer.renderQuery(0, List.of("rb_receive", relay.path(), "none", "0", "false")));
-            writer.writeAndCloseInput(out -> {
+            var received = FileUpload.sendInput(writer, 0, deadline, target.stallLimit(), out -> {
                 content.transferTo(new ProgressOutputStream(out, onProgress));
                 out.close();
             });
-            awaitSuccess(writer, target.name(), deadline);
+            requireSuccess(received, target.name());
         }
         return checksum.sha256();
     }
 
-    private static ScriptResult awaitSuccess(RemoteShellSession shell, String host, Deadline deadline)
-            throws IOException, ShellDisconnectedException {
-        var result = shell.awaitResult(0, deadline);
+    private static ScriptResult requireSuccess(ScriptResult result, String host) throws IOException {
         if (result.status() != 0) {
             throw new IOException(host + ": " + result.describeFailure());
         }

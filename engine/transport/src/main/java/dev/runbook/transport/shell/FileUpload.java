@@ -2,8 +2,10 @@ package dev.runbook.transport.shell;
 
 import dev.runbook.api.action.TransferAction.SendFile;
 import dev.runbook.transport.LargeFileCopier;
+import dev.runbook.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.transport.shell.script.ScriptArguments;
+import dev.runbook.transport.shell.wire.BackgroundWriter;
 import dev.runbook.transport.shell.wire.Deadline;
 import dev.runbook.transport.shell.wire.ProgressOutputStream;
 import dev.runbook.transport.shell.wire.RemoteShellSession;
@@ -20,7 +22,7 @@ import java.util.function.LongConsumer;
  * Uploads a file to a temporary {@code .part} file on a host. Compresses the data if that helps, and skips the data
  * that an interrupted attempt has already transferred.
  */
-record FileUpload(SendFile send, RemoteShellSession shell, Duration grace) {
+record FileUpload(SendFile send, RemoteShellSession shell, Duration grace, Duration stallLimit) {
     /** The block size in bytes. The host reports the length of a partial upload as a number of blocks. */
     private static final long BLOCK_SIZE = 1 << 20;
 
@@ -28,7 +30,7 @@ record FileUpload(SendFile send, RemoteShellSession shell, Duration grace) {
     Optional<String> execute(LongConsumer onProgress) throws IOException, ShellDisconnectedException {
         var path = ScriptArguments.normalizePath(send.path());
         shell.sendScript(BatchScriptRenderer.renderQuery(0, List.of("rb_inspect_partial_file", path)));
-        var part = awaitScriptResult(0);
+        var part = shell.awaitResult(0, Deadline.after(send.deadline().plus(grace)));
         if (part.status() != 0) {
             return Optional.of(part.describeFailure());
         }
@@ -48,7 +50,7 @@ record FileUpload(SendFile send, RemoteShellSession shell, Duration grace) {
                         compression.name().toLowerCase(Locale.ROOT),
                         Long.toString(from / BLOCK_SIZE),
                         Boolean.toString(send.sharedAt().isPresent()))));
-        shell.writeAndCloseInput(out -> {
+        var outcome = sendInput(shell, 1, Deadline.after(send.deadline().plus(grace)), stallLimit, out -> {
             // Close the stream only after a successful upload, because closing the stream of a lost connection would
             // throw the same exception again.
             var compressed =
@@ -56,7 +58,7 @@ record FileUpload(SendFile send, RemoteShellSession shell, Duration grace) {
             LargeFileCopier.copy(send.source(), from, send.size(), compressed);
             compressed.close();
         });
-        var outcome = awaitScriptResult(1);
+
         return outcome.status() == 0 ? Optional.empty() : Optional.of(outcome.describeFailure());
     }
 
@@ -68,7 +70,25 @@ record FileUpload(SendFile send, RemoteShellSession shell, Duration grace) {
         return shouldCompress ? offered : UploadCompression.NONE;
     }
 
-    private ScriptResult awaitScriptResult(int index) throws ShellDisconnectedException {
-        return shell.awaitResult(index, Deadline.after(send.deadline().plus(grace)));
+    /** Writes the input of the shell's last script, and waits for the result of that script. */
+    static ScriptResult sendInput(
+            RemoteShellSession shell,
+            int index,
+            Deadline deadline,
+            Duration stallLimit,
+            BackgroundWriter.WriteTask input)
+            throws ShellDisconnectedException {
+        try {
+            return TaskWatchdog.runUntilStalled(stallLimit, watchdog -> {
+                shell.writeAndCloseInput(out -> {
+                    input.writeTo(new ProgressOutputStream(out, _ -> watchdog.recordProgress()));
+                    // The host now syncs the file, which can take long and shows no progress.
+                    var _ = watchdog.suspend();
+                });
+                return shell.awaitResult(index, deadline);
+            });
+        } catch (TaskStoppedException e) {
+            throw new ShellDisconnectedException(String.valueOf(e.getMessage()));
+        }
     }
 }

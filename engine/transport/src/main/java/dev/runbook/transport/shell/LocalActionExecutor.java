@@ -8,6 +8,7 @@ import dev.runbook.api.action.WaitForProbeAction;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.OperationFailure;
 import dev.runbook.formats.crypto.DecodingStreams;
+import dev.runbook.transport.shell.TaskWatchdog.TaskStoppedException;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.result.FileChecksum;
 import dev.runbook.transport.shell.script.ScriptArguments;
@@ -69,7 +70,7 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
                     onProgress.accept(send.size());
                     return Optional.empty();
                 }
-                return new FileUpload(send, shell, grace).execute(onProgress);
+                return new FileUpload(send, shell, grace, node.stallLimit()).execute(onProgress);
             }
         } catch (IOException e) {
             return Optional.of("cannot read " + send.source() + ": " + e.getMessage());
@@ -254,8 +255,8 @@ record LocalActionExecutor(RemoteShellNode node, SharedFileRegistry shared, Dura
     private ProbeResult evaluateProbeOnce(Probe probe, Deadline deadline) {
         var timeout = deadline.remainingTime().compareTo(PROBE_TIMEOUT) < 0 ? deadline.remainingTime() : PROBE_TIMEOUT;
         try {
-            return node.evaluateProbe(probe, timeout);
-        } catch (NodeUnreachableException e) {
+            return TaskWatchdog.runUntilCancelled(cancelled, _ -> node.evaluateProbe(probe, timeout));
+        } catch (NodeUnreachableException | TaskStoppedException e) {
             return new ProbeResult.ProbeFailure(String.valueOf(e.getMessage()));
         }
     }

@@ -24,8 +24,8 @@ import java.util.List;
  * continues with gzip once the link has turned out to be slow.
  */
 public final class NodeFileReader extends InputStream {
-    /** The idle timeout between reads, which allows for a slow or busy disk on the host. */
-    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+    /** The time in which the host must start to send, which allows for a slow or busy disk. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
     /** The speed of {@code gzip -1} on encrypted data. Over a slower link, gzip cannot make a transfer slower. */
     private static final long GZIP_BYTES_PER_SECOND = 30_000_000;
@@ -51,7 +51,7 @@ public final class NodeFileReader extends InputStream {
             throws IOException, NodeUnreachableException, ShellDisconnectedException {
         this.node = node;
         this.path = path;
-        this.stream = startStream(node.openBulkShell(), path, List.of("rb_stream_file", path));
+        this.stream = startStream(node.openBulkShell(), node.stallLimit(), path, List.of("rb_stream_file", path));
     }
 
     /** Opens a file on the host. Throws {@link AccessDeniedException} if the file is not readable. */
@@ -61,17 +61,19 @@ public final class NodeFileReader extends InputStream {
     }
 
     /** Streams a file through a shell that has no other use afterwards. The caller closes the shell. */
-    static InputStream openInShell(RemoteShellSession shell, String path)
+    static InputStream openInShell(RemoteShellSession shell, String path, Duration stallLimit)
             throws IOException, ShellDisconnectedException {
-        return startStream(shell, path, List.of("rb_stream_file", path)).content();
+        return startStream(shell, stallLimit, path, List.of("rb_stream_file", path))
+                .content();
     }
 
-    private static RemoteStream startStream(RemoteShellSession shell, String path, List<String> call)
+    private static RemoteStream startStream(
+            RemoteShellSession shell, Duration stallLimit, String path, List<String> call)
             throws IOException, ShellDisconnectedException {
-        var bytes = new BytePipe(IDLE_TIMEOUT);
-        shell.sendDataTo(bytes.openOutputStream());
+        var bytes = new BytePipe(stallLimit);
+        shell.sendDataTo(bytes);
         shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
-        var begin = shell.readNextMarker(Deadline.after(IDLE_TIMEOUT));
+        var begin = shell.readNextMarker(Deadline.after(START_TIMEOUT));
         if (!begin.hasType("stream")) {
             shell.close();
             throw new AccessDeniedException(path);
@@ -108,7 +110,10 @@ public final class NodeFileReader extends InputStream {
         stream.close();
         try {
             stream = startStream(
-                    node.openBulkShell(), path, List.of("rb_stream_with_gzip", path, Long.toString(position)));
+                    node.openBulkShell(),
+                    node.stallLimit(),
+                    path,
+                    List.of("rb_stream_with_gzip", path, Long.toString(position)));
         } catch (NodeUnreachableException | ShellDisconnectedException e) {
             throw new IOException("failed to read " + path + ": " + e.getMessage(), e);
         }

@@ -371,6 +371,10 @@ public final class RemoteShellNode implements Node {
     }
 
     private NodeConnection ensureConnected() throws NodeUnreachableException {
+        if (TaskWatchdog.isCurrentTaskAbandoned()) {
+            // The rollback is using the connection.
+            throw new NodeUnreachableException("the action on " + name + " was stopped", "try again");
+        }
         var current = link;
         if (current == null || !current.shell().isAlive()) {
             dropConnection();
@@ -424,6 +428,11 @@ public final class RemoteShellNode implements Node {
             throw new NodeUnreachableException("host " + name + " is not currently connected", "try again");
         }
         return start.launchShell(current.transport(), true);
+    }
+
+    /** Returns how long a transfer to or from this host may make no progress. */
+    public Duration stallLimit() {
+        return settings.stallLimit();
     }
 
     /** Returns the permits for reading files for other hosts. */

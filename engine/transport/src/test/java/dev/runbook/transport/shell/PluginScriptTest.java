@@ -1,11 +1,13 @@
 package dev.runbook.transport.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.runbook.api.action.ActionExecutionPhase;
 import dev.runbook.api.action.ActionId;
 import dev.runbook.api.action.Execution;
+import dev.runbook.api.action.HostQuery;
+import dev.runbook.api.action.NodeUnreachableException;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.PluginProbe;
 import dev.runbook.api.action.ProbeResult;
@@ -23,8 +25,13 @@ import dev.runbook.transport.local.LocalShellTestBase;
 import dev.runbook.transport.shell.script.PluginScriptLoader;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 class PluginScriptTest extends LocalShellTestBase {
@@ -173,15 +180,48 @@ class PluginScriptTest extends LocalShellTestBase {
 
     /** See hashicorp/terraform#36695. */
     @Test
-    void interruptsOverdueTaskThatIgnoresCancellation() {
+    void interruptsTaskThatIgnoresCancellation() {
+        var interrupted = new AtomicBoolean();
         Execution.ControllerTask task = _ -> {
             node.cancel();
-            assertThatThrownBy(() -> Thread.sleep(TIMEOUT)).isInstanceOf(InterruptedException.class);
+            while (!Thread.interrupted()) {
+                LockSupport.park();
+            }
+            interrupted.set(true);
             throw new IllegalStateException("interrupted");
         };
 
-        assertThat(execute(new SampleAction(task, Duration.ofSeconds(1))).getFirst())
-                .isInstanceOf(ActionResult.FailedResult.class);
+        assertCancelled(task);
+        TestWaits.waitUntil(interrupted::get);
         assertDone(new SampleAction(write("a")));
+    }
+
+    @Test
+    void abandonsTaskThatIgnoresInterruptAndKeepsItFromHost() {
+        var release = new CompletableFuture<Boolean>();
+        var attempts = new CompletableFuture<List<Throwable>>();
+        Execution.ControllerTask task = context -> {
+            node.cancel();
+            release.join();
+            attempts.complete(Arrays.asList(
+                    catchThrowable(() -> context.finishOnHost(write("late"))),
+                    catchThrowable(() -> node.query(List.of(new HostQuery.FileStatQuery("/")), TIMEOUT))));
+            throw new IllegalStateException("late");
+        };
+
+        assertCancelled(task);
+        release.complete(true);
+
+        assertThat(attempts.join())
+                .hasExactlyElementsOfTypes(CancellationException.class, NodeUnreachableException.class);
+        assertDone(new SampleAction(write("a")));
+        assertThat(temporary.resolve("late")).doesNotExist();
+    }
+
+    private void assertCancelled(Execution.ControllerTask task) {
+        assertThat(execute(new SampleAction(task, Duration.ofHours(1))).getFirst())
+                .isInstanceOfSatisfying(
+                        ActionResult.FailedResult.class,
+                        failed -> assertThat(failed.failure().summary()).isEqualTo("cancelled"));
     }
 }

@@ -120,7 +120,7 @@ public final class TestSshd implements AutoCloseable {
     }
 
     /** Suspends all current sessions to simulate a network partition. */
-    void freezeSessions() throws IOException {
+    public void freezeSessions() throws IOException {
         for (var session : sessions()) {
             run("kill", "-STOP", Long.toString(session.pid()));
         }
@@ -133,7 +133,7 @@ public final class TestSshd implements AutoCloseable {
     }
 
     /** Kills all current sessions to simulate a crash. The server keeps running. */
-    void killSessions() {
+    public void killSessions() {
         sessions().forEach(ProcessHandle::destroyForcibly);
     }
 

@@ -12,13 +12,15 @@ import java.util.List;
  * @param startTimeout the timeout for starting a shell, including sudo
  * @param grace how long to keep waiting for an action after its timeout on the host has expired
  * @param reconnectTimeout how long to retry a previously reachable host while sshd or the host restarts
+ * @param stallLimit how long a transfer to or from the host may make no progress
  */
 public record ShellSettings(
         String runDirectory,
         List<String> toolDirectories,
         Duration startTimeout,
         Duration grace,
-        Duration reconnectTimeout) {
+        Duration reconnectTimeout,
+        Duration stallLimit) {
     public ShellSettings {
         toolDirectories = List.copyOf(toolDirectories);
         if (!runDirectory.startsWith("/") || runDirectory.endsWith("/")) {
@@ -29,7 +31,7 @@ public record ShellSettings(
 
     /** Creates shell settings that do not retry connections to unreachable hosts. */
     public ShellSettings(String runDirectory, List<String> toolDirectories, Duration startTimeout, Duration grace) {
-        this(runDirectory, toolDirectories, startTimeout, grace, Duration.ZERO);
+        this(runDirectory, toolDirectories, startTimeout, grace, Duration.ZERO, Duration.ofMinutes(1));
     }
 
     public static ShellSettings defaults() {
@@ -43,6 +45,10 @@ public record ShellSettings(
     }
 
     public ShellSettings withReconnectTimeout(Duration timeout) {
-        return new ShellSettings(runDirectory, toolDirectories, startTimeout, grace, timeout);
+        return new ShellSettings(runDirectory, toolDirectories, startTimeout, grace, timeout, stallLimit);
+    }
+
+    public ShellSettings withStallLimit(Duration limit) {
+        return new ShellSettings(runDirectory, toolDirectories, startTimeout, grace, reconnectTimeout, limit);
     }
 }

@@ -89,7 +89,10 @@ public final class BytePipe extends InputStream {
 
     private byte[] takeNextBlock() throws IOException {
         try {
-            var block = blocks.poll(readTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            var block = closed ? END : blocks.poll(readTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (closed) {
+                throw new IOException("the transfer was cancelled");
+            }
             if (block == null) {
                 throw new IOException("the transfer stalled: no data received for " + readTimeout.toSeconds() + " s");
             }
@@ -104,10 +107,12 @@ public final class BytePipe extends InputStream {
         return new InterruptedIOException("interrupted");
     }
 
-    /** Closes the read end of the pipe, which unblocks the writer and makes further writes fail. */
+    /** Closes the read end of the pipe, which unblocks the reader and the writer and makes further calls fail. */
     @Override
     public void close() {
         closed = true;
         blocks.clear();
+        // If the queue is full again, the reader is not waiting.
+        var _ = blocks.offer(END);
     }
 }

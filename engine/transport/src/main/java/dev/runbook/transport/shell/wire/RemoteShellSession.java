@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ public final class RemoteShellSession implements AutoCloseable {
     private final BackgroundWriter input;
     private final PluginScriptLoader plugins = new PluginScriptLoader();
     private Consumer<String> progressListener = _ -> {};
+    private volatile Optional<BytePipe> pipe = Optional.empty();
     private volatile boolean started;
     private volatile boolean closed;
 
@@ -103,6 +105,12 @@ public final class RemoteShellSession implements AutoCloseable {
     /** Sets the stream that receives the next data transfer from the remote shell, such as a file download. */
     public void sendDataTo(OutputStream target) {
         output.sendDataTo(target);
+    }
+
+    /** Sends the next data transfer to a pipe, which is closed together with this shell. */
+    public void sendDataTo(BytePipe target) {
+        pipe = Optional.of(target);
+        sendDataTo(target.openOutputStream());
     }
 
     /**
@@ -194,6 +202,8 @@ public final class RemoteShellSession implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        // A full pipe blocks the thread that reads the connection, and with it all other shells on the host.
+        pipe.ifPresent(BytePipe::close);
         input.close();
         channel.close();
         marks.add(new ShellOutputDelimiter(ShellOutputFrameReader.CLOSED, List.of(), ""));

@@ -59,6 +59,9 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
      * minutes from a slow disk under write load.
      */
     private static final int SLOWEST_HASHED_BYTES_PER_SECOND = 20_000_000;
+    /** How many times longer than for a call the client waits for the next part of a snapshot. */
+    private static final int SNAPSHOT_STALL_FACTOR = 6;
+
     /** The field number of {@code hash_revision} in HashKVResponse, added in 3.6 (etcd: api/etcdserverpb/rpc.proto). */
     private static final int HASH_REVISION = 4;
 
@@ -270,7 +273,7 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
      *
      * @param file the member's database file. If the snapshot is large enough that copying the file is faster than
      *     gRPC, most of the data is read from this file.
-     * @param timeout the timeout for the whole transfer
+     * @param timeout the timeout for the whole transfer. A member that stops sending fails the transfer earlier.
      * @throws IOException if writing to the output stream or reading the file fails
      */
     public SnapshotTransferResult streamSnapshot(
@@ -281,7 +284,7 @@ public final class ReadOnlyEtcdClient implements AutoCloseable {
         long startNanos = System.nanoTime();
         try {
             channel.resetConnectBackoff();
-            var messages = new SnapshotResponseIterator();
+            var messages = new SnapshotResponseIterator(deadline.multipliedBy(SNAPSHOT_STALL_FACTOR));
             MaintenanceGrpc.newStub(channel)
                     .withDeadlineAfter(timeout)
                     .snapshot(SnapshotRequest.getDefaultInstance(), messages);

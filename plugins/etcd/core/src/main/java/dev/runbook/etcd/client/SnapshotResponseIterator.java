@@ -5,10 +5,11 @@ import io.etcd.jetcd.api.SnapshotResponse;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import java.util.Iterator;
+import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #startPrefetching} is called. A blocking stub would request one message at a time, which causes a thread
  * switch for every 32 KiB.
  */
-final class SnapshotResponseIterator
-        implements ClientResponseObserver<SnapshotRequest, SnapshotResponse>, Iterator<SnapshotResponse> {
+final class SnapshotResponseIterator implements ClientResponseObserver<SnapshotRequest, SnapshotResponse> {
     /**
      * The number of snapshot messages to prefetch. They total 4 MiB, because etcd sends 32 KiB per message
      * (server/etcdserver/api/v3rpc/maintenance.go).
@@ -30,10 +30,16 @@ final class SnapshotResponseIterator
         record EndOfStream(@Nullable Throwable failure) implements StreamEvent {}
     }
 
+    private final Duration stallLimit;
     private final BlockingQueue<StreamEvent> events = new LinkedBlockingQueue<>();
     private @Nullable ClientCallStreamObserver<SnapshotRequest> call;
     private @Nullable StreamEvent next;
     private int used;
+
+    /** Creates an iterator that waits at most {@code stallLimit} for each message. */
+    SnapshotResponseIterator(Duration stallLimit) {
+        this.stallLimit = stallLimit;
+    }
 
     @Override
     public void beforeStart(ClientCallStreamObserver<SnapshotRequest> startedCall) {
@@ -67,8 +73,7 @@ final class SnapshotResponseIterator
         events.add(new StreamEvent.EndOfStream(null));
     }
 
-    @Override
-    public boolean hasNext() {
+    boolean hasNext() throws EtcdClientException {
         if (next == null) {
             next = takeNextEvent();
         }
@@ -80,8 +85,7 @@ final class SnapshotResponseIterator
         };
     }
 
-    @Override
-    public SnapshotResponse next() {
+    SnapshotResponse next() throws EtcdClientException {
         if (hasNext() && next instanceof StreamEvent.MessageEvent(var content)) {
             next = null;
             return content;
@@ -89,7 +93,7 @@ final class SnapshotResponseIterator
         throw new NoSuchElementException("cannot read more data, because the snapshot download has already ended");
     }
 
-    private StreamEvent takeNextEvent() {
+    private StreamEvent takeNextEvent() throws EtcdClientException {
         // Request snapshot messages in batches of half the prefetch limit, because each request wakes the connection's
         // thread.
         if (used == PREFETCH_MESSAGES / 2) {
@@ -98,11 +102,19 @@ final class SnapshotResponseIterator
         }
         used++;
         try {
-            return events.take();
+            var event = events.poll(stallLimit.toMillis(), TimeUnit.MILLISECONDS);
+            if (event == null) {
+                throw newFailure("the member sent no data for " + stallLimit.toSeconds()
+                        + " s; check its disk and its log, then try again");
+            }
+            return event;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new StreamEvent.EndOfStream(
-                    Status.CANCELLED.withDescription("interrupted").withCause(e).asException());
+            throw newFailure("cancelled");
         }
+    }
+
+    private static EtcdClientException newFailure(String detail) {
+        return new EtcdClientException(new EtcdClientException.SnapshotDownloadFailureReason(detail));
     }
 }

@@ -66,7 +66,7 @@ class SnapshotTransferTest {
     @Test
     void rejectsDatabaseCopyIfEtcdClosesSnapshotStreamEarly() throws Exception {
         byte[] start = Arrays.copyOf(SampleSnapshots.bytes("etcd-3.5.16-fresh"), 16_384);
-        var messages = new SnapshotResponseIterator();
+        var messages = new SnapshotResponseIterator(Duration.ofMinutes(1));
         messages.onNext(message(start, 32 << 20));
         messages.onCompleted();
         assertRejected(
@@ -160,7 +160,7 @@ class SnapshotTransferTest {
     }
 
     private static SnapshotResponseIterator splitIntoMessages(byte[] bytes, int size) {
-        var messages = new SnapshotResponseIterator();
+        var messages = new SnapshotResponseIterator(Duration.ofMinutes(1));
         for (int start = 0; start < bytes.length; start += size) {
             int end = Math.min(start + size, bytes.length);
             messages.onNext(message(Arrays.copyOfRange(bytes, start, end), bytes.length - end));

@@ -1,12 +1,19 @@
 package dev.runbook.backup.store.s3;
 
 import dev.runbook.backup.store.BackupStoreException;
+import dev.runbook.transport.shell.TaskWatchdog;
+import dev.runbook.transport.shell.TaskWatchdog.TaskStoppedException;
+import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
@@ -38,6 +45,37 @@ record S3Bucket(S3Client client, S3Location location, S3RequestSettings limits, 
             throw new S3ErrorTranslator(location, credentials, permission, formatUrl(objectName))
                     .translateSdkException(e);
         }
+    }
+
+    /** Sends a request with a body. A socket has no timeout for writing, so a watchdog notices a server that stops reading. */
+    <T> T sendUpload(String objectName, byte[] buffer, int length, BiFunction<S3Client, RequestBody, T> request)
+            throws BackupStoreException {
+        try {
+            return TaskWatchdog.runUntilStalled(
+                    limits.callTimeout(),
+                    watchdog -> sendRequest(
+                            "s3:PutObject",
+                            objectName,
+                            s3 -> request.apply(s3, toRequestBody(buffer, length, watchdog))));
+        } catch (TaskStoppedException e) {
+            throw BackupStoreException.forUnreachableStore(
+                    "upload of " + formatUrl(objectName) + " stopped: " + e.getMessage(),
+                    "check the network and the S3 server, then try again");
+        }
+    }
+
+    /** Wraps a buffer as a request body, avoiding the copy that the SDK would make of an array. */
+    private static RequestBody toRequestBody(byte[] buffer, int length, TaskWatchdog watchdog) {
+        return RequestBody.fromContentProvider(
+                () -> new FilterInputStream(new ByteArrayInputStream(buffer, 0, length)) {
+                    @Override
+                    public int read(byte[] target, int offset, int count) throws IOException {
+                        watchdog.recordProgress();
+                        return super.read(target, offset, count);
+                    }
+                },
+                length,
+                "application/octet-stream");
     }
 
     void deleteObject(String name) throws BackupStoreException {

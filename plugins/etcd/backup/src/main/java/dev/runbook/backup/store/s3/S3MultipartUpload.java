@@ -2,7 +2,6 @@ package dev.runbook.backup.store.s3;
 
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.BackupStoreException.FailureKind;
-import java.io.ByteArrayInputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,7 +14,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import software.amazon.awssdk.core.exception.AbortedException;
 import software.amazon.awssdk.core.exception.SdkException;
-import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /** A multipart upload that sends a few parts concurrently. */
@@ -132,25 +130,20 @@ final class S3MultipartUpload implements AutoCloseable {
 
     private CompletedPart uploadPart(int number, byte[] buffer, int length) throws BackupStoreException {
         var md5 = S3Md5.computeChecksum(buffer, length);
-        var response = bucket.sendRequest(
-                "s3:PutObject",
+        var response = bucket.sendUpload(
                 name,
-                s3 -> s3.uploadPart(
+                buffer,
+                length,
+                (s3, body) -> s3.uploadPart(
                         request -> request.bucket(bucket.name())
                                 .key(bucket.toKey(name))
                                 .uploadId(uploadId)
                                 .partNumber(number)
                                 .contentMD5(md5.toHeaderValue())
                                 .overrideConfiguration(bucket::setTransferTimeout),
-                        toRequestBody(buffer, length)));
+                        body));
         md5.verifyAgainstEtag(bucket.formatUrl(name), response.eTag(), response.serverSideEncryption());
         return CompletedPart.builder().partNumber(number).eTag(response.eTag()).build();
-    }
-
-    /** Wraps a buffer as a request body, avoiding the copy that the SDK would make of an array. */
-    static RequestBody toRequestBody(byte[] buffer, int length) {
-        return RequestBody.fromContentProvider(
-                () -> new ByteArrayInputStream(buffer, 0, length), length, "application/octet-stream");
     }
 
     private CompletedPart awaitPart(Future<CompletedPart> part) throws BackupStoreException {

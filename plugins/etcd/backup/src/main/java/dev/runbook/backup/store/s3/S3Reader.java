@@ -2,6 +2,7 @@ package dev.runbook.backup.store.s3;
 
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.transport.shell.wire.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -43,6 +44,7 @@ final class S3Reader extends InputStream {
         if (length == 0) {
             return 0;
         }
+        var stall = Deadline.after(bucket.limits().callTimeout());
         while (position < size) {
             String reason;
             try {
@@ -55,16 +57,16 @@ final class S3Reader extends InputStream {
             } catch (IOException e) {
                 reason = String.valueOf(e.getMessage());
             }
-            resumeDownload(reason);
+            resumeDownload(reason, stall);
         }
         return -1;
     }
 
-    private void resumeDownload(String reason) throws BackupStoreException {
+    private void resumeDownload(String reason, Deadline stall) throws BackupStoreException {
         stream.abort();
         disconnects = position >= progressThreshold ? 1 : disconnects + 1;
         progressThreshold = position + MIN_PROGRESS_BYTES;
-        if (disconnects >= bucket.limits().attempts()) {
+        if (disconnects >= bucket.limits().attempts() || stall.isExpired()) {
             throw BackupStoreException.forUnreachableStore(
                     "download of " + bucket.formatUrl(name) + " stopped after " + position + " of " + size + " bytes ("
                             + disconnects + " consecutive failures): " + reason,

@@ -61,6 +61,10 @@ public final class S3Store implements BackupStore {
         return new S3Store(new S3Bucket(client, location, limits, provider));
     }
 
+    S3Bucket bucket() {
+        return bucket;
+    }
+
     @Override
     public String url() {
         return bucket.location().url();

@@ -102,10 +102,11 @@ final class S3Upload implements ObjectUpload {
     private void uploadInSingleRequest() throws BackupStoreException {
         var location = bucket.location();
         var md5 = S3Md5.computeChecksum(buffer, filled);
-        var response = bucket.sendRequest(
-                "s3:PutObject",
+        var response = bucket.sendUpload(
                 name,
-                s3 -> S3Bucket.sendConditionalWrite(condition -> s3.putObject(
+                buffer,
+                filled,
+                (s3, body) -> S3Bucket.sendConditionalWrite(condition -> s3.putObject(
                         request -> request.bucket(bucket.name())
                                 .key(bucket.toKey(name))
                                 .ifNoneMatch(condition)
@@ -114,7 +115,7 @@ final class S3Upload implements ObjectUpload {
                                 .serverSideEncryption(location.encryption().orElse(null))
                                 .ssekmsKeyId(location.kmsKey().orElse(null))
                                 .overrideConfiguration(bucket::setTransferTimeout),
-                        S3MultipartUpload.toRequestBody(buffer, filled))));
+                        body)));
         try {
             md5.verifyAgainstEtag(bucket.formatUrl(name), response.eTag(), response.serverSideEncryption());
         } catch (BackupStoreException e) {

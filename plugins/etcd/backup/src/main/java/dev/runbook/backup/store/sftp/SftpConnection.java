@@ -1,9 +1,14 @@
 package dev.runbook.backup.store.sftp;
 
+import com.google.common.base.Throwables;
 import dev.runbook.backup.store.BackupStoreException;
 import dev.runbook.backup.store.BackupStoreException.FailureKind;
+import dev.runbook.transport.shell.TaskWatchdog;
+import dev.runbook.transport.shell.TaskWatchdog.TaskStoppedException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import net.schmizz.sshj.SSHClient;
 import net.schmizz.sshj.common.IOUtils;
@@ -17,11 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class SftpConnection implements AutoCloseable {
     private final SftpLocation location;
     private final SftpDialer dialer;
+    private final Duration stallLimit;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable SSHClient client;
     private @Nullable SFTPEngine engine;
 
-    SftpConnection(SftpLocation location, SftpDialer dialer) {
+    SftpConnection(SftpLocation location, SftpDialer dialer, Duration stallLimit) {
+        this.stallLimit = stallLimit;
         this.location = location;
         this.dialer = dialer;
     }
@@ -44,6 +51,34 @@ final class SftpConnection implements AutoCloseable {
                     FailureKind.OTHER,
                     "SFTP is not available on " + location.host() + ": " + e.getMessage(),
                     "add \"Subsystem sftp internal-sftp\" to sshd_config on the SFTP host");
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Runs a part of a transfer. A socket has no timeout for writing, so a watchdog notices a server that stops reading.
+     * The connection to such a server is dropped, because every further request would wait again.
+     */
+    <T> T transfer(TaskWatchdog.Task<T, IOException> task) throws IOException {
+        try {
+            return TaskWatchdog.runUntilStalled(stallLimit, task);
+        } catch (IOException e) {
+            if (e instanceof TaskStoppedException || Throwables.getRootCause(e) instanceof TimeoutException) {
+                drop();
+                throw new IOException(e.getMessage(), e);
+            }
+            throw e;
+        }
+    }
+
+    private void drop() {
+        lock.lock();
+        try {
+            if (client != null) {
+                IOUtils.closeQuietly(client.getSocket());
+            }
+            close();
         } finally {
             lock.unlock();
         }

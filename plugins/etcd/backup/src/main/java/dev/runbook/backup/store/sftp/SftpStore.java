@@ -9,6 +9,7 @@ import dev.runbook.backup.store.StoredObject;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,17 +23,20 @@ import net.schmizz.sshj.sftp.RemoteResourceFilter;
  * but its parent must exist.
  */
 public final class SftpStore implements BackupStore {
+    /** The time in which the server must accept more data. sshj waits equally long for each response. */
+    private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
+
     private final SftpLocation location;
     private final SftpConnection connection;
 
-    private SftpStore(SftpLocation location, SftpDialer dialer) {
+    SftpStore(SftpLocation location, SftpDialer dialer, Duration stallLimit) {
         this.location = location;
-        this.connection = new SftpConnection(location, dialer);
+        this.connection = new SftpConnection(location, dialer, stallLimit);
     }
 
     /** Opens the store at {@code sftp://user@host:port/directory}. The connection is opened on first use. */
     public static SftpStore open(String url, SftpDialer dialer) throws BackupStoreException {
-        return new SftpStore(SftpLocation.parse(url), dialer);
+        return new SftpStore(SftpLocation.parse(url), dialer, STALL_LIMIT);
     }
 
     @Override

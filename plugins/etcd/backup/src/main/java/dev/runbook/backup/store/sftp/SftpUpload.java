@@ -68,9 +68,13 @@ final class SftpUpload implements ObjectUpload {
         @Override
         public void write(byte[] from, int offset, int length) throws IOException {
             try {
-                for (var done = 0; done < length; done += CHUNK) {
-                    requests.write(from, offset + done, Math.min(CHUNK, length - done));
-                }
+                connection.transfer(watchdog -> {
+                    for (var done = 0; done < length; done += CHUNK) {
+                        requests.write(from, offset + done, Math.min(CHUNK, length - done));
+                        watchdog.recordProgress();
+                    }
+                    return length;
+                });
                 total += length;
             } catch (IOException e) {
                 throw SftpConnection.translateError("cannot write " + objectUrl, e);
@@ -115,6 +119,8 @@ final class SftpUpload implements ObjectUpload {
 
     @Override
     public void close() {
+        // A cancelled upload removes its partial file too, and no request succeeds on an interrupted thread.
+        boolean interrupted = Thread.interrupted();
         IOUtils.closeQuietly(file);
         try {
             if (connection.statIfExists(partialPath).isPresent()) {
@@ -123,6 +129,10 @@ final class SftpUpload implements ObjectUpload {
         } catch (IOException e) {
             // The connection is lost. The partial upload remains as a hidden file, which is never listed.
             return;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -154,6 +155,33 @@ class S3FaultsTest {
         assertThat(assertUploadFails(SMALL).kind()).isEqualTo(FailureKind.UNREACHABLE);
         assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
         end.countDown();
+    }
+
+    /** The object is larger than the socket buffers, so the client blocks in a write, which has no timeout. */
+    @Test
+    void failsUploadWhenServerStopsReading() throws Exception {
+        var end = new CompletableFuture<Boolean>();
+        server.injectFault("PUT", 99, _ -> end.join());
+        var never = Duration.ofHours(1);
+        var limits = new S3RequestSettings(1, Duration.ofMillis(10), never, Duration.ofSeconds(1), never, 16 << 20);
+        var content = new byte[limits.partSize()];
+        try (var stalled = S3Store.open("s3://backups/prod?endpoint=http://" + server.endpoint(), limits)) {
+            var bucket = stalled.bucket();
+            assertThat(catchThrowableOfType(
+                            BackupStoreException.class,
+                            () -> bucket.sendUpload(
+                                    "new",
+                                    content,
+                                    content.length,
+                                    (s3, body) -> s3.putObject(
+                                            request -> request.bucket("backups")
+                                                    .key("prod/new")
+                                                    .overrideConfiguration(bucket::setTransferTimeout),
+                                            body))))
+                    .hasMessageEndingWith("no progress for 1 s");
+        } finally {
+            end.complete(true);
+        }
     }
 
     /** The retry must not mistake the object that it has already uploaded for another client's object. */

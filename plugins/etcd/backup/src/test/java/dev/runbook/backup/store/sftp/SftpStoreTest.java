@@ -13,6 +13,7 @@ import dev.runbook.transport.ssh.TestSshd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +79,35 @@ class SftpStoreTest extends StoreContractTest {
                     .hasMessageEndingWith("the server stored 4 bytes, but 10 bytes were sent");
         }
         assertThat(backups).isEmptyDirectory();
+    }
+
+    @Test
+    void failsUploadAndRemovesItsFileWhenServerStopsReading() throws Exception {
+        var connection = sshd.connection();
+        var location = SftpLocation.parse("sftp://127.0.0.1:" + connection.port() + disk + "/backups?key="
+                + connection.keys().getFirst());
+        var dialer = new DefaultSftpDialer(new SshConnector(sshd.settings()), "root");
+        try (var store = new SftpStore(location, dialer, Duration.ofSeconds(1));
+                var upload = store.create("snapshot")) {
+            sshd.freezeSessions();
+
+            assertThatThrownBy(() -> upload.outputStream().write(new byte[16 << 20]))
+                    .hasMessageContaining("no progress for 1 s");
+        } finally {
+            sshd.killSessions();
+        }
+        assertThat(disk.resolve("backups")).isEmptyDirectory();
+    }
+
+    @Test
+    void removesFileOfInterruptedUpload() throws Exception {
+        try (var store = open()) {
+            var upload = store.create("snapshot");
+            Thread.currentThread().interrupt();
+            upload.close();
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(disk.resolve("backups")).isEmptyDirectory();
     }
 
     private static boolean canList(BackupStore store) {

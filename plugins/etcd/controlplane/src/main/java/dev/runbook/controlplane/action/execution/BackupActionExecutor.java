@@ -11,9 +11,11 @@ import dev.runbook.etcd.client.SnapshotProgressListener;
 import dev.runbook.etcd.client.SnapshotTransferResult;
 import dev.runbook.transport.shell.DownloadUrlProvider;
 import dev.runbook.transport.shell.RemoteShellNode;
+import dev.runbook.transport.shell.TaskWatchdog;
 import dev.runbook.transport.shell.result.ActionResultParser;
 import dev.runbook.transport.shell.script.BatchScriptRenderer;
 import dev.runbook.transport.shell.wire.Deadline;
+import dev.runbook.transport.shell.wire.ProgressOutputStream;
 import dev.runbook.transport.shell.wire.ShellDisconnectedException;
 import dev.runbook.transport.shell.wire.Stopwatch;
 import java.io.IOException;
@@ -79,9 +81,11 @@ record BackupActionExecutor(RemoteShellNode node, BackupWriter writer) implement
             call.addAll(action.paths());
             call.addAll(action.optional());
             try (var shell = node.openBulkShell()) {
-                shell.sendDataTo(target);
-                shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
-                var outcome = shell.awaitResult(0, Deadline.after(action.deadline()));
+                var outcome = TaskWatchdog.runUntilStalled(node.stallLimit(), watchdog -> {
+                    shell.sendDataTo(new ProgressOutputStream(target, _ -> watchdog.recordProgress()));
+                    shell.sendScript(BatchScriptRenderer.renderQuery(0, call));
+                    return shell.awaitResult(0, Deadline.after(action.deadline()));
+                });
                 if (outcome.status() != 0) {
                     throw new IOException(outcome.describeFailure());
                 }

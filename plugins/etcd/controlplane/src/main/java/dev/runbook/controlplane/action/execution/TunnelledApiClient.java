@@ -6,6 +6,7 @@ import dev.runbook.controlplane.client.MemberDialer;
 import dev.runbook.controlplane.model.ApiServerAccess;
 import dev.runbook.transport.shell.RemoteShellNode;
 import dev.runbook.transport.shell.TunnelledHttpClient;
+import dev.runbook.transport.shell.wire.Deadline;
 import dev.runbook.transport.shell.wire.PortForwardTunnel;
 import dev.runbook.transport.shell.wire.TunnelFailure;
 import java.io.IOException;
@@ -36,6 +37,9 @@ final class TunnelledApiClient implements AutoCloseable {
 
     /** The timeout exceeds the API server's own limit of 60 s, so that the server's error arrives first. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(70);
+
+    /** No attempt starts later than this, so a server that hangs gets two attempts. */
+    private static final Duration RETRY_PERIOD = Duration.ofMinutes(2);
 
     private final TunnelledHttpClient http;
     private final PortForwardTunnel tunnel;
@@ -138,15 +142,16 @@ final class TunnelledApiClient implements AutoCloseable {
             headers.put("Content-Type", method.equals("PATCH") ? "application/merge-patch+json" : JSON);
         }
         token.ifPresent(secret -> headers.put("Authorization", "Bearer " + secret.reveal()));
+        var retries = Deadline.after(RETRY_PERIOD);
         try {
             for (int attempt = 1; ; attempt++) {
                 try {
                     var response = http.send(method, path, headers, body);
-                    if (attempt == ATTEMPTS || !TEMPORARY_STATUSES.contains(response.status())) {
+                    if (attempt == ATTEMPTS || retries.isExpired() || !TEMPORARY_STATUSES.contains(response.status())) {
                         return response;
                     }
                 } catch (IOException e) {
-                    if (attempt == ATTEMPTS) {
+                    if (attempt == ATTEMPTS || retries.isExpired()) {
                         throw new EncryptionException("no response from the API server: "
                                 + tunnel.lastFailure()
                                         .map(TunnelFailure::message)
