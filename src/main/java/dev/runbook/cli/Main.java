@@ -213,7 +213,7 @@ public final class Main implements Runnable {
         }
         try {
             return new CommandLine.RunLast().execute(parsed);
-        } catch (LinkageError | AssertionError | StackOverflowError e) {
+        } catch (LinkageError | AssertionError | VirtualMachineError e) {
             // The JVM would exit with status 1, which means "rolled back".
             throw new CommandLine.ExecutionException(
                     parsed.commandSpec().commandLine(), "", new IllegalStateException(e));

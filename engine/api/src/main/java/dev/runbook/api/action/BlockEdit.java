@@ -86,7 +86,7 @@ public record BlockEdit(
     /** Returns the last line that matches, or with the flag {@code (?m)} the line of the first match in the whole file. */
     private int findAnchor(List<String> lines, PythonPattern pattern) {
         if (!pattern.isMultiline()) {
-            return LineEdit.findLine(lines, pattern::isFoundIn, false);
+            return pattern.guard(() -> LineEdit.findLine(lines, pattern::isFoundIn, false));
         }
         var content = String.join("", lines);
         return pattern.search(content)

@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Sets one line or removes lines. The components are the parameters of Ansible's module {@code lineinfile}. */
@@ -64,11 +65,11 @@ public record LineEdit(
                     .toList());
         }
         if (!isPresent) {
-            lines.removeIf(selector.orElseThrow());
+            var _ = guard(pattern, () -> lines.removeIf(selector.orElseThrow()));
             return ByteStrings.join(lines);
         }
-        int selected =
-                selector.map(test -> findLine(lines, test, usesFirstMatch)).orElse(-1);
+        int selected = selector.map(test -> guard(pattern, () -> findLine(lines, test, usesFirstMatch)))
+                .orElse(-1);
         boolean isInPlace = selected < 0 ? !copies.isEmpty() : copies.get(selected);
         if (isInPlace && !expandsReferences && line.contains("\n")) {
             // Such a text equals no single line, so Ansible's rules would add it again in every run.
@@ -83,6 +84,10 @@ public record LineEdit(
             lines.set(selected, ByteStrings.terminate(line));
         }
         return ByteStrings.join(lines);
+    }
+
+    private static <T> T guard(Optional<PythonPattern> pattern, Supplier<T> searches) {
+        return pattern.isPresent() ? pattern.get().guard(searches) : searches.get();
     }
 
     /** Returns the indexes of the lines that belong to a complete copy of the text, which may have several lines. */
@@ -100,8 +105,8 @@ public record LineEdit(
 
     private void addUnlessPresent(List<String> lines, String line) {
         int anchor = compileAnchor()
-                .map(pattern ->
-                        findLine(lines, other -> !isSame(other, line) && pattern.isFoundIn(other), usesFirstMatch))
+                .map(pattern -> pattern.guard(() ->
+                        findLine(lines, other -> !isSame(other, line) && pattern.isFoundIn(other), usesFirstMatch)))
                 .orElse(-1);
         // With `firstmatch`, Ansible does not look for the line beyond the anchor.
         int existing = findLine(

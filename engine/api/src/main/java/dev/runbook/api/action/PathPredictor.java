@@ -4,6 +4,7 @@ import dev.runbook.api.action.PathAction.SetPathAttributes.ExpectedPath;
 import dev.runbook.api.action.PathPrediction.Change;
 import dev.runbook.api.action.PathPrediction.NoChange;
 import dev.runbook.api.action.PathPrediction.Refusal;
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.PathAttributes;
 import dev.runbook.api.model.PathResolution;
 import dev.runbook.api.model.PathResolution.MissingParent;
@@ -170,7 +171,10 @@ record PathPredictor(PredictedHostState host, String path) {
         try {
             after = before.flatMap(action.edit()::predictText);
         } catch (IllegalArgumentException e) {
-            return new Refusal("invalid-value", "cannot edit " + path + ": " + e.getMessage(), "");
+            boolean isLimit =
+                    e.getCause() instanceof LimitExceededException || e.getCause() instanceof StackOverflowError;
+            return new Refusal(
+                    isLimit ? "evaluation-limit" : "invalid-value", "cannot edit " + path + ": " + e.getMessage(), "");
         }
         // An edit that turns out to change nothing keeps the inode, and then sets the attributes of its other names
         // too.

@@ -1,5 +1,7 @@
 package dev.runbook.api.action;
 
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.TextParseException;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,9 +40,6 @@ final class PythonPattern {
     private static final String CONTROL_NAMES = "abfnrtv\\";
     private static final String CONTROLS = "\007\b\f\n\r\t\013\\";
 
-    /** The number of characters that all searches together may read, which takes a few seconds. */
-    private static final long MAX_READS = 500_000_000;
-
     private final String original;
     private final String source;
     private final Map<String, Integer> closedGroups = new HashMap<>();
@@ -53,7 +53,6 @@ final class PythonPattern {
     private Matcher token;
     private int position;
     private int groups;
-    private long reads;
 
     /** Translates a pattern, or throws a {@link TextParseException} that names the invalid or unsupported part. */
     PythonPattern(String pattern) {
@@ -83,12 +82,27 @@ final class PythonPattern {
 
     /** Returns the first match, or throws an IllegalArgumentException if the search is too expensive. */
     Optional<Matcher> search(String text) {
+        return guard(() -> {
+            try {
+                return Optional.of(compiled.matcher(EvaluationGuard.addCheckpoints(text)))
+                        .filter(Matcher::find);
+            } catch (StackOverflowError e) {
+                throw new IllegalArgumentException(
+                        "a group of the regular expression " + original
+                                + " repeats too often in this file; repeat a character class such as [\\s\\S] instead",
+                        e);
+            }
+        });
+    }
+
+    /** Runs searches with this pattern within one limit for all of them. */
+    <T> T guard(Supplier<T> searches) {
         try {
-            return Optional.of(compiled.matcher(new MeteredText(text))).filter(Matcher::find);
-        } catch (StackOverflowError e) {
+            return new EvaluationGuard().run(searches);
+        } catch (LimitExceededException e) {
             throw new IllegalArgumentException(
-                    "a group of the regular expression " + original
-                            + " repeats too often in this file; repeat a character class such as [\\s\\S] instead",
+                    "the regular expression " + original + " " + e.getMessage()
+                            + " on this file; start it with ^, or remove nested repetitions",
                     e);
         }
     }
@@ -300,38 +314,5 @@ final class PythonPattern {
                 "cannot use the regular expression " + original + ": " + reason,
                 "use the syntax of Python's module re, with a backslash before a special character that is meant"
                         + " literally");
-    }
-
-    /** Ends a search that backtracks without end. Java cannot interrupt a search, and the run holds its locks meanwhile. */
-    private final class MeteredText implements CharSequence {
-        private final String text;
-
-        MeteredText(String text) {
-            this.text = text;
-        }
-
-        @Override
-        public char charAt(int index) {
-            if (++reads > MAX_READS) {
-                throw new IllegalArgumentException("the regular expression " + original
-                        + " takes too long on this file; start it with ^, or remove nested repetitions");
-            }
-            return text.charAt(index);
-        }
-
-        @Override
-        public int length() {
-            return text.length();
-        }
-
-        @Override
-        public CharSequence subSequence(int start, int end) {
-            return text.substring(start, end);
-        }
-
-        @Override
-        public String toString() {
-            return text;
-        }
     }
 }

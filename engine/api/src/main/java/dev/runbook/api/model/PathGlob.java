@@ -57,20 +57,34 @@ public final class PathGlob {
     }
 
     private static Pattern toRegex(String component) {
+        var parts = new ArrayList<String>();
         var regex = new StringBuilder();
         for (var token : TOKEN.matcher(component).results().toList()) {
             if (token.group(2) != null) {
                 regex.append(token.group(1).isEmpty() ? "(?=" : "(?!")
                         .append(bracketToRegex(token.group(2)))
                         .append(").");
+            } else if (token.group().equals("*")) {
+                parts.add(regex.toString());
+                regex.setLength(0);
+            } else if (token.group().equals("?")) {
+                regex.append('.');
             } else {
-                regex.append(
-                        switch (token.group()) {
-                            case "*" -> ".*";
-                            case "?" -> ".";
-                            default -> Pattern.quote(token.group(3) != null ? token.group(3) : token.group());
-                        });
+                regex.append(Pattern.quote(token.group(3) != null ? token.group(3) : token.group()));
             }
+        }
+        parts.add(regex.toString());
+        return joinWithWildcards(parts);
+    }
+
+    /**
+     * Returns the pattern for the given expressions with any text between them. Each expression must match a fixed number
+     * of characters. Its first match is then as good as any later one, so the pattern needs no exponential backtracking.
+     */
+    public static Pattern joinWithWildcards(List<String> parts) {
+        var regex = new StringBuilder(parts.getFirst());
+        for (int index = 1; index < parts.size(); index++) {
+            regex.append(index == parts.size() - 1 ? ".*" + parts.get(index) : "(?>.*?" + parts.get(index) + ")");
         }
         return Pattern.compile(regex.toString(), Pattern.DOTALL);
     }

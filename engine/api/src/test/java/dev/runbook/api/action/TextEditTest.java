@@ -1,8 +1,12 @@
 package dev.runbook.api.action;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.SecretText;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +32,23 @@ class TextEditTest {
         var edit = new BlockEdit(SecretText.of("a\nb"), "<", ">", Optional.empty(), Optional.empty(), true, true);
         assertConverges(edit, "\r\n<\r\nold\r\n>\r\nx\r\n", "\r\n<\r\na\r\nb\r\n>\r\n\r\nx\r\n");
         assertConverges(edit, "<\nold\n>", "<\na\nb\n>\n");
+    }
+
+    @Test
+    void endsRegularExpressionThatBacktracksWithoutEnd() {
+        var slow = Optional.of("(.*a){20}b");
+        var line = SecretText.of("x");
+        var none = Optional.<String>empty();
+        for (var edit : List.of(
+                editLine(true, "x", slow),
+                editLine(false, "x", slow),
+                new LineEdit(true, line, none, none, slow, none, false, false),
+                new BlockEdit(line, "<", ">", slow, none, false, false))) {
+            assertThatThrownBy(() -> ScopedValue.where(EvaluationGuard.CPU_LIMIT, Duration.ofMillis(50))
+                            .call(() -> edit.predictText("a".repeat(60))))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageStartingWith("the regular expression (.*a){20}b needs more than");
+        }
     }
 
     private static LineEdit editLine(boolean isPresent, String line, Optional<String> regexp) {

@@ -124,6 +124,6 @@ public final class CelCondition {
 
     /** Evaluates the CEL condition, given the values of all variables that it uses. */
     public boolean evaluate(Map<String, ?> values) throws CelEvaluationException {
-        return Boolean.TRUE.equals(RUNTIME.createProgram(tree).eval(values));
+        return Boolean.TRUE.equals(CelEvaluator.evaluate(RUNTIME, tree, values));
     }
 }

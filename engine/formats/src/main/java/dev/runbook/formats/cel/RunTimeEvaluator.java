@@ -125,9 +125,8 @@ public record RunTimeEvaluator(Function<RunTimeExpression.ResultField, CommandRe
                 .addLibraries(CelExtensions.strings(), CelExtensions.lists(), new RunbookCelLibrary());
         values.keySet().forEach(name -> compiler.addVar(name, SimpleType.DYN));
         try {
-            return RUNTIME.createProgram(
-                            compiler.build().compile(expression.source()).getAst())
-                    .eval(values);
+            return CelEvaluator.evaluate(
+                    RUNTIME, compiler.build().compile(expression.source()).getAst(), values);
         } catch (CelValidationException | CelEvaluationException e) {
             throw new IllegalArgumentException(
                     "cannot evaluate `" + expression.source() + "`: "

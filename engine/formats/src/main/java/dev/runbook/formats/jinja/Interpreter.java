@@ -6,6 +6,8 @@ import static dev.runbook.formats.jinja.Values.NONE;
 import static dev.runbook.formats.jinja.Values.isTrue;
 import static dev.runbook.formats.jinja.Values.toList;
 
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.formats.jinja.JinjaValue.Attributes;
 import dev.runbook.formats.jinja.JinjaValue.Callable;
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
@@ -26,7 +28,6 @@ import java.util.function.Function;
 /** Evaluates one template once. */
 final class Interpreter {
     private static final int MAX_DEPTH = 80;
-    private static final int MAX_STEPS = 20_000_000;
 
     /** The local variables of a template, a loop iteration or a macro call. */
     private record Frame(Map<String, Object> values, Optional<Frame> parent) {
@@ -39,6 +40,12 @@ final class Interpreter {
         }
     }
 
+    /** The values that a template, a macro or a block has printed. */
+    private static final class Output {
+        private final List<Object> values = new ArrayList<>();
+        private long size;
+    }
+
     private final Scalar source;
     private final boolean isVariable;
     private final Function<String, Object> variables;
@@ -46,7 +53,9 @@ final class Interpreter {
     private final Set<Object> literals = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Object> macros = new HashSet<>();
     private int depth;
-    private int steps;
+
+    /** The innermost construct that is being evaluated, for a failure that the guard reports from another thread. */
+    private volatile Optional<Lexer.Token> current = Optional.empty();
 
     Interpreter(Scalar source, boolean isVariable, Function<String, Object> variables) {
         this.source = source;
@@ -56,18 +65,26 @@ final class Interpreter {
 
     Object run(List<Statement> body) {
         try {
-            return capture(body, new Frame(new HashMap<>(), Optional.empty()));
+            return new EvaluationGuard().run(() -> capture(body, new Frame(new HashMap<>(), Optional.empty())));
+        } catch (LimitExceededException e) {
+            var failure = JinjaException.limitExceeded(e);
+            throw current.map(token -> locate(failure, token)).orElse(failure).at(source.position());
         } catch (JinjaException e) {
             throw e.at(source.position());
         }
     }
 
     private Object capture(List<Statement> body, Frame frame) {
-        var output = new ArrayList<Object>();
-        executeAll(body, frame, output);
+        var printed = new Output();
+        executeAll(body, frame, printed);
+        var output = printed.values;
         return switch (output.size()) {
             case 0 -> NONE;
-            case 1 -> Values.toOutput(output.getFirst(), isVariable);
+            case 1 -> {
+                var value = Values.toOutput(output.getFirst(), isVariable);
+                Values.checkOutputSize(value);
+                yield value;
+            }
             // Ansible formats the values last, so it prints a list with the items that were appended in between.
             default ->
                 SecretValues.concatenate(output.stream()
@@ -76,25 +93,30 @@ final class Interpreter {
         };
     }
 
-    private void executeAll(List<Statement> body, Frame frame, List<Object> output) {
+    private void executeAll(List<Statement> body, Frame frame, Output output) {
         for (var statement : body) {
             execute(statement, frame, output);
         }
     }
 
-    private void execute(Statement statement, Frame frame, List<Object> output) {
+    private void execute(Statement statement, Frame frame, Output output) {
         switch (statement) {
             case Statement.Located(var token, var inner) -> {
+                var outer = current;
                 try {
+                    current = Optional.of(token);
                     execute(inner, frame, output);
+                    current = outer;
                 } catch (JinjaException e) {
                     throw locate(e, token);
                 }
             }
             case Statement.Output(var term) -> {
                 var value = evaluatePrinted(term, frame);
-                if (Values.toOutput(value, isVariable) != NONE) {
-                    output.add(copyLiterals(value, false));
+                var printed = Values.toOutput(value, isVariable);
+                if (printed != NONE) {
+                    output.size = Values.checkSize(output.size + Values.checkOutputSize(printed));
+                    output.values.add(copyLiterals(value, false));
                 }
             }
             case Statement.If(var condition, var then, var otherwise) ->
@@ -121,13 +143,14 @@ final class Interpreter {
         }
     }
 
-    private void executeLoop(Statement.For loop, Frame frame, List<Object> output) {
+    private void executeLoop(Statement.For loop, Frame frame, Output output) {
         var cursor = new LoopCursor(evaluate(loop.items(), frame), item -> {
             var inner = frame.enter();
             assign(loop.target(), item, inner);
             return isTrue(evaluate(loop.condition(), inner));
         });
         for (int index = 0; cursor.hasItem(index); index++) {
+            EvaluationGuard.checkpoint();
             var inner = frame.enter();
             assign(loop.target(), cursor.getItem(index), inner);
             inner.values().put("loop", cursor.createLoopVariable(index));
@@ -158,9 +181,7 @@ final class Interpreter {
     }
 
     private Object evaluate(Term term, Frame frame) {
-        if (++steps > MAX_STEPS) {
-            throw unsupported("a template with more than " + MAX_STEPS + " operations");
-        }
+        EvaluationGuard.checkpoint();
         return switch (term) {
             case Term.Literal(var value) -> value;
             case Term.Name(var name) -> frame.find(name).orElseGet(() -> lookUp(name));
@@ -210,7 +231,13 @@ final class Interpreter {
             if (++depth > MAX_DEPTH) {
                 throw unsupported("recursion of more than " + MAX_DEPTH + " levels");
             }
+            var outer = current;
+            current = Optional.of(located.token());
             var value = evaluate(located.term(), frame);
+            if (value instanceof String text) {
+                Values.checkSize(text.length());
+            }
+            current = outer;
             return value instanceof Undefined(var failure) ? new Undefined(locate(failure, located.token())) : value;
         } catch (JinjaException e) {
             throw locate(e, located.token());

@@ -1,5 +1,6 @@
 package dev.runbook.formats.jinja;
 
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.SourcePosition;
 import java.util.Optional;
 
@@ -15,6 +16,8 @@ public final class JinjaException extends RuntimeException {
         UNDEFINED,
         /** The template may be valid for Ansible, but is outside the supported subset. */
         UNSUPPORTED,
+        /** The template needs too much time or memory. */
+        LIMIT,
         /** The operation would reveal a secret. */
         SECRET,
         /** A variable exists, but its value is not available. */
@@ -41,6 +44,11 @@ public final class JinjaException extends RuntimeException {
 
     public static JinjaException invalid(String message) {
         return new JinjaException(Kind.INVALID, message);
+    }
+
+    /** Creates a failure whose reason continues a sentence about the template. */
+    static JinjaException limitExceeded(LimitExceededException cause) {
+        return new JinjaException(Kind.LIMIT, "the template " + cause.getMessage());
     }
 
     public Kind kind() {

@@ -21,6 +21,9 @@ public final class JinjaTemplate {
     private final List<Lexer.Token> tokens;
     private final int trailingNewlines;
 
+    /** Keeps a plan for many hosts from reaching the same limit once for each host. */
+    private volatile Optional<JinjaException> exceededLimit = Optional.empty();
+
     private JinjaTemplate(Scalar written, boolean isVariable) {
         this.isVariable = isVariable;
         var text = written.text();
@@ -63,7 +66,18 @@ public final class JinjaTemplate {
      * @param variables returns the value of a variable, or an {@link Undefined}. The values are never modified.
      */
     public Object evaluate(Function<String, Object> variables) {
-        var result = new Interpreter(source, isVariable, variables).run(body);
+        exceededLimit.ifPresent(failure -> {
+            throw failure;
+        });
+        Object result;
+        try {
+            result = new Interpreter(source, isVariable, variables).run(body);
+        } catch (JinjaException e) {
+            if (e.kind() == JinjaException.Kind.LIMIT) {
+                exceededLimit = Optional.of(e);
+            }
+            throw e;
+        }
         if (!(result instanceof String || result instanceof Secret)) {
             return result;
         }

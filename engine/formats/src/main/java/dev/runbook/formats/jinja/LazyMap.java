@@ -1,5 +1,6 @@
 package dev.runbook.formats.jinja;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.formats.jinja.JinjaValue.Undefined;
 import java.util.AbstractMap;
 import java.util.Collection;
@@ -57,6 +58,7 @@ public final class LazyMap extends AbstractMap<Object, Object> {
 
     /** Returns the value of a key in any mapping, or an {@link Undefined}. */
     public static Object lookUp(Map<?, ?> map, Object key) {
+        EvaluationGuard.checkpoint();
         Object value = map.get(key);
         if (value != null) {
             return value;

@@ -11,6 +11,7 @@ import static dev.runbook.formats.jinja.Values.toList;
 import static dev.runbook.formats.jinja.Values.toText;
 import static dev.runbook.formats.jinja.Values.typeName;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.formats.jinja.JinjaValue.Attributes;
 import dev.runbook.formats.jinja.JinjaValue.Callable;
 import dev.runbook.formats.jinja.JinjaValue.Range;
@@ -204,6 +205,7 @@ final class Members {
 
     @SuppressWarnings("ReferenceEquality")
     private static <T> T requireNoCycle(Object container, T added) {
+        EvaluationGuard.checkpoint();
         if (added == container) {
             throw unsupported("a value that contains itself");
         }

@@ -24,6 +24,7 @@ final class Parser {
             List.of(List.of("+", "-"), List.of("~"), List.of("*", "/", "//", "%"), List.of("**"));
 
     private static final int MAX_DEPTH = 60;
+    private static final int MAX_BRANCHES = 500;
     private static final Term OMITTED = new Term.Literal(NONE);
 
     private final Scalar source;
@@ -63,7 +64,7 @@ final class Parser {
     private Statement parseStatement() {
         var tag = next();
         return switch (tag.text()) {
-            case "if" -> parseIf();
+            case "if" -> parseIf(1);
             case "for" -> parseFor();
             case "set" -> parseSet();
             case "with" -> parseWith();
@@ -96,11 +97,16 @@ final class Parser {
         return next().text().equals("else") ? parseBlock(endTag) : List.of();
     }
 
-    private Statement parseIf() {
+    private Statement parseIf(int branch) {
+        if (branch > MAX_BRANCHES) {
+            throw locate(unsupported("an \"if\" with more than " + MAX_BRANCHES + " branches"), peek());
+        }
         var condition = parseTuple(this::parseOr);
         var then = parseBranch("endif", "elif", "else");
         return new Statement.If(
-                condition, then, isAt("elif") ? List.of(new Statement.Located(next(), parseIf())) : parseElse("endif"));
+                condition,
+                then,
+                isAt("elif") ? List.of(new Statement.Located(next(), parseIf(branch + 1))) : parseElse("endif"));
     }
 
     private Statement parseFor() {

@@ -10,6 +10,7 @@ import static dev.runbook.formats.jinja.Values.isTrue;
 import static dev.runbook.formats.jinja.Values.toList;
 import static dev.runbook.formats.jinja.Values.toText;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.formats.jinja.JinjaValue.Undefined;
 import java.math.BigInteger;
 import java.util.List;
@@ -71,7 +72,7 @@ final class Predicates {
                                     arguments.take("pattern"),
                                     arguments.takeFlag("ignorecase"),
                                     arguments.takeFlag("multiline"))
-                            .matcher(toText(value));
+                            .matcher(EvaluationGuard.addCheckpoints(toText(value)));
                     return name.equals("match") ? matcher.lookingAt() : matcher.find();
                 };
             case "version", "version_compare" -> Predicates::compareVersions;

@@ -8,6 +8,7 @@ import static dev.runbook.formats.jinja.Values.asString;
 import static dev.runbook.formats.jinja.Values.toList;
 import static dev.runbook.formats.jinja.Values.toText;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.formats.jinja.JinjaValue.Tuple;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -77,9 +78,10 @@ final class RegexFilters {
 
     /** Lists all matches. After an empty match, Python looks for a longer match at the same position, and Java does not. */
     private static List<MatchResult> listMatches(Pattern pattern, String text) {
-        var any = pattern.matcher(text);
+        var checked = EvaluationGuard.addCheckpoints(text);
+        var any = pattern.matcher(checked);
         var advancing = Pattern.compile("(?:" + pattern.pattern() + ")(?!\\G)", pattern.flags())
-                .matcher(text);
+                .matcher(checked);
         var matches = new ArrayList<MatchResult>();
         var matcher = any;
         int from = 0;
@@ -108,6 +110,7 @@ final class RegexFilters {
                             .matcher(replacement)
                             .replaceAll(reference -> Matcher.quoteReplacement(
                                     expand(reference, match).orElse(""))));
+            Values.checkSize(result.length());
             copied = match.end();
         }
         return result.append(text, copied, text.length()).toString();
@@ -141,7 +144,7 @@ final class RegexFilters {
             throw invalid("the further arguments of regex_search must refer to groups");
         }
         var match = compile(source, arguments.takeFlag("ignorecase"), arguments.takeFlag("multiline"))
-                .matcher(toText(value));
+                .matcher(EvaluationGuard.addCheckpoints(toText(value)));
         if (!match.find()) {
             return NONE;
         }

@@ -83,7 +83,7 @@ final class SecretValues {
         try {
             return requireDefined(computation.get());
         } catch (JinjaException e) {
-            throw e.kind() == JinjaException.Kind.UNREADABLE
+            throw e.kind() == JinjaException.Kind.UNREADABLE || e.kind() == JinjaException.Kind.LIMIT
                     ? e
                     : invalid(operation + " failed for a value that contains a secret");
         }

@@ -10,9 +10,9 @@ import dev.runbook.formats.jinja.JinjaValue.Tuple;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The methods of Python's strings. Lengths and indexes count code points. */
@@ -57,10 +57,7 @@ final class StringMethods {
                         asString(arguments.take("old")),
                         asString(arguments.take("new")),
                         asInt(arguments.take("count", -1L)));
-            case "join" ->
-                toList(arguments.take("iterable")).stream()
-                        .map(Values::asString)
-                        .collect(Collectors.joining(text));
+            case "join" -> join(toList(arguments.take("iterable")), text);
             case "format" -> PythonFormat.formatWithBraces(text, arguments);
             case "find", "rfind" -> {
                 var part = asString(arguments.take("sub"));
@@ -140,9 +137,13 @@ final class StringMethods {
         if (old.isEmpty()) {
             throw unsupported("replacing an empty string");
         }
-        return split(text, Optional.of(old), count).stream()
-                .map(Object::toString)
-                .collect(Collectors.joining(replacement));
+        return join(split(text, Optional.of(old), count), replacement);
+    }
+
+    private static String join(List<Object> parts, String separator) {
+        var text = new StringJoiner(separator);
+        parts.forEach(part -> Values.checkSize(text.add(asString(part)).length()));
+        return text.toString();
     }
 
     static String createPadding(String text, long width, String fill) {

@@ -103,6 +103,7 @@ final class TextFilters {
         boolean indentsFirst = arguments.takeFlag("first");
         boolean indentsBlank = arguments.takeFlag("blank");
         var lines = StringMethods.splitLines(asString(value) + "\n");
+        Values.checkSize((long) lines.size() * prefix.length());
         return IntStream.range(0, lines.size())
                 .mapToObj(i ->
                         ((i == 0 ? indentsFirst : (indentsBlank || !lines.get(i).isEmpty())) ? prefix : "")

@@ -3,6 +3,8 @@ package dev.runbook.formats.jinja;
 import static dev.runbook.formats.jinja.JinjaException.invalid;
 import static dev.runbook.formats.jinja.JinjaException.unsupported;
 
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.formats.jinja.JinjaValue.Attributes;
 import dev.runbook.formats.jinja.JinjaValue.Callable;
 import dev.runbook.formats.jinja.JinjaValue.Range;
@@ -12,6 +14,7 @@ import dev.runbook.formats.jinja.JinjaValue.Undefined;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +25,10 @@ import java.util.stream.IntStream;
 public final class Values {
     static final JinjaValue.None NONE = JinjaValue.None.NONE;
 
-    private static final int MAX_SIZE = 16 << 20;
-
     private Values() {}
 
     static Object requireDefined(Object value) {
+        EvaluationGuard.checkpoint();
         if (value instanceof Undefined(var failure)) {
             throw failure;
         }
@@ -35,10 +37,30 @@ public final class Values {
 
     /** Checks the size of a string or list before it is allocated. A negative size counts as 0. */
     static int checkSize(long size) {
-        if (size > MAX_SIZE) {
-            throw unsupported("a value of more than " + MAX_SIZE + " characters or items");
+        try {
+            EvaluationGuard.checkSize(size);
+        } catch (LimitExceededException e) {
+            throw JinjaException.limitExceeded(e);
         }
         return (int) Math.max(0, size);
+    }
+
+    /** Returns the number of characters and items that a result of {@link #toOutput} prints, if that is not too large. */
+    static int checkOutputSize(Object value) {
+        long size = 1;
+        switch (value) {
+            case String text -> size = text.length();
+            case Secret secret -> size = secret.text().toString().length();
+            case LazyMap _ -> {}
+            case Map<?, ?> map -> size = (long) checkOutputSize(map.keySet()) + checkOutputSize(map.values());
+            case Collection<?> items -> {
+                for (var item : items) {
+                    size = checkSize(size + checkOutputSize(item) + 1);
+                }
+            }
+            default -> {}
+        }
+        return checkSize(size);
     }
 
     static JinjaException createTypeError(String expected, Object actual) {
@@ -87,11 +109,13 @@ public final class Values {
 
     /** Returns the result of Python's {@code str}. */
     public static String toText(Object value) {
+        EvaluationGuard.checkpoint();
         return value instanceof String text ? text : PythonFormat.formatLiteral(value);
     }
 
     /** Returns a new list of the values that a loop over the given value visits. */
     static List<Object> toList(Object value) {
+        EvaluationGuard.checkpoint();
         return new ArrayList<>(
                 switch (value) {
                     case List<?> list -> list;
@@ -105,6 +129,7 @@ public final class Values {
     }
 
     static String asString(Object value) {
+        EvaluationGuard.checkpoint();
         if (value instanceof String text) {
             return text;
         }

@@ -1,8 +1,10 @@
 package dev.runbook.formats.ssh;
 
+import dev.runbook.api.model.PathGlob;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * An OpenSSH pattern list, such as {@code *.example.com,!db.example.com}. A name matches if it matches at least one
@@ -21,7 +23,9 @@ public record SshPatternList(String patterns) {
     }
 
     private static boolean matchesGlob(String pattern, String name) {
-        return name.matches(
-                "(?s)" + Pattern.quote(pattern).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q"));
+        var parts = Stream.of(pattern.split("\\*", -1))
+                .map(part -> Pattern.quote(part).replace("?", "\\E.\\Q"))
+                .toList();
+        return PathGlob.joinWithWildcards(parts).matcher(name).matches();
     }
 }

@@ -1,5 +1,6 @@
 package dev.runbook.inventory.pattern;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.Problem;
 import dev.runbook.formats.yaml.YamlValue.Scalar;
 import java.util.ArrayList;
@@ -124,7 +125,8 @@ public record HostPatternParser(Consumer<Problem> problems) {
     private Optional<HostPatternTerm.TermMatcher> compileRegex(
             String name, String regex, HostPatternTerm.TermLocation location) {
         try {
-            return Optional.of(new HostPatternTerm.TermMatcher.RegexMatcher(Pattern.compile(regex)));
+            return Optional.of(
+                    new HostPatternTerm.TermMatcher.RegexMatcher(Pattern.compile(regex), new EvaluationGuard()));
         } catch (PatternSyntaxException syntax) {
             problems.accept(location.createProblem(
                     "host-pattern", "\"" + name + "\" is not a valid host pattern: " + syntax.getDescription(), ""));

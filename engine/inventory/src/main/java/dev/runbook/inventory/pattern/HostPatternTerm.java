@@ -1,6 +1,8 @@
 package dev.runbook.inventory.pattern;
 
 import dev.runbook.api.model.CountFormatter;
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.Severity;
 import dev.runbook.api.step.Catalog;
@@ -24,7 +26,7 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
     public sealed interface TermMatcher {
         record NameMatcher(String name) implements TermMatcher {}
 
-        record RegexMatcher(Pattern pattern) implements TermMatcher {}
+        record RegexMatcher(Pattern pattern, EvaluationGuard guard) implements TermMatcher {}
 
         /**
          * Selects hosts by zero-based index from the result of another matcher.
@@ -59,13 +61,24 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
     }
 
     Set<String> selectHosts(Inventory inventory) {
-        return selectHosts(matcher, inventory);
+        try {
+            return selectHosts(matcher, inventory);
+        } catch (LimitExceededException e) {
+            // findUnknownHostProblem reports the failure.
+            return Set.of();
+        }
     }
 
     private static Set<String> selectHosts(TermMatcher matcher, Inventory inventory) {
         if (matcher instanceof TermMatcher.SubscriptMatcher nth) {
             return nth.of(List.copyOf(selectHosts(nth.of(), inventory)));
         }
+        return matcher instanceof TermMatcher.RegexMatcher regex
+                ? regex.guard().run(() -> findMatchingHosts(matcher, inventory))
+                : findMatchingHosts(matcher, inventory);
+    }
+
+    private static Set<String> findMatchingHosts(TermMatcher matcher, Inventory inventory) {
         Set<String> hosts = new LinkedHashSet<>();
         for (var group : inventory.groups().values()) {
             if (matches(matcher, group.name())) {
@@ -85,7 +98,14 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
     }
 
     Optional<Problem> findUnknownHostProblem(Inventory inventory) {
-        return findUnknownHostProblem(matcher, inventory);
+        try {
+            return findUnknownHostProblem(matcher, inventory);
+        } catch (LimitExceededException e) {
+            return Optional.of(location.createProblem(
+                    "host-pattern",
+                    "the host pattern " + e.getMessage(),
+                    "remove nested repetitions or wildcards from the pattern"));
+        }
     }
 
     private Optional<Problem> findUnknownHostProblem(TermMatcher matcher, Inventory inventory) {
@@ -98,7 +118,11 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
                                 "unknown-host",
                                 "the inventory has no group or host named \"" + name + "\"",
                                 suggestGroup(name, inventory)));
-            case TermMatcher.RegexMatcher like -> Optional.empty();
+            case TermMatcher.RegexMatcher regex -> {
+                // A search that exceeds its limit throws.
+                var _ = selectHosts(regex, inventory);
+                yield Optional.empty();
+            }
             case TermMatcher.SubscriptMatcher nth -> {
                 var candidates = selectHosts(nth.of(), inventory);
                 yield findUnknownHostProblem(nth.of(), inventory)
@@ -116,7 +140,8 @@ public record HostPatternTerm(SetOperator operator, TermMatcher matcher, TermLoc
     private static boolean matches(TermMatcher matcher, String name) {
         return switch (matcher) {
             case TermMatcher.NameMatcher(var expected) -> expected.equals(name);
-            case TermMatcher.RegexMatcher(var pattern) -> pattern.matcher(name).matches();
+            case TermMatcher.RegexMatcher(var pattern, var _) ->
+                pattern.matcher(EvaluationGuard.addCheckpoints(name)).matches();
             case TermMatcher.SubscriptMatcher nth -> false;
         };
     }

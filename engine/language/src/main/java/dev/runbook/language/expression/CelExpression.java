@@ -7,10 +7,13 @@ import dev.cel.extensions.CelExtensions;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
+import dev.runbook.api.model.EvaluationGuard;
+import dev.runbook.api.model.EvaluationGuard.LimitExceededException;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SecretText;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.Durations;
+import dev.runbook.formats.cel.CelEvaluator;
 import dev.runbook.formats.cel.RunbookCelLibrary;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +42,7 @@ final class CelExpression implements Expression {
     private final CelAbstractSyntaxTree tree;
     private final ExpressionSource source;
     private final ExpressionType type;
+    private final EvaluationGuard guard = new EvaluationGuard();
     private final Map<String, SourcePosition> positions;
     private final Map<String, VariableDefinition> definitions = new LinkedHashMap<>();
 
@@ -89,6 +93,10 @@ final class CelExpression implements Expression {
 
     @Override
     public EvaluationResult evaluate(ExpressionScope scope) {
+        return EvaluationResult.withinLimits(guard, position(), () -> evaluateWithVariables(scope));
+    }
+
+    private EvaluationResult evaluateWithVariables(ExpressionScope scope) {
         Map<String, Object> values = new HashMap<>();
         for (var entry : definitions.entrySet()) {
             var name = entry.getKey();
@@ -107,7 +115,7 @@ final class CelExpression implements Expression {
                     .orElse(unreadable.get());
         }
         try {
-            return fromCel(CelRuntimeHolder.CEL.createProgram(tree).eval(toCelVariables(values)));
+            return fromCel(CelEvaluator.evaluate(CelRuntimeHolder.CEL, tree, toCelVariables(values)));
         } catch (CelEvaluationException failed) {
             return new EvaluationResult.EvaluationFailure(toProblem(failed, scope));
         }
@@ -158,6 +166,10 @@ final class CelExpression implements Expression {
 
     private Problem toProblem(CelEvaluationException failed, ExpressionScope scope) {
         var message = String.valueOf(failed.getMessage());
+        if (failed.getCause() instanceof LimitExceededException) {
+            return JinjaContext.createLimitProblem(
+                    position(), message.replaceFirst("^evaluation error(?: at [^:]*:\\d+)?: ", ""));
+        }
         var key = MISSING_KEY.matcher(message);
         if (failed.getErrorCode() == CelErrorCode.ATTRIBUTE_NOT_FOUND && key.matches()) {
             var position = findKeyPosition(key.group(1)).orElseGet(this::position);

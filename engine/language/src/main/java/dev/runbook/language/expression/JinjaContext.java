@@ -151,6 +151,14 @@ public record JinjaContext(VariableDeclarations declarations) {
         return found;
     }
 
+    static Problem createLimitProblem(SourcePosition position, String summary) {
+        return Problem.at(
+                position,
+                "evaluation-limit",
+                summary,
+                "look for nested loops, a value that grows in each iteration, or a regular expression with nested repetitions");
+    }
+
     /** Describes a failure of a template file. */
     public static Problem toProblem(JinjaException failure, String prefix, SourcePosition usage) {
         var position = failure.position().orElse(usage);
@@ -170,6 +178,7 @@ public record JinjaContext(VariableDeclarations declarations) {
                         summary,
                         "set the value in the inventory or under \"vars\" instead. docs/reference/templates.md lists"
                                 + " the supported constructs");
+            case LIMIT -> createLimitProblem(position, summary);
             case SECRET ->
                 Problem.at(
                         position,

@@ -6,6 +6,7 @@ import dev.cel.common.ast.CelReference;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.runbook.api.model.SecretText;
+import dev.runbook.formats.cel.CelEvaluator;
 import dev.runbook.inventory.InventoryHost;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -217,7 +218,7 @@ final class UnreadableValueFinder {
         try {
             var subtree = CelAbstractSyntaxTree.newCheckedAst(
                     part, tree.getSource(), tree.getReferenceMap(), tree.getTypeMap());
-            return Optional.of(runtime.createProgram(subtree).eval(CelExpression.toCelVariables(values)))
+            return Optional.of(CelEvaluator.evaluate(runtime, subtree, CelExpression.toCelVariables(values)))
                     .filter(value -> value instanceof String
                             || value instanceof Long
                             || value instanceof Boolean

@@ -1,5 +1,6 @@
 package dev.runbook.language.expression;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.step.ValueType;
 import dev.runbook.inventory.HostVariables;
 import dev.runbook.inventory.Inventory;
@@ -90,8 +91,9 @@ public record VariableDeclarations(
                         : new VariableDefinition(
                                 type,
                                 Set.of(),
-                                (_, _) -> new EvaluationResult.EvaluatedValue(Objects.requireNonNull(
-                                        cached.updateAndGet(known -> known == null ? value.get() : known)))));
+                                (_, _) -> new EvaluationResult.EvaluatedValue(
+                                        Objects.requireNonNull(cached.updateAndGet(known ->
+                                                known == null ? EvaluationGuard.runSeparately(value) : known)))));
     }
 
     VariableDefinition definitionOf(String name) {

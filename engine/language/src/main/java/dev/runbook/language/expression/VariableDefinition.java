@@ -1,8 +1,10 @@
 package dev.runbook.language.expression;
 
+import dev.runbook.api.model.EvaluationGuard;
 import dev.runbook.api.model.Problem;
 import dev.runbook.api.model.SourcePosition;
 import dev.runbook.api.step.ValueType;
+import dev.runbook.formats.cel.CelEvaluator;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -78,7 +80,19 @@ public record VariableDefinition(ExpressionType type, Set<String> references, Ev
         var type = template instanceof Template.SingleExpression single
                 ? single.expression().type()
                 : new ExpressionType.StaticType(ValueType.STRING, false);
-        return new VariableDefinition(type, template.references(), (scope, _) -> template.evaluate(scope));
+        // A variable is evaluated at each use, so a chain of variables can double in size and in time with each link.
+        var guard = new EvaluationGuard();
+        return new VariableDefinition(
+                type,
+                template.references(),
+                (scope, _) ->
+                        EvaluationResult.withinLimits(guard, template.scalar().position(), () -> {
+                            var result = template.evaluate(scope);
+                            if (result instanceof EvaluationResult.EvaluatedValue(var value)) {
+                                var _ = CelEvaluator.checkSize(value);
+                            }
+                            return result;
+                        }));
     }
 
     /** Defines a list variable from the given items, omitting the items that evaluate to null. */

@@ -422,7 +422,17 @@ public final class Planner {
                 yield false;
             }
             case StepPlan.PlanningFailure(var causes) -> {
-                rejectCurrentStep(causes);
+                // An exceeded limit is a mistake in the runbook, even if only a host's file reveals it.
+                rejectCurrentStep(causes.stream()
+                        .map(cause -> cause.code().equals("evaluation-limit")
+                                        && cause.where() instanceof Problem.ProblemLocation.HostLocation
+                                ? Problem.at(
+                                        step.position(),
+                                        cause.code(),
+                                        "on host " + host + ": " + cause.summary(),
+                                        cause.next())
+                                : cause)
+                        .toList());
                 yield false;
             }
             case StepPlan.PlannedActions planned -> {

@@ -1,9 +1,9 @@
 package dev.runbook.objects.undelete;
 
+import dev.runbook.api.model.PathGlob;
 import dev.runbook.etcd.objects.RegistryKey;
 import java.util.Arrays;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Matches Kubernetes objects by {@code KIND} or {@code KIND/NAME}. The kind may be {@code *}, and {@code *} in the name
@@ -12,9 +12,10 @@ import java.util.stream.Collectors;
 public record ObjectPattern(String text) {
     boolean matches(RegistryKey key) {
         var parts = text.split("/", 2);
-        var name = parts.length == 1
-                ? ".*"
-                : Arrays.stream(parts[1].split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*"));
-        return (parts[0].equals("*") || key.isKind(parts[0])) && key.name().matches(name);
+        var name = PathGlob.joinWithWildcards(Arrays.stream((parts.length == 1 ? "*" : parts[1]).split("\\*", -1))
+                .map(Pattern::quote)
+                .toList());
+        return (parts[0].equals("*") || key.isKind(parts[0]))
+                && name.matcher(key.name()).matches();
     }
 }
