@@ -4,19 +4,32 @@ import dev.runbook.api.facts.Facts;
 import dev.runbook.api.step.Default;
 import dev.runbook.api.step.Doc;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Sets a kernel parameter. See docs/reference/system-steps.md. */
 public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
-    /** The settings that only a reboot undoes, according to Documentation/admin-guide in the Linux sources. */
-    private static final Set<String> ONE_WAY = Set.of(
-            "kernel/modules_disabled=1",
-            "kernel/kexec_load_disabled=1",
-            "kernel/unprivileged_bpf_disabled=1",
-            "kernel/yama/ptrace_scope=3");
+    /**
+     * The settings whose effect remains when the old value is written back. Each key is a pattern for {@code key=value},
+     * with a number in decimal. The source is the Documentation directory of Linux.
+     */
+    private static final Map<String, String> LASTING_EFFECTS = Map.of(
+            "kernel/(modules_disabled|kexec_load_disabled|unprivileged_bpf_disabled|loadpin/enforce)=1"
+                    + "|kernel/yama/ptrace_scope=3|kernel/(kexec_load_limit_\\w+|tainted)=.*"
+                    + "|net/netfilter/nf_hooks_lwtunnel=1",
+            "only a reboot can reset it",
+            "net/ipv6/conf/(?!default/)[^/]+/disable_ipv6=(?!0$).*",
+            "the kernel deletes the IPv6 addresses and routes",
+            "net/ipv6/conf/(?!default/)[^/]+/addr_gen_mode=[023]",
+            "the kernel adds a link-local address",
+            "net/mpls/platform_labels=0",
+            "the kernel deletes the MPLS routes",
+            "kernel/shm_rmid_forced=1",
+            "the kernel deletes unattached shared memory segments",
+            "fs/binfmt_misc/.*=-1",
+            "the kernel deletes registered binary formats");
 
     public record Parameters(
             @Doc("Name of the parameter, such as net.ipv4.ip_forward.")
@@ -41,7 +54,9 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
             @Doc("Whether to change only the file if the kernel does not have the parameter.") @Default("false")
             boolean ignoreerrors,
 
-            @Doc(IRREVERSIBLE_DOC + "Needed for a value that only a reboot resets, such as kernel.modules_disabled=1.")
+            @Doc(
+                    IRREVERSIBLE_DOC
+                            + "Needed for a value with a lasting effect, such as kernel.modules_disabled=1 or net.ipv6.conf.all.disable_ipv6=1.")
             @Default("false")
             boolean irreversible) {
         public Parameters {
@@ -58,9 +73,14 @@ public final class SysctlStep extends SystemChangeStep<SysctlStep.Parameters> {
             if (state == Presence.PRESENT && value.isEmpty()) {
                 throw new IllegalArgumentException("`value` is required unless `state` is absent");
             }
-            if (reload && !irreversible && ONE_WAY.contains(toKey(name) + "=" + value.orElse(""))) {
-                throw new IllegalArgumentException(
-                        "only a reboot can reset " + name + "; set `irreversible: true`, or `reload: false`");
+            if (reload && !irreversible && value.isPresent()) {
+                var setting = toKey(name) + "=" + value.get().replaceFirst("^(-?)0[xX]?0*(?=\\d)", "$1");
+                for (var effect : LASTING_EFFECTS.entrySet()) {
+                    if (setting.matches(effect.getKey())) {
+                        throw new IllegalArgumentException("a rollback cannot undo " + name + "=" + value.get()
+                                + ", because " + effect.getValue() + "; set `irreversible: true`, or `reload: false`");
+                    }
+                }
             }
         }
     }
