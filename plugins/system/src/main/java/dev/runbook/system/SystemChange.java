@@ -21,10 +21,14 @@ import java.util.TreeMap;
  * @param options the values that the shell functions read as {@code system_opt_NAME}
  */
 record SystemChange(Kind kind, String description, Map<String, String> options) {
-    private static final ShellScript SCRIPT = ShellScript.of(
+    /** The script of all actions that share the functions of {@code revert.sh}. */
+    static final ShellScript SCRIPT = ShellScript.of(
             SystemChange.class,
             "change.sh",
             "snapshot.sh",
+            "revert.sh",
+            "command-files.sh",
+            "enablement.sh",
             "accounts.sh",
             "sysctl.sh",
             "packages.sh",

@@ -5,7 +5,6 @@ import dev.runbook.api.action.Effect;
 import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
-import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
@@ -15,8 +14,6 @@ import java.util.Objects;
 
 /** Changes whether a systemd unit starts at boot. */
 sealed interface UnitEnablementAction extends PluginAction {
-    ShellScript SCRIPT = ShellScript.of(UnitEnablementAction.class, "enablement.sh");
-
     @Override
     default boolean requiresRoot() {
         return true;
@@ -47,7 +44,13 @@ sealed interface UnitEnablementAction extends PluginAction {
 
         @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("system_set_enabled", unit, enabled ? "enable" : "disable", String.valueOf(step));
+            return SystemChange.SCRIPT.call(
+                    "system_apply",
+                    "enablement",
+                    "system-links-" + step,
+                    "name=" + unit,
+                    enabled ? "verb=enable" : "verb=disable",
+                    "timeout=90");
         }
 
         @Override
@@ -76,7 +79,7 @@ sealed interface UnitEnablementAction extends PluginAction {
 
         @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("system_restore_links", String.valueOf(step));
+            return SystemChange.SCRIPT.call("system_undo", "enablement", "system-links-" + step, "timeout=90");
         }
 
         @Override

@@ -19,19 +19,44 @@ system_require_no_process() { # user uid
     [ -z "$system_pid" ] || system_refuse "cannot remove the user $1, because process $system_pid runs with its UID $2. Stop that process first"
 }
 
-# The next account gets the UID of a removed one, and would take over its processes and files. A UID that was in use
-# before the account existed, for example in a container, says nothing about the account.
-system_release_new_users() { # snapshot
+# Prints "name uid" for the users that the program created. A UID that was in use before the account existed, for
+# example in a container, says nothing about the account. Neither does a UID that another account has by now.
+system_list_new_users() { # snapshot
     [ -e "$1/new/etc/passwd" ] || return 0
     awk -F '[: ]' 'FILENAME == ARGV[1] { used[$1]; next } FILENAME == ARGV[2] { known[$1]; used[$3]; next }
-        !($1 in known) && !($3 in used) { print $1, $3 }' "$1/processes" "$1/old/etc/passwd" "$1/new/etc/passwd" >"$1/users"
-    while read -r system_name system_uid; do
-        system_require_no_process "$system_name" "$system_uid"
-        system_list_scope "$1" >"$1/now"
-        awk -F '\t' -v uid="$system_uid" 'FILENAME == ARGV[1] { old[$1]; if ($5 == uid) exit; next }
-            $5 == uid && $2 != "content" && !($1 in old) { print $1 }' "$1/before" "$1/now" | sort -u |
-            while IFS= read -r system_path; do system_move_away "$system_path"; done
-    done <"$1/users"
+        FILENAME == ARGV[3] { if (!($1 in known) && !($3 in used)) new[$3] = $1; next }
+        ($3 in new) && new[$3] != $1 { delete new[$3] }
+        END { for (uid in new) print new[uid], uid }' "$1/processes" "$1/old/etc/passwd" "$1/new/etc/passwd" /etc/passwd
+}
+
+# An account must not get its ID back if the ID or the name belongs to somebody else by now, because the two accounts
+# would then share their files or groups.
+system_require_free_old_ids() { # snapshot
+    for system_item in passwd group subuid subgid; do
+        if [ ! -f "$1/old/etc/$system_item" ] || [ ! -f "$1/new/etc/$system_item" ]; then continue; fi
+        system_conflict=$(awk -F : -v file="$system_item" '
+            { id = file ~ /^sub/ ? $2 : $3 }
+            FILENAME == ARGV[1] { old[$1, id]; names[++count] = $1; ids[count] = id; next }
+            FILENAME == ARGV[2] { new[$1, id]; remained[$1]; next }
+            !(($1, id) in old) && !(($1, id) in new) {
+                for (i = 1; i <= count; i++) {
+                    if ((names[i], ids[i]) in new) continue
+                    if (ids[i] != id && (names[i] != $1 || ($1 in remained) || file ~ /^sub/)) continue
+                    print names[i] " with the ID " ids[i] ", because /etc/" file " now has " $1 " with the ID " id
+                    exit
+                }
+            }' "$1/old/etc/$system_item" "$1/new/etc/$system_item" "/etc/$system_item")
+        [ -z "$system_conflict" ] || rb_fail "cannot restore $system_conflict. Change or remove the newer entry, and then continue the rollback"
+    done
+}
+
+# The users come first, because the groups depend on them.
+system_restore_account_files() { # snapshot
+    for system_item in passwd shadow group gshadow subuid subgid; do
+        if [ -f "$1/old/etc/$system_item" ] && [ -f "$1/new/etc/$system_item" ]; then
+            system_restore_account_file "$1" "/etc/$system_item"
+        fi
+    done
 }
 
 # Reverts the recorded change of an account file, and keeps what others have changed since, such as a password.
@@ -45,31 +70,55 @@ system_restore_account_file() ( # snapshot path
     done
     system_lock=$2.lock
     trap 'rm -f -- "$system_lock"' EXIT
-    cp -a -T --remove-destination -- "$1/old$2" /etc/.runbook-new
-    awk -F : -v OFS=: -v file="$2" '
+    rb_enter_recorded_parent "$2"
+    # An entry that the step created must go, even if somebody has edited it since.
+    if awk -F : 'FILENAME == ARGV[1] { old[$1]; next } FILENAME == ARGV[2] { lines[$0]; if (!($1 in old)) created[$1]; next }
+        ($1 in created) && !($0 in lines) { edited = 1 } END { exit !edited }' "$1/old$2" "$1/new$2" "$2"; then system_retain_copy; fi
+    system_edit_entry system_merge_account_file "$1" "$2"
+    # nscd fails if its daemon is not running, and then there is no cache.
+    case $2 in /etc/passwd | /etc/group) nscd -i "${2##*/}" >/dev/null 2>&1 || : ;; esac
+)
+
+# Prints the groups that the step created, and that are now the primary group of a user.
+system_list_adopted_groups() { # snapshot
+    [ -f "$1/new/etc/group" ] || return 0
+    awk -F : 'FILENAME == ARGV[1] { old[$1]; next } FILENAME == ARGV[2] { if (!($1 in old)) created[$3] = $1; next }
+        $4 in created { print created[$4] }' "$1/old/etc/group" "$1/new/etc/group" /etc/passwd | sort -u
+}
+
+system_merge_account_file() { # snapshot path; reads the current file
+    system_adopted=
+    case $2 in /etc/group | /etc/gshadow) system_adopted=$(system_list_adopted_groups "$1" | paste -s -d ,) ;; esac
+    [ -z "$system_adopted" ] || system_note "The group $system_adopted stays, because it has become the primary group of a user."
+    system_removed=$(awk -F : 'FILENAME == ARGV[1] { exists[$1]; next } !($1 in exists) { print $1 }' /etc/passwd "$1/old/etc/passwd" | paste -s -d ,)
+    ADOPTED=$system_adopted REMOVED=$system_removed awk -F : -v OFS=: -v file="$2" '
         function has(list, member) { return index("," list ",", "," member ",") }
         function revert_members(was, became, is,    all, count, i, result) {
             count = split(was "," is, all, ",")
             for (i = 1; i <= count; i++) {
-                if (all[i] == "" || has(result, all[i])) continue
+                if (all[i] == "" || has(result, all[i]) || (has(ENVIRON["REMOVED"], all[i]) && !has(is, all[i]))) continue
                 if (has(became, all[i]) && !(has(was, all[i]) && has(is, all[i]))) continue
                 result = result (result == "" ? "" : ",") all[i]
             }
             return result
         }
         function print_removed_after(key) {
-            while ((key in following) && !((key = following[key]) in new) && !(key in current) && !printed[key]++) print old[key]
+            while ((key in following) && !((key = following[key]) in new) && !(key in current) && !printed[key]++) {
+                $0 = old[key]
+                if (file ~ /group|gshadow/ && $4 != "") $4 = revert_members($4, "", "")
+                print
+            }
         }
         { key = $1 ":" (++occurrences[FILENAME, $1]) }
         FILENAME == ARGV[1] { old[key] = $0; following[previous] = key; previous = key; next }
         FILENAME == ARGV[2] { new[key] = $0; next }
-        (key in new) && !(key in old) { next }
-        (key in new) && old[key] != new[key] {
+        (key in new) && !(key in old) && !has(ENVIRON["ADOPTED"], $1) { next }
+        (key in new) && (key in old) && old[key] != new[key] {
             split(old[key], old_fields, ":")
             split(new[key], new_fields, ":")
             for (field = 2; field <= NF; field++) {
-                if ($field "" == new_fields[field] "") $field = old_fields[field]
-                else if (field == 4 && file ~ /group|gshadow/) $field = revert_members(old_fields[4], new_fields[4], $4)
+                if (field == 4 && file ~ /group|gshadow/) $field = revert_members(old_fields[4], new_fields[4], $4)
+                else if ($field "" == new_fields[field] "") $field = old_fields[field]
             }
         }
         { current[key] = $0; order[++lines] = key }
@@ -77,11 +126,8 @@ system_restore_account_file() ( # snapshot path
             print_removed_after("")
             for (line = 1; line <= lines; line++) { print current[order[line]]; print_removed_after(order[line]) }
             for (key in old) print_removed_after(key)
-        }' "$1/old$2" "$1/new$2" "$2" >/etc/.runbook-new
-    system_install_new_file "$2"
-    # nscd fails if its daemon is not running, and then there is no cache.
-    case $2 in /etc/passwd | /etc/group) nscd -i "${2##*/}" >/dev/null 2>&1 || : ;; esac
-)
+        }' "$1/old$2" "$1/new$2" -
+}
 
 system_require_free_id() { # passwd|group id
     system_item=$(getent "$1" "$2") || return 0
@@ -107,10 +153,9 @@ system_group_plan() {
 }
 
 system_group_apply() {
-    system_await_program
     system_differences=$(system_group_plan)
     system_exit_if_unchanged "$system_differences"
-    system_begin_snapshot "$system_record/change" "$(system_print_account_scope)"
+    system_begin_snapshot "$(system_print_account_scope)"
     case $system_differences in
         create*) system_run groupadd ${system_opt_gid+-g "$system_opt_gid"} ${system_opt_system+-r} -- "$system_opt_name" ;;
         remove*) system_run groupdel -- "$system_opt_name" ;;
@@ -119,7 +164,7 @@ system_group_apply() {
 }
 
 system_group_undo() {
-    system_user_undo
+    system_revert_snapshots
 }
 
 # Sets the system_user_ variables, and fails if the user does not exist.
@@ -182,20 +227,30 @@ system_print_user_scope() { # home
     system_print_account_scope
     system_root=$(realpath -m -- "$1")
     until [ -e "${system_root%/*}/" ]; do system_root=${system_root%/*}; done
-    printf 'names 0 %s\n' "$system_root" "/var/mail/$system_opt_name"
+    [ "$system_root" = / ] || printf '%s\n' "names 0 $system_root"
+    printf '%s\n' "names 0 /var/mail/$system_opt_name"
     # usermod also gives the new IDs to the files in the home directory.
     case $system_differences in uid:* | group:*) printf '%s\n' "attributes 1000 $system_root" ;; esac
     system_print_data_scope "$system_opt_name"
 }
 
 system_user_apply() {
-    system_await_program
     case ${system_opt_password-x} in '' | *[:[:space:]]*) system_refuse "\`password\` must be a hash, as \`openssl passwd -6\` prints it" ;; esac
     system_differences=$(system_user_plan)
     system_exit_if_unchanged "$system_differences"
     system_read_user || system_user_home=$(useradd -D | sed -n 's/^HOME=//p')/$system_opt_name
     system_home=${system_opt_home-$system_user_home}
-    system_begin_snapshot "$system_record/change" "$(system_print_user_scope "$system_home")"
+    # useradd and usermod follow links to the home directory and the mail spool, and change their owner.
+    system_physical_home=$system_home
+    case $system_differences in *create* | uid:* | group:*)
+        rb_enter_target "/var/mail/$system_opt_name" || :
+        if [ "$system_home" != / ]; then
+            rb_enter_target "$system_home" || :
+            system_physical_home=$(realpath -m -s -- "$rb_path$rb_unwalked")
+        fi
+        ;;
+    esac
+    system_begin_snapshot "$(system_print_user_scope "$system_physical_home")"
     if [ "$system_opt_state" = absent ]; then
         [ -z "$system_differences" ] || system_run userdel -- "$system_opt_name"
         return
@@ -204,30 +259,45 @@ system_user_apply() {
         ${system_opt_home+-d "$system_opt_home"} ${system_opt_shell+-s "$system_opt_shell"}
     [ -z "${system_opt_comment+set}" ] || set -- "$@" -c "$system_opt_comment"
     [ -z "${system_opt_groups+set}" ] || set -- "$@" -G "$(printf '%s' "$system_opt_groups" | tr ' ' ,)"
-    [ -z "${system_opt_create_home-}" ] || (umask 022 && mkdir -p -- "$(dirname -- "$system_home")")
     if system_read_user; then
         [ $# = 0 ] || system_run usermod "$@" ${system_opt_append+-a} -- "$system_opt_name"
-        [ -z "${system_opt_create_home-}" ] || [ -e "$system_home" ] || system_create_home "$system_home"
     else
         # useradd fails if the group that it would create exists.
         if getent group "$system_opt_name" >/dev/null; then set -- "$@" -N; fi
-        if [ -n "${system_opt_create_home-}" ]; then set -- "$@" -m; else set -- "$@" -M; fi
+        # useradd creates the directory and then changes its owner by name, which is safe only in a protected directory.
+        if [ -n "${system_opt_create_home-}" ] && rb_enter_recorded_parent "$system_home" && system_is_protected; then
+            set -- "$@" -m
+        else
+            set -- "$@" -M
+        fi
         system_run useradd "$@" ${system_opt_system+-r} -- "$system_opt_name"
     fi
+    [ -z "${system_opt_create_home-}" ] || [ -e "$system_home" ] || system_create_home "$system_physical_home"
     if system_password_differs; then printf '%s\n' "$system_opt_name:$system_opt_password" | chpasswd -e; fi
 }
 
-system_create_home() { # path
+system_create_home() ( # physical-path
     system_mode=$(awk '$1 == "HOME_MODE" { print $2 }' /etc/login.defs)
     system_mask=$(awk '$1 == "UMASK" { print $2 }' /etc/login.defs)
-    if [ -d /etc/skel ]; then cp -R -P -T --preserve=mode -- /etc/skel/. "$1"; else mkdir -- "$1"; fi
-    chmod -- "${system_mode:-$(printf %o $((0777 & ~0${system_mask:-22})))}" "$1"
-    chown -R -h -- "$system_opt_name:" "$1"
-}
+    system_skeleton=$(useradd -D | sed -n 's/^SKEL=//p')
+    system_path=$1 system_missing=''
+    until rb_enter_recorded_parent "$system_path"; do
+        [ $? = 1 ] || rb_fail "cannot create $1, because $rb_parent is not a directory"
+        system_missing=${system_path##*/}/$system_missing system_path=${system_path%/*}
+    done
+    system_enter_new_directory "$rb_leaf"
+    while [ -n "$system_missing" ]; do
+        chmod 755 .
+        system_enter_new_directory "./${system_missing%%/*}"
+        system_missing=${system_missing#*/}
+    done
+    # Nobody else can enter the directory until its mode is set.
+    [ ! -d "$system_skeleton" ] || find "$system_skeleton/" -mindepth 1 -maxdepth 1 -exec cp -R -P --preserve=mode -t . -- {} +
+    ! command -v restorecon >/dev/null || restorecon -R .
+    chown -R -h -- "$system_opt_name:" .
+    chmod -- "${system_mode:-$(printf %o $((0777 & ~0${system_mask:-22})))}" .
+)
 
 system_user_undo() {
-    system_await_program
-    system_finish_snapshot "$system_record/change"
-    system_release_new_users "$system_record/change"
-    system_revert_snapshot "$system_record/change"
+    system_revert_snapshots
 }

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154,SC2086,SC2046,SC2016 # variables are shared; names contain no spaces; dpkg has ${fields}
+# shellcheck shell=sh disable=SC2154,SC2086,SC2046,SC2016,SC2013 # variables are shared; names contain no spaces; dpkg has ${fields}
 # The operations of packages.sh for apt and dpkg.
 
 # Calls apt-get through a function or program such as system_run. Without Pattern-Only, apt would take an unknown name
@@ -116,6 +116,14 @@ system_apt_list_files() { # package=version...
     for system_package; do dpkg-query -L -- "${system_package%=*}" 2>/dev/null || :; done
 }
 
+system_apt_list_versions() {
+    system_apt_list | awk '$3 != "not-installed" && $3 != "config-files" { print $1, $2 }'
+}
+
+system_apt_verify() { # package=version...
+    for system_package; do dpkg --verify -- "${system_package%=*}" 2>/dev/null || :; done
+}
+
 # Downloads the new packages and prints their paths. Records the marks.
 system_apt_prepare() {
     system_apt_request system_run --download-only
@@ -142,7 +150,23 @@ system_apt_prepare() {
     # apt also marks a requested package as manually installed if the package needs no change.
     printf '%s\n' $system_pending $system_local $(system_select replaced) $(system_select added) | cut -d = -f 1 >"$system_record/names"
     system_apt_list | system_apt_filter_recorded >"$system_record/states"
+    awk '$4 == "hold"' "$system_record/states" >"$system_record/holds"
     apt-mark showauto | system_apt_filter_recorded >"$system_record/automatic"
+    # dpkg remembers the configuration files of a removed package, and compares them at the next installation.
+    mkdir -p -- "$system_record/info"
+    for system_name in $(awk '$3 == "config-files" { print $1 }' "$system_record/states"); do
+        system_id=$(system_apt_print_id "$system_name")
+        dpkg-query --status -- "$system_id"
+        echo
+        for system_file in "/var/lib/dpkg/info/$system_id.list" "/var/lib/dpkg/info/$system_id.postrm"; do
+            [ ! -e "$system_file" ] || cp -a -t "$system_record/info" -- "$system_file"
+        done
+    done >"$system_record/residual"
+}
+
+# dpkg needs the architecture of a library, which may also be installed for other architectures.
+system_apt_print_id() { # package
+    dpkg-query -W -f '${binary:Package}\n' -- "$1" 2>/dev/null | grep -xF -e "$1" -e "$1:$(dpkg --print-architecture)"
 }
 
 system_apt_filter_recorded() {
@@ -163,7 +187,7 @@ system_apt_mark() { # mark package...
 
 system_apt_keep_holds() {
     system_apt_mark hold $(system_apt_list |
-        awk 'FILENAME == ARGV[1] { if ($4 == "hold") held[$1]; next } ($1 in held) && $3 == "installed" { print $1 }' "$system_record/states" -)
+        awk 'FILENAME == ARGV[1] { held[$1]; next } ($1 in held) && $3 == "installed" { print $1 }' "$system_record/holds" -)
 }
 
 # If this fails, the installation that follows reports why.
@@ -176,14 +200,37 @@ system_apt_await_lock() {
     system_apt_get system_try check
 }
 
+# After a downgrade, dpkg lists the configuration files of the newer version as obsolete. Once the snapshot has removed
+# them, the next upgrade would take them for files that the administrator deleted. dpkg forgets an obsolete file that
+# is missing during an installation.
+system_apt_forget_new_conffiles() { # install-command...
+    for system_package in $(system_select replaced); do dpkg-query -W -f '${Conffiles}\n' -- "${system_package%=*}" 2>/dev/null || :; done |
+        sed -nE 's/^ (.*) [^ ]+ obsolete$/\1/p' | grep -vxF -f "$system_record/old-files" >"$system_record/obsolete" || return 0
+    while IFS= read -r system_path; do
+        # The snapshot of the undo has a copy of the file.
+        if rb_enter_parent "$system_path" && rb_exists "$system_snapshot/all$rb_path"; then rm -f -- "$rb_leaf"; fi
+    done <"$system_record/obsolete"
+    system_run "$@"
+}
+
+# No command sets the entry of a removed package. dpkg merges the entries in its journal when it next takes its lock.
+system_apt_restore_residual_entries() {
+    [ -s "$system_record/residual" ] || return 0
+    system_apt_await_lock
+    find "$system_record/info" -type f -exec cp -a -t /var/lib/dpkg/info -- {} +
+    cp --no-preserve=mode -T -- "$system_record/residual" /var/lib/dpkg/updates/tmp.runbook
+    ln -T /var/lib/dpkg/updates/tmp.runbook /var/lib/dpkg/updates/0000
+    rm /var/lib/dpkg/updates/tmp.runbook
+    system_run dpkg --set-selections
+}
+
 system_apt_revert() { # old-package-file...
     system_added='' system_unknown=''
-    system_native=$(dpkg --print-architecture)
+    # dpkg also drops a hold that somebody has set since the step.
+    system_apt_list | system_apt_filter_recorded | awk '$4 == "hold"' >>"$system_record/holds"
     for system_package in $(system_select added); do
         system_name=${system_package%=*}
-        # dpkg needs the architecture of a library, which may also be installed for other architectures.
-        system_id=$(dpkg-query -W -f '${binary:Package}\n' -- "$system_name" 2>/dev/null |
-            grep -xF -e "$system_name" -e "$system_name:$system_native") || continue
+        system_id=$(system_apt_print_id "$system_name") || continue
         system_added="$system_added $system_id"
         cut -d ' ' -f 1 "$system_record/states" | grep -qxF -e "$system_name" || system_unknown="$system_unknown $system_id"
     done
@@ -191,6 +238,8 @@ system_apt_revert() { # old-package-file...
     # The old versions come first, because the new ones need the added packages. They are installed again afterwards,
     # because an added package may have taken over their files.
     if [ -n "$system_added" ]; then
+        # apt would keep the marks of packages that dpkg removes.
+        system_try apt-mark manual $system_added
         system_status=0
         [ $# = 0 ] || system_try "$@"
         [ "$system_status" = 0 ] && system_force='' || system_force=,depends
@@ -201,8 +250,15 @@ system_apt_revert() { # old-package-file...
         for system_id in $system_unknown; do rm -f -- "/var/lib/dpkg/info/$system_id.postrm"; done
         system_run dpkg --purge $system_unknown
     fi
-    [ $# = 0 ] || system_run "$@"
+    if [ $# != 0 ]; then
+        system_run "$@"
+        system_apt_forget_new_conffiles "$@"
+    fi
+    system_apt_restore_residual_entries
     system_apt_mark auto $(cat "$system_record/automatic")
     system_apt_mark manual $(awk '$3 == "installed" { print $1 }' "$system_record/states" | grep -vxF -f "$system_record/automatic")
     system_apt_keep_holds
+    [ $# != 0 ] || return 0
+    system_apt_get system_try check
+    [ "$system_status" = 0 ] || system_note "A package has unmet dependencies after the rollback. Run \`apt-get check\` for details."
 }

@@ -1,14 +1,14 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # variables are shared with the engine and the other files of this script
-# The entry points of SystemChange. Each kind of change has three functions:
+# The entry points of SystemChange and UnitEnablementAction. Each kind of change has three functions:
 # - system_KIND_plan prints one line for each difference from the goal, or refuses. It changes nothing.
-# - system_KIND_apply takes the snapshot "$system_record/change", and then reaches the goal.
+# - system_KIND_apply begins a snapshot, and then reaches the goal.
 # - system_KIND_undo returns to the recorded state.
 
 # Sets system_opt_NAME for each option.
 system_read_options() { # name=value...
     set -f
     exec </dev/null
-    system_tab=$(printf '\t')
+    system_tab=$(printf '\t') system_snapshot=''
     for system_item; do eval "system_opt_${system_item%%=*}=\${system_item#*=}"; done
 }
 
@@ -28,8 +28,11 @@ system_apply() { # kind record option...
     # If the connection is lost, the change is still completed and recorded.
     trap : HUP PIPE
     mkdir -p -- "$system_record"
+    rm -f -- "$system_record/reverted"
+    system_await_program
+    system_close_last_snapshot
     "system_${system_kind}_apply"
-    system_finish_snapshot "$system_record/change"
+    [ -z "$system_snapshot" ] || system_end_snapshot
     : >"$system_record/done"
 }
 
@@ -40,18 +43,36 @@ system_undo() { # kind record option...
     system_has_begun || rb_exit_already_done
     trap : HUP PIPE
     rm -f -- "$system_record/done"
+    : >>"$system_record/notes"
+    system_await_program
+    system_close_last_snapshot
     "system_${system_kind}_undo"
-    [ ! -s "$system_record/retained" ] || rb_note "$(paste -s -d ' ' "$system_record/retained")"
+    system_notes=$(awk '!seen[$0]++' "$system_record/notes" | paste -s -d ' ')
+    system_unknown=$(for system_item in $(system_list_snapshots); do cat "$system_record/$system_item/unknown"; done | sort -u)
+    printf '%s\n' "$system_unknown" >"$system_record/unknown"
     # If the step is tried again, it starts with a new record.
     mv -T --backup=numbered -- "$system_record" "$system_record.undone"
     sync "$rb_run"
+    [ -z "$system_unknown" ] ||
+        rb_fail "the step was interrupted before it recorded its changes. These paths have changed since it began, and were" \
+            "left as they are, because the changes may be somebody else's work:" \
+            "$(printf '%s\n' "$system_unknown" | sed '21s/.*/and more/; 21q' | paste -s -d ' ')." \
+            "$system_record.undone has the complete list in \`unknown\`, and the earlier files in \`1/old\`." \
+            "Correct these paths by hand if necessary, and then continue the rollback${system_notes:+. $system_notes}"
+    [ -z "$system_notes" ] || rb_note "$system_notes"
+}
+
+# Adds a sentence to the output of the undo action.
+system_note() { # text...
+    printf '%s\n' "$*" >>"$system_record/notes"
 }
 
 system_has_begun() {
-    [ -n "$system_record" ] && [ -e "$system_record/change/before" ]
+    [ -n "$system_record" ] && [ -e "$system_record/1/before" ]
 }
 
 # Refuses the change. After an earlier attempt has begun, the host may have changed, so the action fails instead.
+# rb_enter_parent and rb_enter_target refuse too, so an action must call them before it begins its snapshot.
 system_refuse() { # message
     if system_has_begun; then rb_fail "$@"; fi
     rb_refuse "$@"
@@ -61,18 +82,28 @@ system_exit_if_unchanged() { # differences
     [ -n "$1" ] || system_has_begun || rb_exit_already_done
 }
 
-# Runs a program that must not be interrupted, and sets system_status. If the action is cancelled, the program
-# continues, and the next attempt or the undo action waits for it.
+# Runs a program that must not be interrupted, and sets system_status. If the action is cancelled or its shell is
+# killed, the program continues and the second listing is still taken. The next attempt or the undo action waits for both.
 system_try() { # program argument...
     rm -f -- "$system_record/status"
+    cd /
     # shellcheck disable=SC2016 # the inner shell expands the variables
     rb_run_with_timeout $((system_opt_timeout + 15)) setsid -w sh -c '
-        exec >"$0/output" 2>&1
+        exec >"$0/output" 2>&1 8>>"$0/lock"
         umask 022
-        flock -o "$0/lock" timeout -k 10 "$@" &
+        snapshot=$1
+        shift
+        flock 8
+        seconds=$1
+        shift
+        # timeout holds the lock too, but a daemon that the program starts must not.
+        timeout -k 10 "$seconds" sh -c "exec \"\$@\" 8>&-" sh "$@" &
         wait $!
-        echo $? >"$0/status"' "$system_record" "$system_opt_timeout" "$@"
+        echo $? >"$0/status"
+        [ -z "$snapshot" ] || sh "$snapshot/list" after' "$system_record" "$system_snapshot" "$system_opt_timeout" "$@"
     read -r system_status <"$system_record/status"
+    # This shell may make more changes, which that listing would miss.
+    [ -z "$system_snapshot" ] || rm -- "$system_snapshot/after"
 }
 
 system_run() { # program argument...

@@ -103,6 +103,16 @@ system_dnf_list_files() { # package=version...
     [ $# = 0 ] || rpm -ql -- $(system_dnf_name "$@") || :
 }
 
+# A package that is installed in several versions, such as the kernel, is left out. The undo touches only its own version.
+system_dnf_list_versions() {
+    rpm -qa --qf '%{NAME}.%{ARCH} %{EVR}\n' | sed 's/ 0:/ /' |
+        awk '{ count[$1]++; line[$1] = $0 } END { for (name in count) if (count[name] == 1 && name !~ /^kernel/) print line[name] }'
+}
+
+system_dnf_verify() { # package=version...
+    [ $# = 0 ] || rpm --verify --nodeps --noscripts -- $(system_dnf_name "$@") || :
+}
+
 # Prints the paths of the new packages. Records which removed packages were only dependencies.
 system_dnf_prepare() {
     for system_file in $system_pending; do

@@ -139,15 +139,24 @@ system_prepare_transaction() {
     system_manager prepare >"$system_record/new-files"
     system_manager check
     system_manager list_files $(system_select replaced) >"$system_record/old-files"
+    sort -u "$system_record/old-files" "$system_record/new-files" >"$system_record/own"
     printf '%s\n' "$system_transaction" >"$system_record/transaction"
     printf '%s\n' "$system_units" >"$system_record/stopped"
     system_list_running_units >"$system_record/running"
 }
 
+# The package managers follow links, also in a directory that a package has given to its user.
+system_require_trusted_links() {
+    sed -n 's,^\(/.*/\)[^/]*$,\1name,p' "$system_record/own" | sort -u | while IFS= read -r system_path; do
+        rb_enter_parent "$system_path" || :
+    done
+}
+
 system_package_apply() {
     system_choose_manager
-    system_await_program
     if system_has_begun; then
+        system_require_trusted_links
+        system_begin_snapshot "$(cat "$system_record/1/scope")"
         system_manager repair
         system_resolve_packages cached
         if system_item=$(system_select_packages 1 | grep -vxF -m 1 -f "$system_record/transaction"); then
@@ -156,8 +165,9 @@ system_package_apply() {
     else
         system_resolve_packages refresh
         system_prepare_transaction
+        system_require_trusted_links
+        system_begin_snapshot "$(system_print_package_scope)"
     fi
-    system_begin_snapshot "$system_record/change" "$(system_print_package_scope)"
     system_control_units stop $(cat "$system_record/stopped")
     [ -z "$system_pending" ] || system_manager commit
     system_manager keep_holds
@@ -171,24 +181,48 @@ system_control_units() { # start|stop unit...
     system_systemctl -- "$@" || rb_fail "cannot $*"
 }
 
+system_require_recorded_versions() {
+    system_item=$(system_manager list_versions | awk '
+        FILENAME == ARGV[1] { old[$1] = $2; new[$1] = $3; next }
+        ($1 in old) && $2 "" != old[$1] "" && $2 "" != new[$1] "" && !found++ { print $1, $2 }' "$system_record/transaction" -)
+    [ -z "$system_item" ] ||
+        rb_fail "somebody has installed $system_item since the step, and the rollback would replace that version." \
+            "Remove the package or install the version of the step, and then continue the rollback"
+}
+
+# The package manager silently replaces an edited file that is not a configuration file, and a new file at a path that
+# only the old version has.
+system_retain_edited_package_files() {
+    {
+        system_manager verify $(system_select unpacked) | sed -n 's,^..5[^ ]*  *\([^c/] \)\{0\,1\}/,/,p'
+        grep -vxF -f "$system_record/new-files" "$system_record/old-files" || :
+    } | while IFS= read -r system_path; do
+        # The snapshot covers /etc.
+        case $system_path in /etc/* | [!/]*) continue ;; esac
+        [ -f "$system_path" ] || continue
+        rb_enter_parent "$system_path" || continue
+        [ -z "$(find "$rb_leaf" -maxdepth 0 -type f -cnewer "$system_record/1/ended")" ] || system_retain_copy
+    done
+}
+
 system_package_undo() {
     system_choose_manager
-    system_await_program
-    system_finish_snapshot "$system_record/change"
     system_transaction=$(cat "$system_record/transaction")
-    if [ ! -e "$system_record/undo/changes" ]; then
-        system_control_units stop $(system_list_units_of $(system_select added) | grep -vxF -f "$system_record/running")
-        # The scripts that run during the undo have side effects too.
+    if [ ! -e "$system_record/reverted" ]; then
         system_manager await_lock
-        system_begin_snapshot "$system_record/undo" "$(cat "$system_record/change/scope")"
+        system_require_recorded_versions
+        system_require_trusted_links
+        system_control_units stop $(system_list_units_of $(system_select added) | grep -vxF -f "$system_record/running")
+        system_retain_edited_package_files
+        # The scripts that run during the undo have side effects too.
+        system_begin_snapshot "$(cat "$system_record/1/scope")"
         set --
         for system_item in $(find "$system_record/packages" -type f -printf '%f\n' | sort); do set -- "$@" "$system_record/packages/$system_item"; done
         system_manager revert "$@"
-        system_finish_snapshot "$system_record/undo"
+        system_end_snapshot
+        : >"$system_record/reverted"
     fi
-    system_revert_snapshot "$system_record/undo" "$system_record/change"
-    system_release_new_users "$system_record/change"
-    system_revert_snapshot "$system_record/change"
+    system_revert_snapshots
     system_systemctl daemon-reload
     system_control_units start $(cat "$system_record/stopped")
     rm -rf -- "$system_record/packages"

@@ -1,142 +1,181 @@
 # shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
-# Finds out what a program has changed by listing paths before and after it runs, and reverts those changes.
+# Finds out what a program has changed, by listing paths before it starts and when it ends. revert.sh uses the result.
 #
-# A snapshot is a directory. Its scope has lines "class depth root", and the first line that covers a path applies:
+# Others may work on the host between two attempts, so each attempt of an action or its undo takes its own snapshot. A
+# snapshot is a numbered directory in the record. Its scope has lines "class depth root", and the first line that covers
+# a path applies:
 # - content: files are copied, so any change can be reverted
 # - alternatives: like content, but only for links into /etc/alternatives
 # - names: new paths are moved away, and directories, owners and modes are restored
 # - attributes: only owners and modes are restored, because other programs create paths here all the time
+#
+# The file "own" in the record lists the paths, or the last parts of paths, that are known to belong to the step.
 
-# Prints the fields path, class, type, mode, user, group, inode and change time of each path, separated by tabs.
-system_list_scope() { # snapshot
-    while read -r system_class system_depth system_root; do
-        [ -e "$system_root" ] || [ -L "$system_root" ] || continue
-        set -- -true
-        if [ "$system_class" = alternatives ]; then
-            system_class=content
-            set -- -lname '/etc/alternatives/*'
-        fi
-        # The history of the package managers, and of etckeeper, must also show the rollback.
-        find "$system_root" -maxdepth "$system_depth" -xdev -ignore_readdir_race -regextype posix-extended \
-            \( -name '*[[:cntrl:]]*' -o -name '.runbook-*' -o -path "${rb_run%/runs/*}" -o -path /etc/.git -o -path /etc/.pwd.lock \
-            -o -regex '/var/(lib|log|cache)/(apt|rpm|ldconfig|(lib)?dnf[^/]*|(dpkg|hawkey|alternatives)\.log)' \) -prune \
-            -o "$@" -printf "%p\t$system_class\t%y\t%m\t%U\t%G\t%i\t%C@\n" ||
-            # Even root cannot inspect the FUSE mount of another user.
-            [ "$system_class" != content ]
-    done <"$1/scope"
+# Prints a script, because the second listing must also be taken by a process that outlives this shell. The script
+# writes the fields path, class, "type mode user group inode link-target" and change time, separated by tabs.
+system_print_lister() {
+    cat <<'END'
+set -eu
+umask 077
+snapshot=${0%/*} listing=${0%/*}/$1
+while read -r class depth root; do
+    [ -e "$root" ] || [ -L "$root" ] || continue
+    set -- -true
+    if [ "$class" = alternatives ]; then
+        class=content
+        set -- -lname '/etc/alternatives/*'
+    fi
+    # The history of the package managers, and of etckeeper, must also show the rollback.
+    find "$root" -maxdepth "$depth" -xdev -ignore_readdir_race -regextype posix-extended \
+        \( -name '*[[:cntrl:]]*' -o -lname '*[[:cntrl:]]*' -o -name '.runbook-*' -o -path "${snapshot%/runs/*}" \
+        -o -path /etc/.git -o -path /etc/.pwd.lock \
+        -o -regex '/var/(lib|log|cache)/(apt|rpm|ldconfig|(lib)?dnf[^/]*|(dpkg|hawkey|alternatives)\.log)' \) -prune \
+        -o "$@" -printf "%p\t$class\t%y %m %U %G %i %l\t%C@\n" ||
+        # Even root cannot inspect the FUSE mount of another user.
+        [ "$class" != content ]
+done <"$snapshot/scope" >"$listing.part"
+# A parent that does not exist yet needs no identity.
+xargs -r -d '\n' stat --printf '%n\tparent\td %a %u %g %i \t-\n' -- <"$snapshot/parents" >>"$listing.part" 2>/dev/null || :
+if [ "${listing##*/}" = after ]; then
+    cut -f 1 "$listing.part" | grep -xE '/etc/(passwd|group|g?shadow|sub[ug]id)' | xargs -r cp -a -t "$snapshot/accounts" --
+fi
+sync "$listing.part"
+mv -T -- "$listing.part" "$listing"
+END
 }
 
-system_copy_paths() { # directory cp-option...; reads absolute paths, which are taken as relative to the working directory
+system_write_listing() { # snapshot name
+    sh "$1/list" "$2"
+}
+
+# Prints the snapshots of the record, newest first.
+system_list_snapshots() {
+    set -- 1
+    while [ -e "$system_record/$1/before" ]; do set -- $(($1 + 1)) "$@"; done
+    shift
+    echo "$@"
+}
+
+# Copies the paths that it reads into a private directory, without following a link.
+system_copy_paths() { # directory
     mkdir -p -- "$1"
-    sed 's,^,.,' | xargs -r -d '\n' cp -a --remove-destination --parents -t "$@" --
+    awk '{ name = $0; sub(/.*\//, "", name); parent = substr($0, 1, length($0) - length(name)); names[parent] = names[parent] "\t./" name }
+        END { for (parent in names) print parent names[parent] }' >"$1.list"
+    # The directories come first, so that no copied link can take the place of a directory.
+    cut -f 1 "$1.list" | (cd -- "$1" && sed 's,^,.,' | xargs -r -d '\n' mkdir -p --)
+    while IFS=$system_tab read -r system_directory system_names; do
+        rb_enter_recorded_parent "${system_directory}name" || rb_fail "another process has just replaced the directory $system_directory"
+        # shellcheck disable=SC2086 # split at tabs on purpose
+        (IFS=$system_tab && exec cp -a -t "$1$system_directory" -- $system_names)
+    done <"$1.list"
+    cd /
+    rm -- "$1.list"
 }
 
-# A repeated attempt keeps the first snapshot.
-system_begin_snapshot() { # snapshot scope
-    mkdir -p -- "$1"
-    echo $(($(date +%s) + 3 * system_opt_timeout)) >"$1/deadline"
-    [ ! -e "$1/before" ] || return 0
-    printf '%s\n' "$2" >"$1/scope"
-    system_list_process_owners >"$1/processes"
-    system_list_scope "$1" >"$1/before.part"
-    awk -F '\t' '$2 == "content" && $3 != "d" && !seen[$1]++ { print $1 }' "$1/before.part" | (cd / && system_copy_paths "$1/all")
-    command sync -f "$1"
-    system_commit_file "$1/before"
+# Sets system_snapshot, which stays set until system_end_snapshot.
+system_begin_snapshot() { # scope
+    set -- "$1" "$system_record/$(($(system_list_snapshots | wc -w) + 1))"
+    rm -rf -- "$2"
+    mkdir -- "$2" "$2/accounts"
+    system_print_lister >"$2/list"
+    printf '%s\n' "$1" | while read -r system_class system_depth system_root; do
+        if rb_enter_parent "$system_root"; then system_root=$rb_path; fi
+        printf '%s\n' "$system_class $system_depth $system_root"
+    done >"$2/scope"
+    cut -d ' ' -f 3- "$2/scope" | sed 's,/[^/]*$,,; s,^$,/,' | sort -u >"$2/parents"
+    system_list_process_owners >"$2/processes"
+    system_write_listing "$2" first
+    awk -F '\t' '!seen[$1]++ && $2 == "content" && $3 !~ /^d/ { print $1 }' "$2/first" | system_copy_paths "$2/all"
+    command sync -f "$2"
+    mv -T -- "$2/first" "$2/before"
+    sync "$2"
+    system_snapshot=$2
+    # A program that is still running takes the listing itself.
+    trap 'flock -n -E 0 "$system_record/lock" sh "$system_snapshot/list" after' EXIT
 }
 
-# Writes the file "changes", and drops the copies of unchanged files. After a power failure, this may happen much later,
-# so paths that changed after the deadline of the action are left out.
-system_finish_snapshot() { # snapshot
+system_end_snapshot() {
+    system_write_listing "$system_snapshot" after
+    trap - EXIT
+    system_compare_listings "$system_snapshot" after
+    system_snapshot=
+}
+
+# Completes the snapshot of an attempt that failed or was interrupted.
+system_close_last_snapshot() {
+    system_has_begun || return 0
+    set -- "$system_record/$(system_list_snapshots | cut -d ' ' -f 1)"
     [ ! -e "$1/changes" ] || return 0
-    system_list_scope "$1" >"$1/after"
-    awk -F '\t' -v deadline="$(cat "$1/deadline")" '
-        seen[FILENAME, $1]++ { next }
-        FILENAME == ARGV[1] { before[$1] = $0; next }
-        !($1 in before) { if ($2 != "attributes" && $8 <= deadline) print $0 "\tcreated"; next }
-        {
-            split(before[$1], old, "\t")
-            differs = $3 != old[3] || $4 != old[4] || $5 != old[5] || $6 != old[6]
-            if ($2 == "content" && $3 != "d") differs = $0 != before[$1]
-            if (differs && $8 <= deadline) print before[$1] "\tchanged"
-            delete before[$1]
-        }
-        END {
-            for (path in before) {
-                split(before[path], old, "\t")
-                if (old[2] == "content" || (old[2] == "names" && old[3] == "d")) print before[path] "\tchanged"
-            }
-        }' "$1/before" "$1/after" >"$1/changes.part"
-    sort -o "$1/changes.part" "$1/changes.part"
-    awk -F '\t' '$2 == "content" && $3 != "d" && $9 == "changed" { print $1 }' "$1/changes.part" >"$1/copied"
-    (cd "$1/all" && system_copy_paths "$1/old" -l) <"$1/copied"
-    grep -xE '/etc/(passwd|group|g?shadow|sub[ug]id)' "$1/copied" | (cd / && system_copy_paths "$1/new")
-    command sync -f "$1"
-    system_commit_file "$1/changes"
-    rm -rf -- "$1/all" "$1/after"
+    system_write_listing "$1" now
+    system_compare_listings "$1" now
 }
 
-system_revert_snapshot() { # snapshot [snapshot-whose-paths-are-skipped]
-    awk -F '\t' 'FILENAME == ARGV[1] { skipped[$1]; next } !($1 in skipped)' "${2:-/dev/null}${2:+/changes}" "$1/changes" >"$1/pending"
-    sort -r "$1/pending" | while IFS=$system_tab read -r system_path system_class _ _ _ _ _ _ system_event; do
-        [ "$system_event" = created ] || continue
-        if [ "$system_class" = content ] && ! system_is_directory "$system_path"; then
-            system_keep_replaced_file "$1" "$system_path"
-            rm -f -- "$system_path"
-        else
-            system_move_away "$system_path"
+# Writes the file "changes", and keeps the old and new versions of the changed files. A line has these fields:
+# - the path and its class
+# - "own" or "shared". Without the second listing, only own paths are reverted, and they are marked as "unsure"
+# - the attributes before and after the program, or "-" for a missing path
+# - the attributes of the parent directory, "new" if the program created it, or "-" if the program removed it
+system_compare_listings() { # snapshot current-listing
+    if [ -e "$1/after" ]; then set -- "$1" "$2" after; else set -- "$1" "$2" now; fi
+    if [ "$3" = after ]; then touch -r "$1/after" "$1/ended"; else touch -r "$1/before" "$1/ended"; fi
+    : >>"$system_record/own"
+    awk -F '\t' -v OFS='\t' -v second="$3" '
+        function owner(path,    name) {
+            sub(/\.(dpkg-[a-z]+|ucf-[a-z]+|rpmnew|rpmsave|rpmorig)$/, "", path)
+            name = path
+            sub(/.*\//, "", name)
+            if (!(path in own) && !(name in own)) return second == "after" ? "shared" : "unknown"
+            return second == "after" ? "own" : "unsure"
+        }
+        function report(path, was, is,    parent) {
+            parent = path
+            sub(/\/[^\/]*$/, "", parent)
+            if (parent == "") parent = "/"
+            print path, class[path], owner(path), was, is, (!(parent in new) ? "-" : (parent in old) ? new[parent] : "new")
+        }
+        FILENAME == ARGV[1] { own[$1]; next }
+        seen[FILENAME, $1]++ { next }
+        !($1 in class) { class[$1] = $2 }
+        FILENAME == ARGV[2] { old[$1] = $3; old_time[$1] = $4; next }
+        { new[$1] = $3; new_time[$1] = $4 }
+        END {
+            for (path in class) {
+                if (class[path] == "parent") continue
+                if (!(path in old)) {
+                    if (class[path] != "attributes") report(path, "-", new[path])
+                } else if (!(path in new)) {
+                    if (class[path] == "content" || (class[path] == "names" && old[path] ~ /^d/)) report(path, old[path], "-")
+                } else if (class[path] == "content" && old[path] !~ /^d/) {
+                    if (old[path] != new[path] || old_time[path] "" != new_time[path] "") report(path, old[path], new[path])
+                } else {
+                    split(old[path], a, " ")
+                    split(new[path], b, " ")
+                    if (a[1] == "d" ? class[path] == "attributes" && b[1] != "d" : a[1] a[5] != b[1] b[5]) continue
+                    if (a[1] != b[1] || a[2] != b[2] || a[3] != b[3] || a[4] != b[4]) report(path, old[path], new[path])
+                }
+            }
+        }' "$system_record/own" "$1/before" "$1/$3" >"$1/differences"
+    sort -o "$1/differences" "$1/differences"
+    awk -F '\t' '$3 == "unknown" { print $1 }' "$1/differences" >"$1/unknown"
+    awk -F '\t' '$3 != "unknown"' "$1/differences" >"$1/changes.part"
+    rm -rf -- "$1/old" "$1/new"
+    mkdir -- "$1/old"
+    {
+        awk -F '\t' '$2 == "content" && $4 !~ /^[d-]/ { print "." $1 }' "$1/differences"
+        [ ! -f "$1/all/etc/passwd" ] || echo ./etc/passwd
+    } | sort -u | (cd -- "$1/all" && xargs -r -d '\n' cp -al --parents -t "$1/old" --)
+    # A file that has changed again since the second listing gets no copy, and therefore counts as somebody's later work.
+    awk -F '\t' 'FILENAME == ARGV[1] { if ($2 == "content" && $5 !~ /^[d-]/) wanted[$1]; next } $1 in wanted' "$1/changes.part" "$1/$3" |
+        grep -xF -f - "$1/$2" | cut -f 1 | sort -u | system_copy_paths "$1/new"
+    for system_item in passwd shadow group gshadow subuid subgid; do
+        if [ -f "$1/accounts/$system_item" ] && grep -q "^/etc/$system_item$system_tab" "$1/changes.part"; then
+            mkdir -p -- "$1/new/etc"
+            ln -f -- "$1/accounts/$system_item" "$1/new/etc/"
         fi
     done
-    while IFS=$system_tab read -r system_path system_class system_type system_mode system_uid system_gid system_inode _ system_event; do
-        [ "$system_event" = changed ] || continue
-        if [ "$system_class" = content ] && [ "$system_type" != d ]; then
-            system_restore_file "$1" "$system_path"
-            continue
-        elif [ "$system_class" != attributes ] && [ "$system_type" = d ]; then
-            system_is_directory "$system_path" || system_move_away "$system_path"
-            mkdir -p -- "$system_path"
-        elif [ "$(stat -c %i -- "$system_path" 2>/dev/null)" != "$system_inode" ]; then
-            continue
-        fi
-        chown -h -- "+$system_uid:+$system_gid" "$system_path"
-        [ -L "$system_path" ] || chmod -- "00$system_mode" "$system_path"
-    done <"$1/pending"
-    command sync -f /etc "$1"
-}
-
-system_is_directory() {
-    [ -d "$1" ] && [ ! -L "$1" ]
-}
-
-system_move_away() { # path
-    [ -e "$1" ] || [ -L "$1" ] || return 0
-    if rmdir -- "$1" 2>/dev/null; then return 0; fi
-    system_location=$(rb_retain_path "$1")
-    printf '%s\n' "$1 is now in $system_location." >>"$system_record/retained"
-}
-
-# Another program may have written the file in the meantime.
-system_keep_replaced_file() { # snapshot path
-    if [ ! -f "$2" ] || [ -L "$2" ] || [ -e "$1/replaced$2" ]; then return 0; fi
-    mkdir -p -- "$1/replaced${2%/*}"
-    cp -a -T -- "$2" "$1/replaced$2"
-}
-
-system_restore_file() { # snapshot path
-    if [ -e "$1/new$2" ]; then
-        system_restore_account_file "$1" "$2"
-        return
-    fi
-    if system_is_directory "$2"; then system_move_away "$2"; fi
-    system_keep_replaced_file "$1" "$2"
-    mkdir -p -- "${2%/*}/"
-    cp -a -T --remove-destination -- "$1/old$2" "${2%/*}/.runbook-new"
-    system_install_new_file "$2"
-}
-
-# Replaces a file with the file .runbook-new in the same directory.
-system_install_new_file() { # path
-    [ ! -f "${1%/*}/.runbook-new" ] || [ -L "${1%/*}/.runbook-new" ] || sync "${1%/*}/.runbook-new"
-    mv -f -T -- "${1%/*}/.runbook-new" "$1"
+    command sync -f "$1"
+    system_commit_file "$1/changes"
+    rm -rf -- "$1/all" "$1/accounts" "$1/after" "$1/differences"
 }
 
 # Prints the scope for the places where software and its accounts usually keep data.

@@ -17,9 +17,11 @@ system_sysctl_filter() { # values|edit
         END { write() }'
 }
 
-system_sysctl_read_file() { # values|edit
-    if [ -e "$system_opt_file" ]; then system_sysctl_filter "$1" <"$system_opt_file"; else system_sysctl_filter "$1"; fi
-}
+system_sysctl_read_file() ( # values|edit
+    system_text=.
+    if rb_enter_target "$system_opt_file" && [ -e "$rb_leaf" ]; then system_text=$(rb_print_entry && echo .) || exit 1; fi
+    printf '%s' "${system_text%.}" | system_sysctl_filter "$1"
+)
 
 system_sysctl_is_saved() {
     system_saved=$(system_sysctl_read_file values) || system_refuse "cannot read $system_opt_file"
@@ -66,8 +68,20 @@ system_sysctl_is_loaded() {
     return 1
 }
 
+# The undo would write 1, which removes the addresses of every interface, including those that have IPv6 already.
+system_sysctl_require_reversible() {
+    [ "$system_opt_key/${system_opt_irreversible-}" = net/ipv6/conf/all/disable_ipv6/ ] || return 0
+    system_item=$(find /proc/sys/net/ipv6/conf -name disable_ipv6 ! -path '*/all/*' ! -path '*/default/*' -exec grep -lx 0 {} + |
+        cut -d / -f 7 | head -n 1)
+    [ -z "$system_item" ] ||
+        system_refuse "a rollback would remove the IPv6 addresses of $system_item. Set the parameter of each interface, or set \`irreversible: true\`"
+}
+
 system_sysctl_plan() {
-    system_sysctl_is_loaded || system_print_difference "running kernel" "$system_current" "$system_opt_value" | tr '\t' ' '
+    if ! system_sysctl_is_loaded; then
+        system_sysctl_require_reversible
+        system_print_difference "running kernel" "$system_current" "$system_opt_value" | tr '\t' ' '
+    fi
     if ! system_sysctl_is_saved; then
         [ -d "${system_opt_file%/*}/" ] || system_refuse "the directory of $system_opt_file does not exist. Create it in an earlier step"
         system_saved=${system_saved#=}
@@ -110,53 +124,77 @@ system_sysctl_list_related() {
 system_sysctl_apply() {
     system_differences=$(system_sysctl_plan)
     system_exit_if_unchanged "$(printf '%s\n' "$system_differences" | sed '/^warning: /d')"
-    system_file=$(readlink -m -- "$system_opt_file")
-    system_begin_snapshot "$system_record/change" "content 0 $system_file"
+    system_file=$system_opt_file
+    if rb_enter_target "$system_file"; then system_file=$rb_path; fi
+    printf '%s\n' "$system_file" >"$system_record/own"
+    system_is_saved=
+    if system_sysctl_is_saved; then system_is_saved=yes; fi
+    system_begin_snapshot "content 0 $system_file"
     # The kernel comes first, so that a value that it rejects never reaches the file.
     if ! system_sysctl_is_loaded; then
-        system_sysctl_record before
+        system_sysctl_record "$system_snapshot/kernel-before"
         system_status=0
         printf '%s\n' "$system_opt_value" | cat >"/proc/sys/$system_opt_key" || system_status=$?
-        rm -f -- "$system_record/after"
-        system_sysctl_record after
+        system_sysctl_record "$system_snapshot/kernel-after"
         [ "$system_status" = 0 ] || rb_fail "the kernel rejected the value \"$system_opt_value\" for $system_opt_name"
     fi
-    if system_sysctl_is_saved; then return 0; fi
-    if [ -e "$system_file" ]; then cp -a -T -- "$system_file" "${system_file%/*}/.runbook-new"; fi
-    (umask 022 && system_sysctl_read_file edit >"${system_file%/*}/.runbook-new")
-    system_install_new_file "$system_file"
+    [ -z "$system_is_saved" ] || return 0
+    rb_enter_recorded_parent "$system_file" || rb_fail "another process has just replaced the directory of $system_file"
+    # A new file starts in its directory, from which it inherits the group, the default ACL and the SELinux label.
+    rb_exists "$rb_leaf" || (umask 022 && dd if=/dev/null of="$rb_leaf" conv=excl status=none)
+    system_edit_entry system_sysctl_filter edit
 }
 
-system_sysctl_record() { # name
-    [ ! -e "$system_record/$1" ] || return 0
-    system_sysctl_list_related >"$system_record/$1.part"
-    system_commit_file "$system_record/$1"
+system_sysctl_record() { # file
+    [ ! -e "$1" ] || return 0
+    system_sysctl_list_related >"$1.part"
+    system_commit_file "$1"
 }
 
-# Prints "path:value" for each parameter that the undo must still write. Writing the old value has side effects of its
-# own, so the parameters that the action did not change must return to their values at the start of the undo.
-system_sysctl_list_unrestored() {
-    system_sysctl_list_related | awk -F : '
+# Prints "path:value" for each parameter that the undo must still write.
+system_sysctl_list_unrestored() { # snapshot
+    system_sysctl_list_related | awk -F : 'FILENAME == ARGV[1] { wanted[$1] = $0; next }
+        ($1 in wanted) && wanted[$1] != $0 { print wanted[$1] }' "$1/kernel-wanted" -
+}
+
+# Writing the old value has side effects of its own, so all other parameters must return to their values at the start of
+# the undo. That includes a parameter that somebody has set since the step.
+system_sysctl_choose_values() { # snapshot
+    [ ! -e "$1/kernel-wanted" ] || return 0
+    if [ ! -e "$1/kernel-after" ]; then
+        system_sysctl_list_related | grep -vxF -f "$1/kernel-before" >"$1/kernel-changed" || :
+        cut -d : -f 1 "$1/kernel-changed" | grep -vxF "/proc/sys/$system_opt_key" >>"$1/unknown" || :
+        grep -F "/proc/sys/$system_opt_key:" "$1/kernel-changed" >"$1/kernel-after" || :
+    fi
+    system_sysctl_list_related | NOTES=$system_record/notes awk -F : '
         FILENAME == ARGV[1] { before[$1] = $0; next }
-        FILENAME == ARGV[2] { if (($1 in before) && before[$1] != $0) wanted[$1] = before[$1]; next }
-        FILENAME == ARGV[3] { if (!($1 in wanted)) wanted[$1] = $0; next }
-        ($1 in wanted) && wanted[$1] != $0 { print wanted[$1] }' \
-        "$system_record/before" "$system_record/after" "$system_record/before-undo" -
+        FILENAME == ARGV[2] { if (($1 in before) && before[$1] != $0) after[$1] = $0; next }
+        !($1 in after) || $0 == before[$1] { print; next }
+        $0 == after[$1] { print before[$1]; next }
+        { print; print $1 " was changed after the step, and keeps its value." >>ENVIRON["NOTES"] }' \
+        "$1/kernel-before" "$1/kernel-after" - >"$1/kernel-wanted.part"
+    system_commit_file "$1/kernel-wanted"
 }
 
-system_sysctl_undo() {
-    system_finish_snapshot "$system_record/change"
-    system_revert_snapshot "$system_record/change"
-    [ -e "$system_record/before" ] || return 0
-    system_sysctl_record after
-    system_sysctl_record before-undo
+system_sysctl_restore_kernel() { # snapshot
+    system_sysctl_choose_values "$1"
     # General parameters come before those that they overwrite. Only the final state counts, because the kernel rejects
     # some old values: vm.dirty_bytes returns to 0 only when vm.dirty_ratio is written.
     for system_item in "/proc/sys/$system_opt_key:" /all/ /default/ / /; do
-        system_sysctl_list_unrestored | grep -F -e "$system_item" | while IFS= read -r system_entry; do
+        system_sysctl_list_unrestored "$1" | grep -F -e "$system_item" | while IFS= read -r system_entry; do
             printf '%s\n' "${system_entry#*:}" 2>/dev/null >"${system_entry%%:*}" || :
         done
     done
-    system_entry=$(system_sysctl_list_unrestored | cut -d : -f 1 | paste -s -d ' ')
+    system_entry=$(system_sysctl_list_unrestored "$1" | cut -d : -f 1 | paste -s -d ' ')
+    # Others may set parameters before the next attempt.
+    [ -z "$system_entry" ] || rm -- "$1/kernel-wanted"
     [ -z "$system_entry" ] || rb_fail "the kernel does not accept the previous value of $system_entry"
+    rm -- "$1/kernel-before"
+}
+
+system_sysctl_undo() {
+    system_revert_snapshots
+    for system_number in $(system_list_snapshots); do
+        [ ! -e "$system_record/$system_number/kernel-before" ] || system_sysctl_restore_kernel "$system_record/$system_number"
+    done
 }

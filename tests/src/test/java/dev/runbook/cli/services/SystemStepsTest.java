@@ -3,6 +3,7 @@ package dev.runbook.cli.services;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.runbook.cli.services.SystemdHost.Ending;
+import dev.runbook.cli.services.SystemdHost.Recovery;
 import dev.runbook.cli.testing.FleetGuard;
 import dev.runbook.fleet.TestCluster;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SystemStepsTest {
     private static final String LAST_STEP_FAILS = "- command: {argv: [sh, -c, 'exit 42'], read_only: true}\n";
+    private static final String RUN_STOPS = "- {command: {argv: ['false'], read_only: true}, on_failure: stop}\n";
 
     private SystemdHost host;
 
@@ -81,6 +83,7 @@ class SystemStepsTest {
         apt    | {'name': ['demo=1:1*', 'awk']} | mkdir /var/lib/demo; echo mine >/var/lib/demo/data; echo mine >/usr/bin/demo
         apt    | {'name': 'demo=1:1', 'allow_downgrade': true} | deb demo
         apt    | {'name': 'demo-lib', 'state': 'absent'} | deb demo
+        apt    | {'name': 'demo'} | deb demo=1:1; dpkg -r demo
         apt    | {'name': 'demo-next'} | deb demo
         apt    | {'name': 'demo-lib', 'update_cache': true} | deb demo-lib; dpkg -r demo-lib
         dnf    | {'name': 'demo'} | mkdir /var/lib/demo; echo mine >/var/lib/demo/data; echo mine >/usr/bin/demo
@@ -182,6 +185,86 @@ class SystemStepsTest {
                 .isEqualTo("ops\nother\nmail:x:8:other");
     }
 
+    @Test
+    void keepsWorkThatFollowsFailedPackage() throws Exception {
+        run("reset; useradd leaver; echo rule >/etc/demo.rule; echo old >/etc/demo.other");
+
+        apply(
+                "- {package: {name: demo-broken}, on_failure: stop}\n",
+                Ending.ROLLED_BACK,
+                new Recovery("userdel leaver; rm /etc/demo.rule; useradd -m alice; echo new >/etc/demo.other", true),
+                Recovery.rollBackAfter("mkdir /var/lib/other; echo rows >/var/lib/other/data"));
+
+        assertThat(run("grep -oE '^(leaver|alice|broken)' /etc/passwd; ls -d /home/alice /etc/demo*;"
+                        + " cat /etc/demo.other /var/lib/other/data"))
+                .isEqualTo("alice\n/etc/demo.other\n/home/alice\nnew\nrows");
+    }
+
+    @Test
+    void undoesOnlyThePackageWithoutSecondListing() throws Exception {
+        run("reset");
+
+        var result = apply(
+                "- {package: {name: demo-crash}, on_failure: stop}\n",
+                Ending.ROLLED_BACK,
+                Recovery.rollBackAfter("while pgrep -x apt-get; do sleep 0.1; done; echo new >/etc/demo.other"),
+                Recovery.rollBackAfter(":"));
+
+        assertThat(result.details()).containsSubsequence("ManualIntervention", "/etc/demo.other", "/etc/passwd");
+        assertThat(run("ls /etc/demo*; id -un crashed")).isEqualTo("/etc/demo.other\ncrashed");
+    }
+
+    /** The check must succeed after the rollback. {@code retained TEXT} searches the data that a cleanup keeps. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        sysctl: {name: net.ipv4.ip_forward, value: 1, sysctl_file: /etc/sysctl.d/a.conf} | echo '# site' >/etc/sysctl.d/a.conf | echo '# edit 1' >>/etc/sysctl.d/a.conf | a.conf is now in | retained 'edit 1'; test "$(cat /etc/sysctl.d/a.conf)" = '# site'
+        sysctl: {name: net.ipv4.ip_local_reserved_ports, value: 80} | : | sysctl net.ipv4.ip_local_reserved_ports=81 | keeps its value | grep -x 81 /proc/sys/net/ipv4/ip_local_reserved_ports
+        user: {name: app} | : | usermod -c 'edit 2' app; useradd -g app alice | The group app stays | retained 'edit 2'; test "$(id -gn alice)" = app; test -z "$(getent passwd app)"
+        user: {name: app, uid: 2000} | useradd -m -u 1500 app | install -o app -m 600 /dev/null /home/app/data | RolledBack | test "$(stat -c %u /home/app/data)" = 1500
+        service: {name: demo, enabled: true} | printf '[Service]\\nExecStart=/bin/true\\n[Install]\\nWantedBy=demo.target' >/etc/systemd/system/demo.service | cd /etc/systemd/system; ln -s /dev/null demo.target.wants/other | demo.target.wants stays | cd /etc/systemd/system; test "$(ls demo.target.wants)" = other; rm -r demo.*
+        package: {name: demo-lib, state: absent} | deb demo-lib | echo 'edit 5' >/usr/bin/demo-lib | /usr/bin/demo-lib was changed | retained 'edit 5'
+        package: {name: demo-lib} | : | echo 'edit 3' >/etc/demo-lib.conf; echo 'edit 4' >/usr/bin/demo-lib | /usr/bin/demo-lib was changed | retained 'edit 3'; retained 'edit 4'; test ! -e /etc/demo-lib.conf
+        """)
+    void keepsLaterWork(String step, String setup, String work, String message, String check) throws Exception {
+        run("reset; " + setup);
+
+        var result = apply("- " + step + "\n" + RUN_STOPS, Ending.ROLLED_BACK, Recovery.rollBackAfter(work));
+
+        assertThat(result.details()).contains(message);
+        run(check);
+    }
+
+    /** The rollback stops after the work, and ends after the repair. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        user: {name: app, state: absent} | useradd -u 1500 app | useradd -u 1500 alice | now has alice with the ID 1500 | userdel alice
+        sysctl: {name: vm.a, value: 1, reload: false, sysctl_file: /home/app/d/a.conf} | useradd -m app; mkdir /home/app/d; touch /home/app/d/a.conf | cd /home/app; mv d e; runuser -u app -- ln -s /etc/sysctl.d d | replaced with a link | cd /home/app; test ! -e d/a.conf && rm d && mv e d
+        sysctl: {name: vm.a, value: 1, reload: false, sysctl_file: /home/app/d/a.conf} | useradd -m app; mkdir /home/app/d /home/app/f; touch /home/app/d/a.conf /home/app/f/a.conf | cd /home/app; mv d e; mv f d | replaced with a link | cd /home/app; mv d f; mv e d
+        """)
+    void stopsBeforeUnsafeUndo(String step, String setup, String work, String message, String repair) throws Exception {
+        run("reset; " + setup);
+
+        var result = apply(
+                "- " + step + "\n" + RUN_STOPS,
+                Ending.ROLLED_BACK,
+                Recovery.rollBackAfter(work),
+                Recovery.rollBackAfter(repair));
+
+        assertThat(result.details()).containsSubsequence("ManualIntervention", message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        user: {name: alice, home: /home/app/link/alice} | ROLLED_BACK
+        sysctl: {name: vm.a, value: 1, reload: false, sysctl_file: /home/app/link/a.conf} | REFUSED
+        """)
+    void refusesLinkOfAnotherUser(String step, Ending ending) throws Exception {
+        run("reset; useradd -m app; runuser -u app -- ln -s /etc/sysctl.d /home/app/link");
+
+        assertThat(apply("- " + step + "\n", ending).details()).contains("is not followed");
+        assertThat(run("ls -A /etc/sysctl.d")).isEmpty();
+    }
+
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(
@@ -210,8 +293,8 @@ class SystemStepsTest {
                 .isEmpty();
     }
 
-    private SystemdHost.Result apply(String steps, Ending expected) throws Exception {
-        var result = host.apply(steps);
+    private SystemdHost.Result apply(String steps, Ending expected, Recovery... recoveries) throws Exception {
+        var result = host.apply(steps, recoveries);
         assertThat(result.ending()).as("%s%s", steps, result.details()).isEqualTo(expected);
         return result;
     }

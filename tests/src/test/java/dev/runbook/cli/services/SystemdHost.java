@@ -1,5 +1,6 @@
 package dev.runbook.cli.services;
 
+import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.Problem;
 import dev.runbook.fleet.TestCluster;
 import dev.runbook.fleet.TestClusterNode;
@@ -8,9 +9,11 @@ import dev.runbook.language.RunbookLoadRequest;
 import dev.runbook.runner.DefaultHostConnector;
 import dev.runbook.runner.Engine;
 import dev.runbook.runner.PlanResult;
+import dev.runbook.runner.RunListener;
 import dev.runbook.runner.RunStore;
 import dev.runbook.runner.UsageException;
 import dev.runbook.runtime.execute.RunOutcome;
+import dev.runbook.runtime.journal.RunEvent;
 import dev.runbook.testkit.ExternalState;
 import dev.runbook.testkit.StepContract;
 import java.io.IOException;
@@ -33,7 +36,14 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
         STUCK
     }
 
-    /** The end of a run. {@code details} contains the problems of a refused plan, or the outcome of the run. */
+    /** Continues a stopped run after a script has done other work on the host. */
+    record Recovery(String work, boolean isResume) {
+        static Recovery rollBackAfter(String work) {
+            return new Recovery(work, false);
+        }
+    }
+
+    /** The end of a run. {@code details} contains the problems of a refused plan, or the outcomes and rollback notes. */
     record Result(Ending ending, String details, long plannedActions) {}
 
     String exec(String script) {
@@ -48,8 +58,8 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
         return exec("systemctl show --value --property=ActiveState " + unit);
     }
 
-    Result apply(String steps) throws IOException, UsageException {
-        return apply(node.name(), steps);
+    Result apply(String steps, Recovery... recoveries) throws IOException, UsageException {
+        return apply(node.name(), steps, recoveries);
     }
 
     /** Returns the test kit's contract for steps on this host, whose state is set and printed by shell scripts. */
@@ -78,7 +88,7 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
         return home;
     }
 
-    Result apply(String hosts, String steps) throws IOException, UsageException {
+    Result apply(String hosts, String steps, Recovery... recoveries) throws IOException, UsageException {
         var home = createHome();
         var runbook = Files.writeString(home.resolve("change.yml"), "hosts: " + hosts + "\nsteps:\n" + steps);
         var engine = new Engine(
@@ -103,12 +113,28 @@ record SystemdHost(TestCluster fleet, TestClusterNode node, Path directory) {
             throw new AssertionError("the runbook is invalid: " + planned);
         }
         try (plan) {
-            var outcome = engine.apply(plan, _ -> {}).outcome();
+            var details = new StringBuffer();
+            RunListener listener = event -> {
+                if (event instanceof RunEvent.UndoEnded ended
+                        && ended.result() instanceof ActionResult.SuccessResult success) {
+                    success.note().ifPresent(details::append);
+                }
+            };
+            var result = engine.apply(plan, listener);
+            for (var recovery : recoveries) {
+                details.append(result.outcome());
+                exec(recovery.work());
+                var run = engine.findRun(result.run());
+                result = recovery.isResume()
+                        ? engine.resume(run, plan.fleet(), List.of(), listener)
+                        : engine.rollBack(run, plan.fleet(), List.of(), listener);
+            }
+            var outcome = result.outcome();
             long actions = plan.plan().steps().stream()
                     .flatMap(step -> step.actionsByHost().values().stream())
                     .mapToLong(List::size)
                     .sum();
-            return new Result(toEnding(outcome), outcome.toString(), actions);
+            return new Result(toEnding(outcome), details.append(outcome).toString(), actions);
         }
     }
 

@@ -16,18 +16,21 @@ build() { # name version [deb-field rpm-field]
         demo)
             printf '[Service]\nUser=demo\nExecStart=/bin/sleep 9999\n[Install]\nWantedBy=multi-user.target\n' >"$root/usr/lib/systemd/system/demo.service"
             install=$after_install purge=$after_purge
+            [ "$2" = 1 ] || echo added >"$root/etc/demo.added"
             ;;
         demo-broken) install='useradd -r broken; exit 1' ;;
         # Terminates the recorded process of the action, as a cancellation does.
         demo-cancel) install='kill $(head -qn 1 /var/lib/runbook/runs/*/running | cut -d " " -f 2 | grep "^[0-9]"); sleep 3; useradd -r late' ;;
+        # Kills the process that would take the second listing, as a power failure does.
+        demo-crash) install='useradd -r crashed; pkill -KILL -f "^sh -c .*snapshot/[l]ist"' ;;
     esac
     printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: test' 'License: MIT' 'BuildArch: noarch' 'AutoReqProv: no' "${4-}" \
         %description %install "cp -a $root/etc $root/usr %{buildroot}" %post "$install" %postun "if [ \$1 = 0 ]; then $purge; fi" \
-        %files "%config(noreplace) /etc/$1.conf" "$(find "$root/usr" -type f -printf '/usr/%P\n')" >"$root.spec"
+        %files "$(find "$root/etc" -type f -printf '%%config(noreplace) /etc/%P\n')" "$(find "$root/usr" -type f -printf '/usr/%P\n')" >"$root.spec"
     rpmbuild --quiet -bb -D '_rpmdir /srv/rpm' -D '__os_install_post %{nil}' "$root.spec"
     mkdir "$root/DEBIAN"
     printf '%s\n' "Package: $1" "Version: 1:$2" 'Architecture: all' 'Maintainer: test' 'Description: test' "${3-}" >"$root/DEBIAN/control"
-    echo "/etc/$1.conf" >"$root/DEBIAN/conffiles"
+    find "$root/etc" -type f -printf '/etc/%P\n' >"$root/DEBIAN/conffiles"
     printf '#!/bin/sh\n%s\n' "$install" >"$root/DEBIAN/postinst"
     printf '#!/bin/sh\nif [ $1 = purge ]; then %s; fi\n' "$purge" >"$root/DEBIAN/postrm"
     chmod 755 "$root"/DEBIAN/post*
@@ -43,6 +46,7 @@ prepare() {
     build demo-broken 1 'Depends: demo-lib'
     build demo-next 1 'Conflicts: demo' 'Obsoletes: demo < 3'
     build demo-cancel 1
+    build demo-crash 1
     build shell 1 '' 'Provides: /bin/sh'
     # No repository has version 0.
     mv /srv/apt/demo-lib_0.deb /root/old.deb
@@ -69,7 +73,7 @@ reset() {
     systemctl reset-failed
     dpkg-query -W -f '${Package}\n' | grep -E '^(demo|etcd|haproxy)' | xargs -r apt-get -qq -y --allow-change-held-packages autopurge
     rpm -qa 'demo*' | xargs -r rpm -e --noscripts
-    rm -rf /etc/demo* /usr/bin/demo* /var/lib/demo /etc/systemd/system/*/demo* /home/app /srv/app /etc/sysctl.d/* /var/cache/apt/archives/*.deb
+    rm -rf /etc/demo* /usr/bin/demo* /var/lib/demo /etc/systemd/system/*/demo* /home/app /home/alice /srv/app /var/lib/other /etc/sysctl.d/* /var/cache/apt/archives/*.deb
     cp -a /root/initial/. /etc
     sysctl -q net.ipv4.ip_forward=1 net.ipv4.ip_forward=0 net.ipv4.ip_local_reserved_ports= 'net.ipv4.tcp_rmem=4096 131072 6291456'
 }
@@ -77,6 +81,7 @@ reset() {
 # Prints the packages, the kernel parameters and all files, except for logs, caches and databases of the system.
 describe() {
     dpkg-query -W -f '${Package} ${Version} ${Status}\n'
+    dpkg-query -W -f '${Conffiles}\n' 'demo*' 2>/dev/null || :
     apt-mark showauto
     rpm -qa | sort
     sysctl net 2>/dev/null | grep -v conntrack_count
@@ -85,6 +90,10 @@ describe() {
         -o -printf '%p %y %m %U:%G %l\n' | sort
     find /etc /home /usr/bin/demo* /var/lib/demo /var/lib/etcd -type f ! -name '*-' -exec md5sum {} + 2>/dev/null | sort -k 2
     cat /etc/passwd /etc/group /etc/shadow
+}
+
+retained() { # text
+    find /var/lib/runbook/runs -path '*/path-*.displaced-*' -type f -exec cat {} + | grep -F "$1"
 }
 
 describe_units() {

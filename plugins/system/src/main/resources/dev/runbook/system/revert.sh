@@ -1,0 +1,275 @@
+# shellcheck shell=sh disable=SC2154 # variables are shared with the engine and the other files of this script
+# Reverts the changes that snapshot.sh has recorded. An entry that is not what the step left is somebody's later work.
+# If the entry belongs to the step, that version is retained. If other software shares the entry, it stays in place.
+#
+# Other users may be able to write to any directory, so each function acts on rb_leaf in the working directory.
+
+system_is_directory() { # path
+    [ -d "$1" ] && [ ! -L "$1" ]
+}
+
+# Succeeds if no other user can rename anything in or above the working directory.
+system_is_protected() {
+    ! rb_is_shared_directory . && ! rb_has_shared_ancestor
+}
+
+# Enters the parent of a recorded path, and returns 1 if that directory is missing. Programs also create a directory
+# anew, so another directory is accepted if no user can have put it there to gain anything.
+system_enter_parent() { # physical-path "type mode user group inode"|new|-
+    system_code=0
+    rb_enter_recorded_parent "$1" || system_code=$?
+    # Whatever has replaced a new directory is moved away in one piece.
+    case $system_code/$2 in 1/* | 2/new) return 1 ;; 0/new | 0/-) return 0 ;; esac
+    if [ "$system_code" = 0 ]; then
+        # shellcheck disable=SC2046,SC2086 # split into fields on purpose
+        set -- "$1" $2 $(stat -c '%u %i' .)
+        if [ "$6" = "$8" ] || { [ "$4" = "$7" ] && [ "$7" != 0 ]; } || ! rb_has_shared_ancestor; then return 0; fi
+    fi
+    rb_fail "cannot restore $1, because its directory has been replaced with a link or another directory since the step." \
+        "Move the original directory back, and then continue the rollback"
+}
+
+# Creates a directory with mode 0, and makes it the working directory.
+system_enter_new_directory() { # relative-name
+    mkdir -m 0 -- "$1"
+    set -- "$1" "${PWD%/}/${1#./}"
+    cd -P -- "$1" || exit 1
+    if [ "$PWD" != "$2" ] || [ -z "$(find . -maxdepth 0 -empty -uid 0 ! -perm /777)" ]; then
+        rb_fail "another process has just replaced the new directory $2"
+    fi
+}
+
+# Succeeds if rb_leaf has the type, mode, owner and content of a private copy.
+system_matches_copy() { # copy
+    rb_exists "$1" && rb_exists "$rb_leaf" && [ "$(stat -c '%f %u %g %s' -- "$1")" = "$(stat -c '%f %u %g %s' -- "$rb_leaf")" ] || return 1
+    if [ -L "$1" ]; then
+        [ "$(readlink -- "$1")" = "$(readlink -- "$rb_leaf")" ]
+    elif [ -f "$1" ]; then
+        [ "$(sha256sum <"$1")" = "$(rb_print_entry | sha256sum)" ]
+    fi
+}
+
+# Copies the regular file rb_leaf to a private name.
+system_copy_file() { # copy
+    rm -rf -- "$1"
+    cp -a -T -- "$rb_leaf" "$1"
+    if [ -L "$1" ] || [ ! -f "$1" ]; then rb_fail "$rb_path is not a regular file"; fi
+}
+
+# Replaces the regular file rb_leaf with the output of a command that reads the file.
+system_edit_entry() { # command...
+    system_copy_file "$system_record/unedited"
+    cp -a -T --remove-destination -- "$system_record/unedited" "$system_record/edited"
+    "$@" <"$system_record/unedited" >"$system_record/edited"
+    rb_install_copy "$system_record/edited"
+    rm -f -- "$system_record/unedited" "$system_record/edited"
+}
+
+system_retain_copy() {
+    system_copy_file "$system_record/edited"
+    system_location=$(rb_retain_path "$(realpath -- "$system_record")/edited")
+    system_note "$rb_path was changed after the step. That version is now in $system_location."
+}
+
+system_move_away() {
+    rb_exists "$rb_leaf" || return 0
+    if rmdir -- "$rb_leaf" 2>/dev/null; then return 0; fi
+    system_location=$(rb_retain_path "$rb_path")
+    system_note "$rb_path is now in $system_location."
+}
+
+system_note_later_change() {
+    if rb_exists "$rb_leaf"; then set -- changed; else set -- removed; fi
+    system_note "$rb_path was $1 after the step, and the rollback left it that way."
+}
+
+system_revert_snapshots() {
+    for system_number in $(system_list_snapshots); do
+        set -- "$system_record/$system_number"
+        [ ! -e "$1/reverted" ] || continue
+        if [ ! -e "$1/emptied" ]; then
+            system_require_free_old_ids "$1"
+            system_settle_later_data "$1"
+            system_remove_created_paths "$1"
+            : >"$1/emptied"
+        fi
+        system_restore_account_files "$1"
+        system_restore_changed_paths "$1"
+        cd /
+        command sync -f /etc "$1"
+        : >"$1/reverted"
+    done
+}
+
+# Deals with the files that accounts have written since the step. In a directory that returns to its previous owner, they
+# go to that owner. The other files of a new user are moved away, because the next account gets the same UID.
+system_settle_later_data() { # snapshot
+    system_list_new_users "$1" >"$1/users"
+    while read -r system_name system_uid; do system_require_no_process "$system_name" "$system_uid"; done <"$1/users"
+    system_write_listing "$1" now
+    awk -F '\t' -v OFS='\t' '
+        FILENAME == ARGV[1] { split($0, a, " "); removed[a[2]]; next }
+        FILENAME == ARGV[2] { split($3, a, " "); owner[$1] = a[3]; delete removed[a[3]]; next }
+        FILENAME == ARGV[3] {
+            split($4, a, " ")
+            split($5, b, " ")
+            recorded[$1] = $4 == "-" || $2 == "content" ? "any" : b[5]
+            if (a[1] b[1] == "dd" && a[3] != b[3] && b[3] != 0) { from[$1] = b[3]; to[$1] = a[3]; from_group[$1] = b[4]; to_group[$1] = a[4] }
+            next
+        }
+        $2 == "parent" || seen[$1]++ { next }
+        {
+            split($3, a, " ")
+            if (($1 in owner) && owner[$1] == a[3]) next
+            if (($1 in recorded) && (recorded[$1] == "any" || recorded[$1] == a[5])) next
+            for (parent = $1; sub(/\/[^\/]*$/, "", parent) && !(parent in from);) continue
+            # A link of root would be trusted.
+            if ((parent in from) && from[parent] == a[3] && (a[1] != "l" || to[parent] != 0)) {
+                print $1, a[1] " " a[2] " " to[parent] " " (a[4] == from_group[parent] ? to_group[parent] : a[4]), $3
+            } else if ((a[3] in removed) && $2 != "content" && !($1 in owner)) {
+                print $1, "-", $3
+            }
+        }' "$1/users" "$1/before" "$1/changes" "$1/now" | sort >"$1/later"
+    while IFS=$system_tab read -r system_path system_old system_new; do
+        rb_enter_recorded_parent "$system_path" || continue
+        if [ "$system_old" = - ]; then system_move_away; else system_restore_attributes; fi
+    done <"$1/later"
+}
+
+# A package that the undo installs again brings back paths that existed before the step.
+system_remove_created_paths() { # snapshot
+    awk -F '\t' 'FILENAME == ARGV[1] { if ($2 != "content" || $3 ~ /^d/) existed[$1]; next } $4 == "-" && !($1 in existed)' \
+        "$system_record/1/before" "$1/changes" | sort -r >"$1/pending"
+    while IFS=$system_tab read -r system_path system_class system_owner _ _ system_parent; do
+        system_enter_parent "$system_path" "$system_parent" || continue
+        if [ "$system_class" = content ] && ! system_is_directory "$rb_leaf" && system_is_as_left "$1"; then
+            rm -f -- "$rb_leaf"
+        elif [ "$system_class" = content ] && system_is_directory "$rb_leaf" && [ "$(stat -c %u:%g -- "$rb_leaf")" = 0:0 ]; then
+            # Others have come to use a directory such as sockets.target.wants.
+            rmdir -- "$rb_leaf" 2>/dev/null || system_note "$rb_path stays, because it has files that the step did not create."
+        else
+            system_move_away
+        fi
+    done <"$1/pending"
+}
+
+system_is_as_left() { # snapshot
+    [ "$system_owner" != unsure ] && system_matches_copy "$1/new$system_path"
+}
+
+system_restore_changed_paths() { # snapshot
+    while IFS=$system_tab read -r system_path system_class system_owner system_old system_new system_parent; do
+        [ "$system_old" != - ] || continue
+        case $system_path in /etc/passwd | /etc/shadow | /etc/group | /etc/gshadow | /etc/sub[ug]id) [ "$system_new" = - ] || continue ;; esac
+        if ! system_enter_parent "$system_path" "$system_parent"; then
+            [ "$system_class" = attributes ] || system_note "${system_path%/*} was removed after the step, and the rollback left it that way."
+            continue
+        fi
+        case $system_class/$system_old/${system_new%% *} in
+            */d*/d) system_restore_attributes ;;
+            content/d* | names/d*) system_restore_directory "$1" ;;
+            content/*) system_restore_file "$1" ;;
+            *) system_restore_attributes ;;
+        esac
+    done <"$1/changes"
+}
+
+system_restore_directory() { # snapshot
+    if system_is_directory "$rb_leaf"; then
+        if system_is_protected; then system_apply_old_attributes "$rb_leaf"; fi
+        return 0
+    fi
+    if system_is_as_left "$1"; then rm -f -- "$rb_leaf"; else system_move_away; fi
+    system_enter_new_directory "$rb_leaf"
+    system_apply_old_attributes .
+}
+
+system_apply_old_attributes() { # directory
+    # shellcheck disable=SC2086 # split into fields on purpose
+    set -- "$1" $system_old
+    chown -- "+$4:+$5" "$1"
+    chmod -- "00$3" "$1"
+}
+
+system_restore_file() { # snapshot
+    # Another process has replaced the file while it was copied.
+    if system_is_directory "$1/old$system_path"; then rb_fail "the saved copy of $system_path is not a file"; fi
+    if system_is_as_left "$1" || { [ "$system_new" = - ] && ! rb_exists "$rb_leaf"; }; then
+        :
+    elif system_matches_copy "$1/old$system_path"; then
+        return 0
+    elif rb_exists "$rb_leaf" && { [ "$system_owner" != shared ] || [ "${system_new%% *}" = d ]; }; then
+        system_move_away
+    else
+        system_keep_later_version "$1"
+        return 0
+    fi
+    rb_install_copy "$1/old$system_path"
+}
+
+system_keep_later_version() { # snapshot
+    case $system_path in
+        # The tools of the shadow suite, debconf and ucf replace their backups at every change.
+        /etc/passwd- | /etc/*shadow- | /etc/group- | /etc/sub[ug]id- | /var/cache/debconf/*-old | /var/lib/ucf/*.[0-9]) return 0 ;;
+        # Each line of these files stands alone. A line that remained would break a later installation.
+        /var/lib/dpkg/statoverride | /var/lib/ucf/hashfile | /var/lib/ucf/registry | /etc/shells)
+            if [ -f "$rb_leaf" ] && [ -f "$1/new$system_path" ]; then
+                system_edit_entry system_merge_lines "$1/old$system_path" "$1/new$system_path"
+                return 0
+            fi
+            ;;
+    esac
+    system_note_later_change
+}
+
+system_merge_lines() { # old new; reads the current file
+    awk 'FILENAME == ARGV[1] { old[$0]; next } FILENAME == ARGV[2] { new[$0]; next }
+        ($0 in old) || !($0 in new) { print; current[$0] }
+        END { for (line in old) if (!(line in new) && !(line in current)) print line }' "$1" "$2" -
+}
+
+# Changes the attributes of rb_leaf from system_new to system_old.
+system_restore_attributes() {
+    rb_exists "$rb_leaf" || return 0
+    rb_with_pinned_entry system_restore_pinned_attributes
+}
+
+system_restore_pinned_attributes() {
+    read -r _ system_mode system_uid system_gid _ <<END
+$system_old
+END
+    read -r system_type system_new_mode system_new_uid system_new_gid system_inode system_target <<END
+$system_new
+END
+    if rb_is_link "$rb_pinned"; then set -- -P; else set -- -H; fi
+    read -r system_now_type system_now_mode system_now_uid system_now_gid system_now_inode system_now_target <<END
+$(find "$1" "$rb_pinned" -maxdepth 0 -printf '%y %m %U %G %i %l')
+END
+    [ "$system_now_mode $system_now_uid $system_now_gid" != "$system_mode $system_uid $system_gid" ] || return 0
+    if [ "$system_now_type $system_now_target" != "$system_type $system_target" ] ||
+        { [ "$system_now_uid" != "$system_new_uid" ] && [ "$system_now_uid $system_now_mode" != "$system_uid $system_new_mode" ]; } ||
+        { [ "$system_now_inode" != "$system_inode" ] && ! system_is_protected; }; then
+        system_note_later_change
+        return 0
+    fi
+    if [ "$system_now_gid" != "$system_new_gid" ] && [ "$system_now_gid" != "$system_gid" ]; then
+        system_gid=$system_now_gid
+        system_note "The group of $rb_path was changed after the step, and stays."
+    fi
+    if [ "$system_now_mode" != "$system_new_mode" ] && [ "$system_now_mode" != "$system_mode" ]; then
+        system_mode=$system_now_mode
+        system_note "The mode of $rb_path was changed after the step, and stays."
+    fi
+    # A user step changes the ID of an account, but not who is behind it.
+    if [ "$system_type" = f ] && [ $((0$system_mode & 06000)) != 0 ] && [ "$system_kind" != user ] &&
+        { [ "$system_now_uid" != "$system_uid" ] || [ $(((0$system_new_mode | 0$system_now_mode) & 022)) != 0 ]; }; then
+        system_mode=$(printf %o $((0$system_mode & 01777)))
+        system_note "$rb_path did not get its setuid or setgid bit back, because another account could write to the file."
+    fi
+    if [ "$system_type" = l ]; then
+        chown -h -- "+$system_uid:+$system_gid" "$rb_pinned"
+    else
+        chown -- "+$system_uid:+$system_gid" "$rb_pinned"
+        chmod -- "00$system_mode" "$rb_pinned"
+    fi
+}
