@@ -6,7 +6,6 @@ import dev.runbook.api.action.Execution;
 import dev.runbook.api.action.PathAction;
 import dev.runbook.api.action.PluginAction;
 import dev.runbook.api.action.RollbackStrategy;
-import dev.runbook.api.action.ShellScript;
 import dev.runbook.api.action.SimulatedHost;
 import dev.runbook.api.model.ActionResult;
 import dev.runbook.api.model.StoredName;
@@ -15,8 +14,6 @@ import java.util.List;
 
 /** Makes a command reversible by saving a file that the command is about to create, change or remove. */
 sealed interface CommandFileAction extends PluginAction {
-    ShellScript SCRIPT = ShellScript.of(CommandFileAction.class, "command-files.sh");
-
     String path();
 
     @Override
@@ -49,7 +46,7 @@ sealed interface CommandFileAction extends PluginAction {
 
         @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("system_save_command_file", path, record);
+            return SystemChange.SCRIPT.call("system_save_command_file", path, record);
         }
 
         @Override
@@ -61,7 +58,31 @@ sealed interface CommandFileAction extends PluginAction {
         }
     }
 
-    /** Returns a file to the state that {@link SaveFile} recorded. */
+    /** Records what the command has left, so that {@link RestoreFile} can recognize a later edit. */
+    @StoredName("command.record-file")
+    record RecordFile(String path, String record) implements CommandFileAction {
+        @Override
+        public String describe() {
+            return "record the new version of " + path;
+        }
+
+        @Override
+        public RollbackStrategy rollbackStrategy() {
+            return new RollbackStrategy.NoOpRollback("the action writes only to the run's directory");
+        }
+
+        @Override
+        public Execution execution(ActionId id) {
+            return SystemChange.SCRIPT.call("system_record_command_file", record);
+        }
+
+        @Override
+        public ActionResult simulate(SimulatedHost host) {
+            return new ActionResult.SuccessResult(Duration.ZERO);
+        }
+    }
+
+    /** Returns a file to the state that {@link SaveFile} recorded, and retains a later edit. */
     @StoredName("command.restore-file")
     record RestoreFile(String path, String record) implements CommandFileAction {
         @Override
@@ -76,7 +97,7 @@ sealed interface CommandFileAction extends PluginAction {
 
         @Override
         public Execution execution(ActionId id) {
-            return SCRIPT.call("system_restore_command_file", path, record);
+            return SystemChange.SCRIPT.call("system_restore_command_file", record);
         }
 
         @Override

@@ -182,11 +182,14 @@ public final class CommandStep extends AbstractStepType<CommandStep.Parameters> 
                         Optional.empty(),
                         Optional.empty()));
         var actions = new ArrayList<Action>();
+        var afterwards = new ArrayList<Action>();
         for (var path : parameters.changes()) {
-            actions.add(new CommandFileAction.SaveFile(
-                    path, "system-command-file-" + context.stepIndex() + "-" + actions.size()));
+            var record = "system-command-file-" + context.stepIndex() + "-" + actions.size();
+            actions.add(new CommandFileAction.SaveFile(path, record));
+            afterwards.add(new CommandFileAction.RecordFile(path, record));
         }
         actions.add(program);
+        actions.addAll(afterwards);
         return StepPlan.PlannedActions.of(actions);
     }
 }

@@ -1,45 +1,113 @@
-# shellcheck shell=sh disable=SC2154 # the engine sets rb_run
-# Saves and restores the files under `changes` of a command. A record is a directory, which is empty for a missing file.
-# A command may replace a symbolic link or write through it, so the record of a link has both the link and its target.
+# shellcheck shell=sh disable=SC2154,SC2034 # variables are shared with the engine and the other files of this script
+# Saves and restores the files under `changes` of a command. A command may replace a symbolic link or write through it,
+# so a record has the entry "target", and for a link also the entry "link". An entry is a directory with these files:
+#   path      a link to the path, which is physical unless its directory was missing
+#   parent    the attributes of that directory
+#   original  a copy of the file or link, if there was one
+#   identity  the identity and the owner of the original
+#   left      the version that the command left
 
 system_save_command_file() { # path record
-    [ ! -d "$rb_run/$2" ] || return 0
-    system_file=$1
-    [ ! -L "$1" ] || system_file=$(readlink -m -- "$1")
-    if [ -L "$system_file" ] || { [ -e "$1" ] && [ ! -f "$1" ]; }; then
-        rb_refuse "$1 is not a regular file. Under \`changes\`, list the files of a directory"
+    system_record=$rb_run/$2
+    [ ! -d "$system_record" ] || return 0
+    rm -rf -- "$system_record.part"
+    mkdir -- "$system_record.part"
+    if rb_enter_parent "$1" && [ -L "$rb_leaf" ]; then system_save_command_entry "$system_record.part/link"; fi
+    if rb_enter_target "$1"; then
+        [ ! -e "$rb_leaf" ] || [ -f "$rb_leaf" ] || rb_refuse "$1 is not a regular file. Under \`changes\`, list the files of a directory"
+        system_save_command_entry "$system_record.part/target"
+    else
+        mkdir -- "$system_record.part/target"
+        ln -s -T -- "$rb_path$rb_unwalked" "$system_record.part/target/path"
+        sync "$system_record.part/target"
     fi
-    rm -rf -- "$rb_run/$2.part"
-    mkdir -- "$rb_run/$2.part"
-    if [ -L "$1" ]; then
-        cp -a -T -- "$1" "$rb_run/$2.part/link"
-        ln -s -T -- "$system_file" "$rb_run/$2.part/target"
-        sync "$rb_run/$2.part"
-    fi
-    if [ -e "$1" ]; then
-        cp -a -T -- "$system_file" "$rb_run/$2.part/original"
-        sync "$rb_run/$2.part/original" "$rb_run/$2.part"
-    fi
-    mv -T -- "$rb_run/$2.part" "$rb_run/$2"
+    : >"$system_record.part/saved"
+    sync "$system_record.part"
+    mv -T -- "$system_record.part" "$system_record"
     sync "$rb_run"
 }
 
-system_restore_command_file() { # path record
-    [ -d "$rb_run/$2" ] || rb_exit_already_done
-    if [ -L "$rb_run/$2/link" ]; then
-        rm -f -- "$1"
-        cp -a -T -- "$rb_run/$2/link" "$1"
-        system_file=$(readlink -- "$rb_run/$2/target")
-        set -- "$system_file" "$2"
+system_save_command_entry() { # entry
+    mkdir -- "$1"
+    ln -s -T -- "$rb_path" "$1/path"
+    stat -c 'd %a %u %g %i' . >"$1/parent"
+    if rb_exists "$rb_leaf"; then
+        cp -a -T -- "$rb_leaf" "$1/original"
+        if [ ! -L "$1/original" ]; then
+            [ -f "$1/original" ] || rb_fail "another process has just replaced $rb_path"
+            system_print_file_identity "$rb_leaf" >"$1/identity"
+            sync "$1/original" "$1/identity"
+        fi
     fi
-    [ ! -L "$1" ] || rm -- "$1"
-    if [ -e "$rb_run/$2/original" ]; then
-        # Writing in place also restores the content of the file's other hard links.
-        cp -a -f -T -- "$rb_run/$2/original" "$1"
-        sync "$1"
-    else
-        rm -f -- "$1"
+    sync "$1/parent" "$1"
+}
+
+system_print_file_identity() { # path
+    rb_read_identity "$1" && echo "$rb_identity $(rb_stat_entry %u "$1")"
+}
+
+# Returns 1 if the directory of the entry is missing.
+system_enter_command_entry() { # entry
+    system_path=$(readlink -- "$1/path")
+    if [ -f "$1/parent" ]; then system_enter_parent "$system_path" "$(cat "$1/parent")"; else rb_enter_parent "$system_path"; fi
+}
+
+# Records what the command has left, before later steps change the file. A failed command has no later steps, so its
+# undo can still do this. A change after the command's exit status was stored is somebody else's.
+system_record_command_file() { # record
+    system_end=$({
+        find "$rb_run/$1/saved" -printf '%T@ 0 %p\n'
+        find "$rb_run" -maxdepth 1 -name 'program-*.status' -printf '%T@ %f %p\n'
+    } | awk '{ gsub(/[^0-9]/, "", $2) } $2 % 10000000 < 1000000' | sort -n | tail -n 1 | cut -d ' ' -f 3-)
+    for system_entry in "$rb_run/$1/link" "$rb_run/$1/target"; do
+        if [ ! -d "$system_entry" ] || [ -s "$system_entry/left" ]; then continue; fi
+        rb_version=absent
+        if system_enter_command_entry "$system_entry" && rb_exists "$rb_leaf"; then
+            rb_read_version "$rb_leaf"
+            [ -z "$(find "$rb_leaf" -maxdepth 0 -cnewer "$system_end")" ] || rb_version=unknown
+        fi
+        echo "$rb_version" >"$system_entry/left"
+    done
+}
+
+system_restore_command_file() { # record
+    system_record=$rb_run/$1
+    [ -d "$system_record" ] || rb_exit_already_done
+    system_record_command_file "$1"
+    for system_entry in "$system_record/link" "$system_record/target"; do
+        [ ! -d "$system_entry" ] || system_restore_command_entry "$system_entry"
+    done
+    [ ! -s "$system_record/notes" ] || rb_note "$(paste -s -d ' ' "$system_record/notes")"
+    mv -T -- "$system_record" "$system_record.part"
+    rm -r -- "$system_record.part"
+}
+
+system_restore_command_entry() { # entry
+    if ! system_enter_command_entry "$1"; then
+        ! rb_exists "$1/original" || rb_fail "cannot restore $system_path, because its directory no longer exists. Create the directory"
+        return 0
     fi
-    mv -T -- "$rb_run/$2" "$rb_run/$2.part"
-    rm -r -- "$rb_run/$2.part"
+    rb_read_version "$rb_leaf"
+    if system_is_directory "$rb_leaf"; then
+        system_move_away
+    elif [ "$rb_version" != "$(cat "$1/left")" ] && ! system_matches_copy "$1/original"; then
+        if [ -f "$rb_leaf" ] && [ ! -L "$rb_leaf" ]; then
+            system_retain_copy
+        elif rb_exists "$rb_leaf"; then
+            system_move_away
+        elif rb_exists "$1/original"; then
+            system_note "$rb_path was removed after the step, and has been restored."
+        fi
+    fi
+    if ! rb_exists "$1/original"; then
+        rm -f -- "$rb_leaf"
+    elif [ ! -f "$1/identity" ] || [ ! -f "$rb_leaf" ] || ! rb_with_pinned_entry system_write_in_place "$1"; then
+        rb_install_copy "$1/original"
+    fi
+}
+
+# Writing in place also restores the file's other hard links, and works for a mounted file. A new owner could write too.
+system_write_in_place() { # entry
+    [ "$(system_print_file_identity "$rb_pinned")" = "$(cat "$1/identity")" ] &&
+        cp --preserve=all -T -- "$1/original" "$rb_pinned" 2>/dev/null && sync "$rb_pinned"
 }

@@ -52,6 +52,9 @@ abstract class LocalShellsTestBase {
             if (event instanceof RunEvent.ActionEnded ended
                     && ended.result() instanceof ActionResult.SuccessResult success) {
                 success.note().ifPresent(note -> messages.add(ended.host() + ": " + note));
+            } else if (event instanceof RunEvent.UndoEnded ended
+                    && ended.result() instanceof ActionResult.SuccessResult success) {
+                success.note().ifPresent(note -> messages.add(ended.host() + ": " + note));
             }
         }
 
