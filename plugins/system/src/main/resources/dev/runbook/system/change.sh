@@ -96,11 +96,14 @@ system_try() { # program argument...
         flock 8
         seconds=$1
         shift
-        # timeout holds the lock too, but a daemon that the program starts must not.
-        timeout -k 10 "$seconds" sh -c "exec \"\$@\" 8>&-" sh "$@" &
-        wait $!
-        echo $? >"$0/status"
-        [ -z "$snapshot" ] || sh "$snapshot/list" after' "$system_record" "$system_snapshot" "$system_opt_timeout" "$@"
+        # A cancellation terminates this shell, but not its subshell.
+        {
+            # timeout holds the lock too, but a daemon that the program starts must not.
+            timeout -k 10 "$seconds" sh -c "exec \"\$@\" 8>&-" sh "$@"
+            echo $? >"$0/status"
+            [ -z "$snapshot" ] || sh "$snapshot/list" after
+        } &
+        wait $!' "$system_record" "$system_snapshot" "$system_opt_timeout" "$@"
     read -r system_status <"$system_record/status"
     # This shell may make more changes, which that listing would miss.
     [ -z "$system_snapshot" ] || rm -- "$system_snapshot/after"
