@@ -16,7 +16,7 @@ system_list_process_owners() {
 
 system_require_no_process() { # user uid
     system_pid=$(system_list_process_owners | awk -v uid="$2" '$1 == uid && !found++ { print $2 }')
-    [ -z "$system_pid" ] || system_refuse "cannot remove the user $1, because process $system_pid runs with its UID $2. Stop that process first"
+    [ -z "$system_pid" ] || rb_refuse "cannot remove the user $1, because process $system_pid runs with its UID $2. Stop that process first"
 }
 
 # Prints "name uid" for the users that the program created. A UID that was in use before the account existed, for
@@ -131,7 +131,7 @@ system_merge_account_file() { # snapshot path; reads the current file
 
 system_require_free_id() { # passwd|group id
     system_item=$(getent "$1" "$2") || return 0
-    system_refuse "the ID $2 already belongs to ${system_item%%:*}. Choose another ID"
+    rb_refuse "the ID $2 already belongs to ${system_item%%:*}. Choose another ID"
 }
 
 system_group_plan() {
@@ -144,7 +144,7 @@ system_group_plan() {
     system_gid=$(printf '%s\n' "$system_entry" | cut -d : -f 3)
     if [ "$system_opt_state" = absent ]; then
         system_item=$(awk -F : -v gid="$system_gid" '$4 == gid { print $1; exit }' /etc/passwd)
-        [ -z "$system_item" ] || system_refuse "$system_opt_name is the primary group of $system_item. Change or remove that user first"
+        [ -z "$system_item" ] || rb_refuse "$system_opt_name is the primary group of $system_item. Change or remove that user first"
         echo "remove the group with GID $system_gid"
     elif [ "${system_opt_gid-$system_gid}" != "$system_gid" ]; then
         system_require_free_id group "$system_opt_gid"
@@ -176,7 +176,7 @@ END
 }
 
 system_print_group_field() { # group field
-    system_entry=$(getent group "$1") || system_refuse "the group $1 does not exist. Create it in an earlier \`group\` step"
+    system_entry=$(getent group "$1") || rb_refuse "the group $1 does not exist. Create it in an earlier \`group\` step"
     printf '%s\n' "$system_entry" | cut -d : -f "$2"
 }
 
@@ -235,7 +235,7 @@ system_print_user_scope() { # home
 }
 
 system_user_apply() {
-    case ${system_opt_password-x} in '' | *[:[:space:]]*) system_refuse "\`password\` must be a hash, as \`openssl passwd -6\` prints it" ;; esac
+    case ${system_opt_password-x} in '' | *[:[:space:]]*) rb_refuse "\`password\` must be a hash, as \`openssl passwd -6\` prints it" ;; esac
     system_differences=$(system_user_plan)
     system_exit_if_unchanged "$system_differences"
     system_read_user || system_user_home=$(useradd -D | sed -n 's/^HOME=//p')/$system_opt_name

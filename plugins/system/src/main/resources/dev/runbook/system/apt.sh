@@ -67,7 +67,7 @@ system_apt_refuse() {
             ;;
         *) set -- 'Check the packages and repositories of the host' ;;
     esac
-    system_refuse "apt: $(printf '%s\n' "$system_output" | sed -nE 's/\.$//; s/^E: (.*)/\1./p; s/^ +(.* : .*)/\1./p' | head -n 5 | paste -s -d ' ') $1"
+    rb_refuse "apt: $(printf '%s\n' "$system_output" | sed -nE 's/\.$//; s/^E: (.*)/\1./p; s/^ +(.* : .*)/\1./p' | head -n 5 | paste -s -d ' ') $1"
 }
 
 system_apt_resolve() {
@@ -85,7 +85,7 @@ system_apt_resolve() {
 system_apt_check() {
     system_entry=$(system_apt_list | awk '$3 ~ /^(half-|unpacked)/ && !found++ { print $1 " is " $3 }')
     [ -z "$system_entry" ] ||
-        system_refuse "the package $system_entry. Wait for the running installation, or run \`dpkg --configure -a\` on the host"
+        rb_refuse "the package $system_entry. Wait for the running installation, or run \`dpkg --configure -a\` on the host"
 }
 
 system_apt_find_cached() { # package=version
@@ -142,7 +142,7 @@ system_apt_prepare() {
             system_apt_list_archive "$system_file"
         else
             # apt does not cache the packages of a file: repository.
-            system_apt_obtain "$system_package" "$system_record/new" || system_refuse "cannot download $system_package"
+            system_apt_obtain "$system_package" "$system_record/new" || rb_refuse "cannot download $system_package"
         fi
     done
     find "$system_record/new" -type f | while IFS= read -r system_file; do system_apt_list_archive "$system_file"; done

@@ -29,6 +29,7 @@ system_apply() { # kind record option...
     trap : HUP PIPE
     mkdir -p -- "$system_record"
     rm -f -- "$system_record/reverted"
+    if system_has_begun; then rb_mark_changed; fi
     system_await_program
     system_close_last_snapshot
     "system_${system_kind}_apply"
@@ -43,6 +44,7 @@ system_undo() { # kind record option...
     system_has_begun || rb_exit_already_done
     trap : HUP PIPE
     rm -f -- "$system_record/done"
+    rb_mark_changed
     : >>"$system_record/notes"
     system_await_program
     system_close_last_snapshot
@@ -69,13 +71,6 @@ system_note() { # text...
 
 system_has_begun() {
     [ -n "$system_record" ] && [ -e "$system_record/1/before" ]
-}
-
-# Refuses the change. After an earlier attempt has begun, the host may have changed, so the action fails instead.
-# rb_enter_parent and rb_enter_target refuse too, so an action must call them before it begins its snapshot.
-system_refuse() { # message
-    if system_has_begun; then rb_fail "$@"; fi
-    rb_refuse "$@"
 }
 
 system_exit_if_unchanged() { # differences
@@ -113,8 +108,8 @@ system_run() { # program argument...
     system_try "$@"
     [ "$system_status" != 0 ] || return 0
     tail -n 20 -- "$system_record/output" >&2
-    case $system_status in 124 | 137) system_refuse "$1 timed out after $system_opt_timeout s" ;; esac
-    system_refuse "$1 exited with status $system_status"
+    case $system_status in 124 | 137) rb_refuse "$1 timed out after $system_opt_timeout s" ;; esac
+    rb_refuse "$1 exited with status $system_status"
 }
 
 system_await_program() {

@@ -36,7 +36,7 @@ system_dnf_refresh() {
 }
 
 system_dnf_refuse() {
-    system_refuse "dnf: $(printf '%s\n' "$system_output" | sed -E '/^(Last metadata|$)/d; s/^Error: *//' | tail -n 4 | paste -s -d ' ')"
+    rb_refuse "dnf: $(printf '%s\n' "$system_output" | sed -E '/^(Last metadata|$)/d; s/^Error: *//' | tail -n 4 | paste -s -d ' ')"
 }
 
 # dnf has no machine-readable form of a transaction. Its table wraps a row after a long name, and a size may have no
@@ -45,7 +45,7 @@ system_dnf_resolve() {
     if system_output=$(system_dnf_request command --assumeno 2>&1); then return 0; fi
     case $system_output in *'Transaction Summary'*) ;; *) system_dnf_refuse ;; esac
     case ${system_opt_allow_downgrade-no}/$system_output in no/*Downgrading:*)
-        system_refuse "dnf would downgrade a package. Set \`allow_downgrade: true\`"
+        rb_refuse "dnf would downgrade a package. Set \`allow_downgrade: true\`"
         ;;
     esac
     system_rows=$({
@@ -67,7 +67,7 @@ system_dnf_resolve() {
         END {
             for (name in replaced) if (!(name in listed)) print name, replaced[name], "-"
             exit (!rows || rows != total)
-        }') || system_refuse "cannot read the transaction that this version of dnf prints"
+        }') || rb_refuse "cannot read the transaction that this version of dnf prints"
     printf '%s\n' "$system_rows" | sort
 }
 

@@ -12,9 +12,9 @@ system_manager() { # operation argument...
 system_choose_manager() {
     if [ "$system_opt_use" = auto ]; then
         if [ -s /var/lib/dpkg/status ]; then system_opt_use=apt; else system_opt_use=dnf; fi
-        command -v "$system_opt_use" >/dev/null || system_refuse "this host has neither apt nor dnf. Use a \`command\` step"
+        command -v "$system_opt_use" >/dev/null || rb_refuse "this host has neither apt nor dnf. Use a \`command\` step"
     fi
-    command -v "$system_opt_use" >/dev/null || system_refuse "this host has no $system_opt_use. Correct or remove \`use\`"
+    command -v "$system_opt_use" >/dev/null || rb_refuse "this host has no $system_opt_use. Correct or remove \`use\`"
     # With SYSTEMD_OFFLINE, the scripts of a package can enable units, but cannot start, stop or restart them. Unlike
     # policy-rc.d, a variable also covers direct calls of systemctl, and cannot be left behind by a crash.
     export SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 APT_LISTCHANGES_FRONTEND=none
@@ -56,7 +56,7 @@ system_describe_transaction() {
 }
 
 system_refuse_without_old_version() { # package=version
-    system_refuse "a rollback needs ${1%=*} ${1#*=}, which is neither in a repository nor in the cache of $system_opt_use." \
+    rb_refuse "a rollback needs ${1%=*} ${1#*=}, which is neither in a repository nor in the cache of $system_opt_use." \
         "Make that version available, or set \`irreversible: true\`"
 }
 
@@ -83,7 +83,7 @@ system_find_units_to_stop() {
     [ -n "$system_units" ] || return 0
     for system_item in $(system_systemctl show --value --property=Names -- $system_units); do
         case " $system_opt_critical_units " in *" $system_item "*)
-            system_refuse "removing the packages would stop $system_item. Stop it in an earlier step, so that the plan can check availability"
+            rb_refuse "removing the packages would stop $system_item. Stop it in an earlier step, so that the plan can check availability"
             ;;
         esac
     done
@@ -127,7 +127,7 @@ system_prepare_transaction() {
     system_exit_if_unchanged "$system_transaction"
     system_find_units_to_stop
     if [ -n "${system_opt_planned-}" ] && system_item=$(system_describe_transaction | grep -vxF -m 1 -e "$system_opt_planned"); then
-        system_refuse "$system_opt_use would now $system_item, which is not in the plan. Plan again"
+        rb_refuse "$system_opt_use would now $system_item, which is not in the plan. Plan again"
     fi
     rm -rf -- "$system_record/packages"
     mkdir -- "$system_record/packages"

@@ -90,6 +90,7 @@ system_begin_snapshot() { # scope
     mv -T -- "$2/first" "$2/before"
     sync "$2"
     system_snapshot=$2
+    rb_mark_changed
     # A program that is still running takes the listing itself.
     trap 'flock -n -E 0 "$system_record/lock" sh "$system_snapshot/list" after' EXIT
 }

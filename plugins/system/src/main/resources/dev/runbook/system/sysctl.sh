@@ -24,7 +24,7 @@ system_sysctl_read_file() ( # values|edit
 )
 
 system_sysctl_is_saved() {
-    system_saved=$(system_sysctl_read_file values) || system_refuse "cannot read $system_opt_file"
+    system_saved=$(system_sysctl_read_file values) || rb_refuse "cannot read $system_opt_file"
     system_saved=$(printf '%s\n' "$system_saved" | tail -n 1)
     [ "$system_saved" = "${system_opt_value+=$system_opt_value}" ]
 }
@@ -35,10 +35,10 @@ system_sysctl_is_loaded() {
     [ -n "${system_opt_load-}" ] || return 0
     if [ ! -f "/proc/sys/$system_opt_key" ]; then
         [ -z "${system_opt_ignoreerrors-}" ] || return 0
-        system_refuse "the kernel has no parameter $system_opt_name. Correct the name, or load its module in an earlier step"
+        rb_refuse "the kernel has no parameter $system_opt_name. Correct the name, or load its module in an earlier step"
     fi
     system_current=$(cat "/proc/sys/$system_opt_key" 2>/dev/null) ||
-        system_refuse "$system_opt_name cannot be read, so a rollback could not restore it. Use a \`command\` step"
+        rb_refuse "$system_opt_name cannot be read, so a rollback could not restore it. Use a \`command\` step"
     if CURRENT=$system_current VALUE=$system_opt_value awk -v key="$system_opt_key" '
         function decimal(text,    base, result, i) {
             if (text !~ /^0([xX][0-9a-fA-F]+|[0-7]+)$/) return text ""
@@ -64,7 +64,7 @@ system_sysctl_is_loaded() {
             if (has != needs && (!needs || ENVIRON["CURRENT"] !~ /\t/)) exit 1
             for (i = 1; i <= needs; i++) if (current[i] "" != wanted[i] "" && current[i] "" != decimal(wanted[i])) exit 1
         }'; then return 0; fi
-    [ -w "/proc/sys/$system_opt_key" ] || system_refuse "$system_opt_name is read-only on this host. To change only the file, set \`reload: false\`"
+    [ -w "/proc/sys/$system_opt_key" ] || rb_refuse "$system_opt_name is read-only on this host. To change only the file, set \`reload: false\`"
     return 1
 }
 
@@ -74,7 +74,7 @@ system_sysctl_require_reversible() {
     system_item=$(find /proc/sys/net/ipv6/conf -name disable_ipv6 ! -path '*/all/*' ! -path '*/default/*' -exec grep -lx 0 {} + |
         cut -d / -f 7 | head -n 1)
     [ -z "$system_item" ] ||
-        system_refuse "a rollback would remove the IPv6 addresses of $system_item. Set the parameter of each interface, or set \`irreversible: true\`"
+        rb_refuse "a rollback would remove the IPv6 addresses of $system_item. Set the parameter of each interface, or set \`irreversible: true\`"
 }
 
 system_sysctl_plan() {
@@ -83,7 +83,7 @@ system_sysctl_plan() {
         system_print_difference "running kernel" "$system_current" "$system_opt_value" | tr '\t' ' '
     fi
     if ! system_sysctl_is_saved; then
-        [ -d "${system_opt_file%/*}/" ] || system_refuse "the directory of $system_opt_file does not exist. Create it in an earlier step"
+        [ -d "${system_opt_file%/*}/" ] || rb_refuse "the directory of $system_opt_file does not exist. Create it in an earlier step"
         system_saved=${system_saved#=}
         printf '%s\n' "$system_opt_file: ${system_saved:-(none)} -> ${system_opt_value-(none)}"
     fi
