@@ -11,10 +11,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -66,11 +65,12 @@ public final class ExternalPlugins {
             PluginOutputRedirect.install();
             Runtime.getRuntime().addShutdownHook(new Thread(ExternalPlugins::correctExitByPlugin));
         }
-        var loaded = new HashSet<Path>();
+        var distinct = new LinkedHashMap<Path, Path>();
         for (var jar : jars) {
-            if (loaded.add(resolveLinks(jar))) {
-                Catalog.install(PluginLoader.load(Catalog.installed(), jar));
-            }
+            distinct.putIfAbsent(PluginLoader.resolveTrustedPath(jar), jar);
+        }
+        for (var jar : distinct.values()) {
+            Catalog.install(PluginLoader.load(Catalog.installed(), jar));
         }
     }
 
@@ -103,14 +103,6 @@ public final class ExternalPlugins {
                 });
     }
 
-    private static Path resolveLinks(Path jar) throws UsageException {
-        try {
-            return Files.exists(jar) ? jar.toRealPath() : jar;
-        } catch (IOException e) {
-            throw new UsageException("cannot read the plugin " + jar + ": " + e);
-        }
-    }
-
     private static List<Path> listPluginDirectory() throws UsageException {
         var configured = readPath("RUNBOOK_PLUGINS");
         if (configured.isPresent() && !(configured.get().isAbsolute() && Files.isDirectory(configured.get()))) {
@@ -130,22 +122,14 @@ public final class ExternalPlugins {
             var jars = entries.filter(entry -> entry.getFileName().toString().matches("[^.].*\\.jar"))
                     .sorted()
                     .toList();
-            for (var jar : jars) {
-                requireNotWritableByOthers(directory);
-                requireNotWritableByOthers(jar);
+            if (!jars.isEmpty()) {
+                // Even in a sticky directory, another user could add a hard link to a jar of root.
+                var _ = PluginLoader.resolveTrustedPath(directory);
             }
             return jars;
         } catch (IOException e) {
             throw new UsageException(
                     "cannot read the plugin directory " + directory + " (" + e + "); check its permissions");
-        }
-    }
-
-    private static void requireNotWritableByOthers(Path path) throws IOException, UsageException {
-        if (Files.exists(path) && Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_WRITE)) {
-            throw new UsageException("cannot load plugins from " + path
-                    + ", because every user can write to it; check its content, and run `"
-                    + CommandText.formatCommandLine(List.of("chmod", "o-w", path.toString())) + "`");
         }
     }
 

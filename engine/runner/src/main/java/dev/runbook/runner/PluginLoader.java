@@ -9,12 +9,15 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.zip.ZipException;
 
 /**
@@ -25,17 +28,21 @@ public final class PluginLoader {
     private static final String DECLARATION = "META-INF/services/" + Plugin.class.getName();
     private static final String LOADER_PREFIX = "plugin ";
 
+    /** Matches a list of URLs of which one could lead out of the private directory that holds the copy of a jar. */
+    private static final Pattern OUTSIDE_DIRECTORY = Pattern.compile("\\.\\.|[%:]|(^|\\s)/");
+
     private PluginLoader() {}
 
     /**
      * Returns a catalog that also has the plugins of a jar. From then on, a plugin finds its own classes through the
      * context class loader of this thread and of the threads that it starts.
      *
-     * @throws UsageException if the jar is unreadable, has no working plugin, or conflicts with the catalog
+     * @throws UsageException if another user could change the jar, or if the jar is unreadable, has no working plugin, or conflicts with the catalog
      */
     public static Catalog load(Catalog catalog, Path jar) throws UsageException {
-        if (!Files.isRegularFile(jar)) {
-            throw refuse(jar, Files.exists(jar) ? "it is not a file" : "the file does not exist", "check the path");
+        var file = resolveTrustedPath(jar);
+        if (!Files.isRegularFile(file)) {
+            throw refuse(jar, "it is not a file", "check the path");
         }
         var thread = Thread.currentThread();
         if (!(thread.getContextClassLoader() instanceof PluginContextLoader)) {
@@ -43,13 +50,24 @@ public final class PluginLoader {
         }
         try {
             // Classes are loaded lazily, so an upgrade that overwrites the jar would break a rollback in progress.
-            var copy = Files.createTempFile("runbook-plugin", ".jar");
+            var directory = Files.createTempDirectory("runbook-plugin");
+            directory.toFile().deleteOnExit();
+            var copy = directory.resolve("plugin.jar");
             copy.toFile().deleteOnExit();
             try (var out = Files.newOutputStream(copy)) {
-                Files.copy(jar, out);
+                Files.copy(file, out);
             }
             // A class loader treats an unreadable jar as an empty one.
-            new JarFile(copy.toFile()).close();
+            try (var opened = new JarFile(copy.toFile())) {
+                var classPath = Optional.ofNullable(opened.getManifest())
+                        .map(manifest -> manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH));
+                if (classPath.filter(OUTSIDE_DIRECTORY.asPredicate()).isPresent()) {
+                    throw refuse(
+                            jar,
+                            "the Class-Path in its manifest would load other files",
+                            "build the plugin with its libraries inside the jar");
+                }
+            }
             var loader = new URLClassLoader(
                     LOADER_PREFIX + jar, new URL[] {copy.toUri().toURL()}, Plugin.class.getClassLoader());
             var plugins = ServiceLoader.load(Plugin.class, loader).stream()
@@ -77,6 +95,24 @@ public final class PluginLoader {
                     jar,
                     "its code cannot be started (" + Throwables.getRootCause(e) + ")",
                     "build the plugin against this version of runbook, with its libraries inside the jar");
+        }
+    }
+
+    /**
+     * Returns the real path of a jar or of a directory of jars.
+     *
+     * @throws UsageException if the path does not exist, or if a user other than the current user and root could change
+     *     it or redirect it
+     */
+    public static Path resolveTrustedPath(Path path) throws UsageException {
+        try {
+            return TrustedPath.resolve(path);
+        } catch (TrustedPath.UntrustedPathException e) {
+            throw refuse(path, String.valueOf(e.getMessage()), e.fix);
+        } catch (NoSuchFileException e) {
+            throw refuse(path, "the file does not exist", "check the path");
+        } catch (IOException e) {
+            throw refuse(path, "the path cannot be resolved (" + e + ")", "check the path and its permissions");
         }
     }
 

@@ -7,12 +7,15 @@ import dev.runbook.api.step.Catalog;
 import dev.runbook.api.step.Plugin;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loads jars that are compiled for the test, so that their classes are not on the class path. */
 class PluginLoaderTest {
@@ -105,9 +108,47 @@ class PluginLoaderTest {
         var library = directory.resolve("library.jar");
         runTool("jar", "cf", library.toString(), "-C", directory.toString(), "download.jar");
 
-        assertRejected(EMPTY, text, "the file is not a readable jar");
-        assertRejected(EMPTY, library, "the jar declares no plugin");
+        assertRejected(EMPTY, restrictToOwner(text), "the file is not a readable jar");
+        assertRejected(EMPTY, restrictToOwner(library), "the jar declares no plugin");
         assertRejected(EMPTY, directory.resolve("missing.jar"), "the file does not exist");
+    }
+
+    /** The file is no jar, so the reason also shows that the loader has not opened the file. */
+    @Tag("root")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        chown nobody lib/p.jar                        | lib/p.jar  | lib/p.jar belongs to the user nobody
+        chown nobody lib                              | lib/p.jar  | lib belongs to the user nobody
+        chown nobody .                                | lib/p.jar  | belongs to the user nobody
+        chmod g+w lib/p.jar                           | lib/p.jar  | the group root can write to
+        chmod o+w lib                                 | lib/p.jar  | every user can write to
+        chmod o+wt lib                                | lib/p.jar  | not a readable jar
+        ln -s lib/p.jar link                          | link       | not a readable jar
+        ln -s lib/p.jar link; chown -h nobody link    | link       | link belongs to the user nobody
+        ln -s $PWD/lib link; chown nobody lib         | link/p.jar | lib belongs to the user nobody
+        mkdir -m 777 x; ln -s ../lib x/y; ln -s x/y z | z/p.jar    | every user can write to
+        ln -s loop loop                               | loop       | too many levels of symbolic links
+        """)
+    void refusesJarThatAnotherUserCouldReplace(String setup, String jar, String reason) throws Exception {
+        var shell = new ProcessBuilder("sh", "-ec", "umask 022; mkdir lib; echo text >lib/p.jar; " + setup);
+        assertThat(shell.directory(directory.toFile()).start().waitFor()).isZero();
+
+        assertRejected(EMPTY, directory.resolve(jar), reason);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../library.jar", "lib/a.jar /tmp/library.jar", "file:/tmp/"})
+    void refusesJarWhoseManifestNamesOtherFiles(String classPath) throws Exception {
+        var manifest = Files.writeString(directory.resolve("manifest"), "Class-Path: " + classPath + "\n");
+        var jar = directory.resolve("plugin.jar");
+        runTool("jar", "cfm", jar.toString(), manifest.toString());
+
+        assertRejected(EMPTY, restrictToOwner(jar), "the Class-Path in its manifest");
+    }
+
+    /** Makes a file independent of the umask. */
+    private static Path restrictToOwner(Path file) throws Exception {
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
     private static void assertRejected(Catalog catalog, Path jar, String reason) {
@@ -129,7 +170,7 @@ class PluginLoaderTest {
                 Files.createDirectories(content.resolve("META-INF/services")).resolve(Plugin.class.getName()),
                 "Sample\n");
         runTool("jar", "cf", content + ".jar", "-C", content.toString(), ".");
-        return Path.of(content + ".jar");
+        return restrictToOwner(Path.of(content + ".jar"));
     }
 
     private static void runTool(String name, String... arguments) {

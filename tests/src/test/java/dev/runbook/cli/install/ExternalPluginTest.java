@@ -67,7 +67,8 @@ class ExternalPluginTest {
         assertThat(run(0, "runbook prove drain.yml -i inventory.yml")).contains("0 violations");
 
         run(0, "chmod o+w data/runbook/plugins");
-        assertThat(run(2, "runbook steps")).contains("every user can write to it");
+        assertThat(run(2, "runbook steps"))
+                .contains("every user can write to " + directory.resolve("data/runbook/plugins"));
     }
 
     @Test
